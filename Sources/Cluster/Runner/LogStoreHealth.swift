@@ -68,7 +68,7 @@ extension RunManager {
     func callLogStore<Result>(
         _ call: Activity,
         isSlow: Bool = false,
-        _ body: () async throws(LogError) -> Result
+        _ body: () async throws -> Result
     ) async throws(LogError) -> Result {
         let ticket = logStoreHealth.begin(call, isSlow: isSlow, at: SystemClock.monotonic)
         scheduleLogStoreCheck()
@@ -77,6 +77,7 @@ extension RunManager {
         do {
             return try await body()
         } catch {
+            let error = error as? LogError ?? .unavailable("\(error)")
             failure = error
             throw error
         }
@@ -93,8 +94,6 @@ extension RunManager {
 
     /// Removes old logs, which also checks the log store while no task prints.
     func pruneLogs(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        try await callLogStore(.loop("prune"), isSlow: true) { () async throws(LogError) in
-            try await sink.prune(policy)
-        }
+        try await callLogStore(.loop("prune"), isSlow: true) { try await sink.prune(policy) }
     }
 }

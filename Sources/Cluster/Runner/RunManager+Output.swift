@@ -87,7 +87,6 @@ extension RunManager {
         while let work = next {
             do throws(LogError) {
                 let end = try await callLogStore(.storeCall(work.name)) {
-                    () async throws(LogError) in
                     try await perform(work, of: run)
                 }
                 logs[run]?.succeeded(work, end: end)

@@ -39,9 +39,7 @@ extension RunManager {
     }
 
     private func storeWhole(_ batch: [WholeLog]) async throws(LogError) {
-        try await callLogStore(.storeCall("add")) { () async throws(LogError) in
-            try await sink.add(batch)
-        }
+        try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
     }
 
     /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.

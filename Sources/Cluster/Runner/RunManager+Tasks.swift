@@ -14,7 +14,7 @@ extension RunManager {
         let run = order.grant.run
         let receive = receiver(for: run)
         let values = TaskVariables.values(for: order, secrets: secrets)
-        try order.checkFilledSize(with: values)
+        try SpawnError.forbidding { try order.spec.checkFilledSize(with: values) }
         switch order.spec.task {
         case .shell(let task):
             return try ShellRun(
@@ -87,9 +87,7 @@ extension RunManager {
         at host: TenantHost,
         _ values: [String: String]
     ) throws(SpawnError) -> PodRun {
-        let cluster = try SpawnError.forbidding { () throws(HostRefusal) in
-            try host.rule.permit(task.site)
-        }
+        let cluster = try SpawnError.forbidding { try host.rule.permit(task.site) }
         return PodRun(
             PodPlan(try TaskVariables.filling(task, of: order.spec, with: values), for: order),
             at: PodAPI(cluster, namespace: task.site.namespace, through: http),

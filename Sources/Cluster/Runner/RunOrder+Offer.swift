@@ -26,7 +26,7 @@ extension RunOrder {
         // If the job has its own payload, that includes the timer's through a template.
         let given = task.payload == .null ? payload : nil
         let values = TaskVariables.values(for: self, secrets: [:])
-        guard ifValid({ try checkFilledSize(with: values) }) != nil,
+        guard ifValid({ try spec.checkFilledSize(with: values) }) != nil,
             let payload = given.map({ JSON.portable($0) ?? .string($0) })
                 ?? ifValid({ try filling(task.payload, with: values) })
         else { return nil }
@@ -52,13 +52,6 @@ extension RunOrder {
         return .object(offer)
     }
 
-    /// Rejects the run if its templates would be too large when filled with `values`.
-    func checkFilledSize(with values: [String: String]) throws(SpawnError) {
-        do throws(TaskTemplate.ValidationError) {
-            try spec.checkFilledSize(with: values)
-        } catch { throw .forbidden(error.detail) }
-    }
-
     /// Returns `value` with the known template variables in its strings filled in.
     func filling(_ value: Value) throws(SpawnError) -> Value {
         try filling(value, with: TaskVariables.values(for: self, secrets: [:]))
@@ -70,9 +63,7 @@ extension RunOrder {
         switch value {
         case .string(let text):
             guard let template = spec.template(inData: text) else { return value }
-            do throws(TaskTemplate.ValidationError) {
-                return .string(try template.filled(with: values))
-            } catch { throw .forbidden(error.detail) }
+            return .string(try SpawnError.forbidding { try template.filled(with: values) })
         case .array(let items): return .array(try items.map(fill))
         case .object(var members):
             for (name, member) in members { members[name] = try fill(member) }

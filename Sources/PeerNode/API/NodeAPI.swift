@@ -58,33 +58,25 @@ struct NodeAPI: Sendable {
         [
             MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
             node.doctor.route { await node.checkResults() },
-            Route("GET", "/v1/member/runs/{id}/log", .cluster) { call async throws(Problem) in
-                try await log(call, node.logs)
-            },
-            Route("GET", "/v1/member/runs/{id}/log:search", .cluster) {
-                call async throws(Problem) in
-                try await search(call, node.logs)
-            },
-            Route("GET", "/v1/member/runs/{id}/facts", .cluster) { call async throws(Problem) in
-                try await facts(call, node.logs)
-            },
-            Route("GET", "/v1/copies/{id}/facts", .cluster) { call async throws(Problem) in
-                try await facts(call, node.sharedLogs)
-            },
-            Route("GET", "/v1/copies/{id}/log", .cluster) { call async throws(Problem) in
-                try await log(call, node.sharedLogs)
-            },
-            Route("GET", "/v1/copies/{id}/log:search", .cluster) { call async throws(Problem) in
-                try await search(call, node.sharedLogs)
-            },
-            Route("POST", "/v1/copies/{id}", .cluster, body: .bytes) { call async throws(Problem) in
-                try await storeCopy(call)
-            },
-            Route("POST", "/v1/copies", .cluster, body: .bytes) { call async throws(Problem) in
-                try await storeWholeCopies(call)
-            },
+            .storingLogs(at: "/v1/copies/{id}") { try await storeCopy($0) },
+            .storingLogs(at: "/v1/copies") { try await storeWholeCopies($0) },
             node.restoredLogs.route,
             DeliveryRelay(node: node).route,
+        ] + readRoutes(at: "/v1/member/runs", of: node.logs)
+            + readRoutes(at: "/v1/copies", of: node.sharedLogs)
+    }
+
+    private func readRoutes(at path: String, of logs: any LogReader) -> [Route] {
+        [
+            Route("GET", path + "/{id}/log", .cluster) { call async throws(Problem) in
+                try await log(call, logs)
+            },
+            Route("GET", path + "/{id}/log:search", .cluster) { call async throws(Problem) in
+                try await search(call, logs)
+            },
+            Route("GET", path + "/{id}/facts", .cluster) { call async throws(Problem) in
+                try await facts(call, logs)
+            },
         ]
     }
 
@@ -180,7 +172,7 @@ struct NodeAPI: Sendable {
     }
 
     /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
-    private func storeCopy(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func storeCopy(_ call: Call) async throws -> Value {
         guard let copyStore = node.copies else { throw Problems.nodes.noCopiesHere() }
         let offset = Int64(try call.number("from", default: 0, in: 0...Int.max))
         var keep = Retention()
@@ -192,26 +184,19 @@ struct NodeAPI: Sendable {
             throw Problems.nodes.logPageMalformed()
         }
         let run = RunID(call.capture("id"))
-        let end: Int64?
-        do throws(LogError) {
-            end = try await copyStore.store(page, from: offset, of: run, job: UID(job), keep: keep)
-        } catch {
-            throw Problems.nodes.logsUnavailable("\(error)")
-        }
+        let end = try await copyStore.store(page, from: offset, of: run, job: UID(job), keep: keep)
         guard let end else { throw Problems.nodes.logPageImpossible() }
-        return .json(["end": .integer(end)])
+        return ["end": .integer(end)]
     }
 
     /// Stores a batch of a neighbour's short logs; the request is safe to repeat.
-    private func storeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func storeWholeCopies(_ call: Call) async throws -> Value {
         guard let copyStore = node.copies else { throw Problems.nodes.noCopiesHere() }
         let items = try call.document()["logs"]?.array
         let logs = (items ?? []).compactMap { WholeLog($0) }
         guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
-        do throws(LogError) { try await copyStore.store(logs) } catch {
-            throw Problems.nodes.logsUnavailable("\(error)")
-        }
-        return .json([:])
+        try await copyStore.store(logs)
+        return [:]
     }
 
     /// Returns the progress and results that a run has reported.

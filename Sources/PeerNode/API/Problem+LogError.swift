@@ -1,5 +1,6 @@
 // Conversion of log errors to API problems.
 
+internal import HTTPService
 internal import LogSink
 internal import MemberAPI
 internal import Vocabulary
@@ -12,6 +13,20 @@ extension Problem {
         case .noSuchLog: self = Problems.nodes.noSuchLog("\(error)")
         case .closed, .full, .unavailable, .gap, .misconfigured:
             self = Problems.nodes.logsUnavailable("\(error)")
+        }
+    }
+}
+
+extension Route {
+    /// A route through which a member sends logs; an error of the log store means unavailable.
+    static func storingLogs(
+        at pattern: String,
+        _ store: @escaping @Sendable (Call) async throws -> Value
+    ) -> Route {
+        Route("POST", pattern, .cluster, body: .bytes) { call async throws(Problem) in
+            do { return .json(try await store(call)) } catch {
+                throw error as? Problem ?? Problems.nodes.logsUnavailable("\(error)")
+            }
         }
     }
 }

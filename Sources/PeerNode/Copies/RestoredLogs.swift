@@ -1,6 +1,5 @@
 // The logs of a backup, in a file of their own.
 
-internal import HTTPService
 internal import LogSink
 internal import MemberAPI
 internal import Membership
@@ -31,16 +30,12 @@ struct RestoredLogs: Sendable {
 
     /// The route through which a master sends restored logs.
     var route: Route {
-        Route("POST", LogRestore.path, .cluster, body: .bytes) { call async throws(Problem) in
+        .storingLogs(at: LogRestore.path) { call in
             guard let logs = SavedLog.all(in: try call.document()["logs"] ?? .null) else {
                 throw Problems.nodes.restoredLogsMalformed()
             }
-            do throws(LogError) {
-                for log in logs { try await add(log) }
-            } catch {
-                throw Problems.nodes.logsUnavailable("\(error)")
-            }
-            return .json([:])
+            for log in logs { try await add(log) }
+            return [:]
         }
     }
 

@@ -13,15 +13,11 @@ package enum HostRuleFile {
         func error(_ problem: String) -> HostRuleError {
             HostRuleError(path: path, line: nil, problem: problem)
         }
-        let file: TrustedFile
-        do throws(SystemError) {
-            guard let found = try TrustedFile.read(path, limit: HostRuleReader.limit) else {
-                return nil
-            }
-            file = found
-        } catch let failure {
-            throw error("\(failure)")
+        func reading<Result>(_ body: () throws -> Result) throws(HostRuleError) -> Result {
+            do { return try body() } catch let failure { throw error("\(failure)") }
         }
+        let file = try reading { try TrustedFile.read(path, limit: HostRuleReader.limit) }
+        guard let file else { return nil }
         guard [0, HostUser.ownID].contains(file.owner) else {
             throw error(
                 "the file is owned by user \(file.owner); chown it to root or to the node's user"
@@ -31,12 +27,7 @@ package enum HostRuleFile {
             let mode = String(file.mode, radix: 8)
             throw error("the file is writable by others (mode \(mode)); run chmod 644 on it")
         }
-        let text: String
-        do throws(TextFileError) {
-            text = try TextFileDecoder.read(file.bytes)
-        } catch let fault {
-            throw error("\(fault)")
-        }
+        let text = try reading { try TextFileDecoder.read(file.bytes) }
         return try HostRuleReader.read(text, path: path)
     }
 }

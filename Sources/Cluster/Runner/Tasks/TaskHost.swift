@@ -65,9 +65,7 @@ extension TaskHost {
         let own = rule.tenants[tenant] ?? HostRule.TenantRule()
         return TenantHost(
             tenant: tenant,
-            rule: try SpawnError.forbidding { () throws(HostRefusal) in
-                try rule.narrowed(to: tenant)
-            },
+            rule: try SpawnError.forbidding { try rule.narrowed(to: tenant) },
             taskUser: own.users.first ?? taskUser,
             secrets: secrets.narrowed(
                 to: own.secretFolders,

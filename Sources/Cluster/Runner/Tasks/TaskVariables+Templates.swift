@@ -47,9 +47,7 @@ extension TaskVariables {
             task.environment[name] = values[InputName.parameter(name)]
         }
         for (name, template) in spec.environmentTemplates {
-            do throws(TaskTemplate.ValidationError) {
-                task.environment[name] = try template.filled(with: values)
-            } catch { throw .forbidden(error.detail) }
+            task.environment[name] = try SpawnError.forbidding { try template.filled(with: values) }
         }
         return task
     }

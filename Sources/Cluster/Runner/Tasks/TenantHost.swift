@@ -35,7 +35,7 @@ struct TenantHost: Sendable {
             let home = (try task.user.map(Self.lookUp) ?? .own).home
             task.directory = home.isEmpty ? "/" : home
         }
-        let permit = try SpawnError.forbidding { () throws(HostRefusal) in
+        let permit = try SpawnError.forbidding {
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
         }
         if task.script != nil { task.form = .program(permit.command) }
@@ -64,9 +64,7 @@ struct TenantHost: Sendable {
         secrets: [String: String]
     ) throws(SpawnError) -> ContainerPlan {
         let own = taskUser ?? HostUser.own.name
-        var task = try SpawnError.forbidding { () throws(HostRefusal) in
-            try rule.permit(container: spec, own: own)
-        }
+        var task = try SpawnError.forbidding { try rule.permit(container: spec, own: own) }
         task.environment = TaskVariables.given(to: task, for: order, secrets: secrets)
         var plan = try ContainerPlan(task, of: order.grant.run, as: Self.lookUp(task.user ?? own))
         plan.processLimits = cgroups?.perProcessLimits(task.limits) ?? task.limits
@@ -84,9 +82,7 @@ struct TenantHost: Sendable {
     ) throws(SpawnError) -> ChildCommand {
         let user = try taskUser.map(Self.lookUp)
         let actual = user ?? .own
-        try SpawnError.forbidding { () throws(HostRefusal) in
-            try rule.check(user: actual.name, own: actual.name)
-        }
+        try SpawnError.forbidding { try rule.check(user: actual.name, own: actual.name) }
         var command = command(program, arguments, as: user)
         let home = user?.home ?? ProcessVariables.value(of: "HOME") ?? ""
         command.environment = environment
@@ -136,10 +132,8 @@ struct TenantHost: Sendable {
             try Self.certificates(in: path, called: "tls")
         }
         guard let certificate = files.certificate else { return identity }
-        do throws(SecretResolver.Failure) {
-            identity.keyText = try secrets.value(of: files.key ?? certificate, called: "tls.key")
-        } catch {
-            throw .forbidden("\(error)")
+        identity.keyText = try SpawnError.forbidding {
+            try secrets.value(of: files.key ?? certificate, called: "tls.key")
         }
         identity.certificateText =
             files.key == nil
@@ -189,13 +183,10 @@ struct TenantHost: Sendable {
 }
 
 extension SpawnError {
-    /// Returns the result of `body`, converting a host refusal to ``forbidden(_:)``.
-    static func forbidding<Answer>(_ body: () throws(HostRefusal) -> Answer) throws(Self) -> Answer
-    {
-        do throws(HostRefusal) {
-            return try body()
-        } catch {
-            throw .forbidden("\(error)")
+    /// Returns the result of `body`, converting its error to ``forbidden(_:)``.
+    static func forbidding<Result>(_ body: () throws -> Result) throws(Self) -> Result {
+        do { return try body() } catch {
+            throw .forbidden((error as? TaskTemplate.ValidationError)?.detail ?? "\(error)")
         }
     }
 }

@@ -93,30 +93,22 @@ struct HTTPPlan {
         redirectLimit > 0 && location != nil && [301, 302, 303, 307, 308].contains(status)
     }
 
-    /// Why a redirect is not followed.
-    struct Refusal: Error, Equatable {
-        let message: String
-    }
-
-    /// Makes the redirect's target the next request.
+    /// Makes the redirect's target the next request, or returns why it must not be followed.
     ///
     /// Only the server that the job names gets its headers, body, credentials, certificate or
     /// callback. A redirect from HTTPS to HTTP is refused.
     ///
     /// - SeeAlso: RFC 9110, section 15.4.
-    mutating func follow(_ status: Int, to location: String) throws(Refusal) {
+    mutating func follow(_ status: Int, to location: String) -> String? {
         guard redirectsLeft > 0 else {
-            throw Refusal(message: "HTTP \(status): more than \(redirectLimit) redirects")
+            return "HTTP \(status): more than \(redirectLimit) redirects"
         }
         redirectsLeft -= 1
         guard let redirect = Redirect(location: location, from: call.url) else {
-            throw Refusal(message: "HTTP \(status) redirects to an invalid URL")
+            return "HTTP \(status) redirects to an invalid URL"
         }
         guard !redirect.isDowngrade else {
-            throw Refusal(
-                message:
-                    "HTTP \(status) redirects from https to unencrypted http; it was not followed"
-            )
+            return "HTTP \(status) redirects from https to unencrypted http; it was not followed"
         }
         let becomesGET = status == 303 || (status <= 302 && call.method == "POST")
         if becomesGET, call.method != "HEAD" {
@@ -126,17 +118,15 @@ struct HTTPPlan {
         }
         if !redirect.isSameOrigin {
             guard ["GET", "HEAD"].contains(call.method), call.body.isEmpty else {
-                throw Refusal(
-                    message:
-                        "HTTP \(status) redirects \(call.method) to another server; it was not "
-                        + "followed, to avoid sending the body there"
-                )
+                return "HTTP \(status) redirects \(call.method) to another server; it was not "
+                    + "followed, to avoid sending the body there"
             }
             call.headers = crossOriginHeaders
             call.identity.certificateText = nil
             call.identity.keyText = nil
         }
         call.url = redirect.url
+        return nil
     }
 
     /// The request that cancels asynchronous work at the `location` from its 202 response.

@@ -179,10 +179,8 @@ extension HTTPRun {
             guard plan.isRedirected(status, location), let location else {
                 return await evaluate(status, plan, since: start)
             }
-            do throws(HTTPPlan.Refusal) {
-                try plan.follow(status, to: location)
-            } catch {
-                return .judged(.httpStatus(status), failure: error.message)
+            if let failure = plan.follow(status, to: location) {
+                return .judged(.httpStatus(status), failure: failure)
             }
         }
     }

@@ -45,7 +45,7 @@ struct Mailer: Sendable {
         for message: Message,
         at host: TenantHost
     ) throws(SpawnError) -> ChildCommand {
-        try SpawnError.forbidding { () throws(HostRefusal) in
+        try SpawnError.forbidding {
             try host.rule.check(
                 program: program,
                 fix: "ask the host's owner to add `program \(program)` to it"

@@ -13,19 +13,19 @@ enum RowTable {
     static func read(
         _ statement: Statement,
         limit: Int,
-        _ hooks: some SQLHooks
-    ) throws(SQLFailure) -> [[String]] {
+        _ hooks: SQLProcess.Hooks
+    ) throws -> [[String]] {
         var table = [statement.header.map(\.name)]
         var size = 0
-        while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
+        while try statement.advance() {
             try hooks.check()
             guard table.count <= limit else {
                 throw SQLFailure(
                     "there are more than \(limit) rows, so nothing was sent; raise row_limit"
                 )
             }
-            let cells = try SQLFailure.wrap { () throws(ODBCError) in try statement.cells() }
-            let row = try zip(table[0], cells).map { name, cell throws(SQLFailure) in
+            let cells = try statement.cells()
+            let row = try zip(table[0], cells).map { name, cell in
                 if cell == .null { return "" }
                 if case .text(let text, isTruncated: false) = cell { return text }
                 throw SQLFailure(

@@ -25,7 +25,7 @@ package enum SQLProcess {
         do throws(SystemError) {
             try DetachedThread.start("rota-sql") {
                 guard let request = readRequest() else { Terminal.exitAtOnce(2) }
-                hooks.send(.ended(SQLWork(request).run(hooks)))
+                hooks.send(.ended(SQLWork(request, hooks: hooks).run()))
                 Terminal.exitAtOnce(0)
             }
         } catch {
@@ -52,7 +52,7 @@ package enum SQLProcess {
 
     /// Forwards the statement thread's output to the runner, blocking while the runner is not
     /// reading.
-    private final class Hooks: SQLHooks, Sendable {
+    final class Hooks: Sendable {
         private struct State {
             var canceller: Canceller?
             var isEnding = false
@@ -74,12 +74,14 @@ package enum SQLProcess {
             canceller?.cancel()
         }
 
+        /// Throws if the task has been cancelled.
         func check() throws(SQLFailure) {
             if state.withLock(\.isEnding) {
                 throw SQLFailure("it was cancelled before it finished")
             }
         }
 
+        /// Registers the canceller of the next statement; throws if the task has been cancelled.
         func begin(_ canceller: Canceller) throws(SQLFailure) {
             state.withLock { $0.canceller = canceller }
             try check()
@@ -97,6 +99,9 @@ package enum SQLProcess {
             if isDue { flush() }
         }
 
+        func addNote(_ text: String) { send(.note(text)) }
+
+        /// Flushes the printed output, then sends `reply`.
         func send(_ reply: SQLReply) {
             flush()
             write(reply)

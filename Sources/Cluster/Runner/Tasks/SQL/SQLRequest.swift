@@ -29,11 +29,7 @@ struct SQLRequest: Equatable, Sendable {
         rule: HostRule
     ) throws(SpawnError) {
         func filled(_ text: String) throws(SpawnError) -> String {
-            do throws(TaskTemplate.ValidationError) {
-                return try TaskTemplate(text).filled(with: values)
-            } catch {
-                throw .forbidden(error.detail)
-            }
+            try SpawnError.forbidding { try TaskTemplate(text).filled(with: values) }
         }
         var task = spec
         task.connection = try filled(spec.connection)

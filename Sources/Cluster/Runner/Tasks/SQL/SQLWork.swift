@@ -8,13 +8,15 @@ internal import Vocabulary
 /// Blocks its thread throughout. Before each step it checks `hooks` for cancellation, and it gives
 /// `hooks` the means to cancel the coming step.
 struct SQLWork {
+    private let hooks: SQLProcess.Hooks
     private let task: SQLTask
     private let connection: ODBCConnectionString
     private let guardRow: GuardRow?
     private let wantsTable: Bool
     private let connectTimeout = Duration.seconds(30)
 
-    init(_ request: SQLRequest) {
+    init(_ request: SQLRequest, hooks: SQLProcess.Hooks) {
+        self.hooks = hooks
         task = request.task
         connection = ODBCConnectionString(task.connection, password: task.password)
         guardRow = request.guardRow
@@ -22,30 +24,25 @@ struct SQLWork {
     }
 
     /// Executes the request and returns its outcome.
-    func run(_ hooks: some SQLHooks) -> SQLEnd {
+    func run() -> SQLEnd {
         var table: [[String]] = []
-        do throws(SQLFailure) {
-            let rows = try perform(hooks, table: &table)
+        do {
+            let rows = try perform(table: &table)
             for row in table { hooks.send(.row(row)) }
             return rows == 0 && task.skipsWithoutRows ? .noRows : .succeeded
         } catch {
-            return .failed(error.message)
+            return .failed("\(error)")
         }
     }
 
     /// Returns the number of rows found and changed; `nil` if an earlier attempt did the work.
-    private func perform(
-        _ hooks: some SQLHooks,
-        table: inout [[String]]
-    ) throws(SQLFailure) -> Int? {
+    private func perform(table: inout [[String]]) throws -> Int? {
         try hooks.check()
-        let session = try SQLFailure.wrap { () throws(ODBCError) in
-            try Connection(to: connection, within: connectTimeout)
-        }
+        let session = try Connection(to: connection, within: connectTimeout)
         try hooks.check()
         guard task.isTransaction else {
-            try SQLFailure.wrap { () throws(ODBCError) in try session.commitEachStatement() }
-            return try runStatement(on: session, hooks, table: &table)
+            try session.commitEachStatement()
+            return try runStatement(on: session, table: &table)
         }
         if let guardRow {
             if let word = DDLKeywords.first(in: task.statement), !session.hasTransactionalDDL {
@@ -55,34 +52,28 @@ struct SQLWork {
                 )
             }
             try prepareGuard(guardRow, on: session)
-            if try isDone(guardRow, on: session, hooks) { return nil }
+            if try isDone(guardRow, on: session) { return nil }
         }
         let rows: Int
-        do throws(SQLFailure) {
-            rows = try runStatement(on: session, hooks, table: &table)
+        do {
+            rows = try runStatement(on: session, table: &table)
             try hooks.check()
         } catch {
-            rollBack(session, hooks)
-            removeGuard(on: session, hooks)
+            rollBack(session)
+            removeGuard(on: session)
             throw error
         }
-        try commit(session, hooks)
+        try commit(session)
         return rows
     }
 
     // MARK: The statement
 
-    private func runStatement(
-        on session: Connection,
-        _ hooks: some SQLHooks,
-        table: inout [[String]]
-    ) throws(SQLFailure) -> Int {
-        let statement = try SQLFailure.wrap { () throws(ODBCError) in try session.statement() }
+    private func runStatement(on session: Connection, table: inout [[String]]) throws -> Int {
+        let statement = try session.statement()
         try hooks.begin(statement.canceller)
         defer { hooks.endStatement() }
-        try SQLFailure.wrap { () throws(ODBCError) in
-            try statement.run(task.statement, task.parameters)
-        }
+        try statement.run(task.statement, task.parameters)
         var rows = 0
         repeat {
             if statement.header.isEmpty {
@@ -94,25 +85,21 @@ struct SQLWork {
                 table = try RowTable.read(statement, limit: task.rowLimit, hooks)
                 rows += table.count - 1
             } else {
-                rows += try printRows(of: statement, hooks)
+                rows += try printRows(of: statement)
             }
             try hooks.check()
-        } while try SQLFailure.wrap({ () throws(ODBCError) in try statement.nextResult() })
+        } while try statement.nextResult()
         return rows
     }
 
-    private func printRows(
-        of statement: Statement,
-        _ hooks: some SQLHooks
-    ) throws(SQLFailure) -> Int {
+    private func printRows(of statement: Statement) throws -> Int {
         hooks.print(RowText.line(statement.header))
         var count = 0
-        while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
+        while try statement.advance() {
             count += 1
             try hooks.check()
             guard count <= task.rowLimit else { continue }
-            let cells = try SQLFailure.wrap { () throws(ODBCError) in try statement.cells() }
-            hooks.print(RowText.line(cells))
+            hooks.print(RowText.line(try statement.cells()))
         }
         let left = count - task.rowLimit
         hooks.addNote(Self.rows(count) + (left > 0 ? ", of which \(left) are not shown" : ""))
@@ -124,10 +111,7 @@ struct SQLWork {
     // MARK: Once
 
     /// Ensures that the guard table exists, creating it in a separate transaction.
-    private func prepareGuard(
-        _ row: GuardRow,
-        on session: Connection
-    ) throws(SQLFailure) {
+    private func prepareGuard(_ row: GuardRow, on session: Connection) throws {
         func tableExists() -> Bool {
             // In some databases, a failed statement aborts the transaction.
             defer { bestEffort { try session.rollBack() } }
@@ -157,19 +141,13 @@ struct SQLWork {
     }
 
     /// Inserts the guard row, or returns true if the effect was already committed.
-    private func isDone(
-        _ row: GuardRow,
-        on session: Connection,
-        _ hooks: some SQLHooks
-    ) throws(SQLFailure) -> Bool {
+    private func isDone(_ row: GuardRow, on session: Connection) throws -> Bool {
         do throws(ODBCError) {
             try row.insert(on: session)
             return false
         } catch {
             bestEffort { try session.rollBack() }
-            guard let found = ifSuccessful({ try row.find(on: session) }) else {
-                throw SQLFailure(error)
-            }
+            guard let found = ifSuccessful({ try row.find(on: session) }) else { throw error }
             bestEffort { try session.rollBack() }
             switch found {
             case .isDone(let run):
@@ -185,7 +163,7 @@ struct SQLWork {
     }
 
     /// Deletes a guard row that survived a rollback, or the next attempt would count as done.
-    private func removeGuard(on session: Connection, _ hooks: some SQLHooks) {
+    private func removeGuard(on session: Connection) {
         defer { bestEffort { try session.rollBack() } }
         do throws(ODBCError) {
             guard let guardRow, case .isDone(guardRow.run)? = try guardRow.find(on: session) else {
@@ -202,7 +180,7 @@ struct SQLWork {
 
     // MARK: The end
 
-    private func rollBack(_ session: Connection, _ hooks: some SQLHooks) {
+    private func rollBack(_ session: Connection) {
         do throws(ODBCError) {
             try session.rollBack()
             hooks.addNote("rolled back: nothing of it took effect")
@@ -212,12 +190,12 @@ struct SQLWork {
         }
     }
 
-    private func commit(_ session: Connection, _ hooks: some SQLHooks) throws(SQLFailure) {
+    private func commit(_ session: Connection) throws {
         do throws(ODBCError) {
             try session.commit()
         } catch {
             bestEffort { try session.rollBack() }
-            guard error.isConnectionLost else { throw SQLFailure(error) }
+            guard error.isConnectionLost else { throw error }
             guard let guardRow else {
                 throw SQLFailure("\(error). It is unknown whether the statement took effect")
             }
@@ -240,41 +218,10 @@ struct SQLWork {
 }
 
 /// Why an SQL task failed, in words.
-struct SQLFailure: Error {
-    let message: String
+struct SQLFailure: Error, CustomStringConvertible {
+    let description: String
 
-    init(_ message: String) {
-        self.message = message
+    init(_ description: String) {
+        self.description = description
     }
-
-    init(_ error: ODBCError) {
-        message = "\(error)"
-    }
-
-    static func wrap<Result>(
-        _ body: () throws(ODBCError) -> Result
-    ) throws(Self) -> Result {
-        do throws(ODBCError) {
-            return try body()
-        } catch {
-            throw Self(error)
-        }
-    }
-}
-
-/// The cancellation and output hooks of an SQL task; called on the task's thread.
-protocol SQLHooks {
-    /// Throws if the task has been cancelled.
-    func check() throws(SQLFailure)
-    /// Registers the canceller of the next statement; throws if the task has been cancelled.
-    func begin(_ canceller: Canceller) throws(SQLFailure)
-    func endStatement()
-    /// Accepts output; may block until there is room for more.
-    func print(_ bytes: [UInt8])
-    /// Flushes the printed output, then sends `reply`.
-    func send(_ reply: SQLReply)
-}
-
-extension SQLHooks {
-    func addNote(_ text: String) { send(.note(text)) }
 }
