@@ -12,23 +12,28 @@ extension RunManager {
         _ secrets: [String: String]
     ) throws(SpawnError) -> (any RunningTask)? {
         let run = order.grant.run
-        let receive = receiver(for: run)
+        let receive: TaskReceiver = { [weak self] event in
+            self?.assumeIsolated { $0.receive(event, of: run) }
+        }
         let values = TaskVariables.values(for: order, secrets: secrets)
         try SpawnError.forbidding { try order.spec.checkFilledSize(with: values) }
+        let context = TaskContext(
+            order: order,
+            host: tenantHost,
+            secrets: secrets,
+            values: values,
+            loop: loop,
+            receive: receive
+        )
         switch order.spec.task {
-        case .shell(let task):
-            return try ShellRun(
-                TaskVariables.applying(values, to: task, of: order.spec),
-                for: order,
-                at: tenantHost,
-                secrets: secrets,
-                folders: folders,
-                on: loop,
-                receive: receive
-            )
+        case .shell(let task): return try ShellRun(task, in: context, folders: folders)
         case .container(let task):
-            return try start(task, of: order, at: tenantHost, values, secrets)
-        case .pod(let task): return try start(task, of: order, at: tenantHost, values)
+            let filled = try TaskVariables.applying(values, to: task, of: order.spec)
+            let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
+            // Podman refuses all work while a process that it remembers is a zombie.
+            reapStrays(in: snapshotOfThisTurn())
+            return try ContainerRun(plan, by: containers, receive: receive)
+        case .pod(let task): return try start(task, in: context)
         case .http(let task):
             return HTTPRun(
                 task,
@@ -42,21 +47,13 @@ extension RunManager {
                 receive: receive
             )
         case .message(let task):
-            return try MessageRun(
-                task,
-                for: order,
-                values: values,
-                at: tenantHost,
-                children: sqlChildren,
-                submit: sendMessages,
-                receive: receive
-            )
+            return try MessageRun(task, in: context, children: sqlChildren, submit: sendMessages)
         case .worker(let task):
             try awaitWorker(for: order, task)
             return nil
         case .executor(let task):
             let call = try ExecutorCall(task, for: order, addresses: host.addresses, through: http)
-            return ExecutorRun(call, on: loop, receive: receive)
+            return ExecutorRun(call, emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
             addNote("waiting for approval: rota run approve \(run), or refuse", in: run)
@@ -67,34 +64,14 @@ extension RunManager {
         }
     }
 
-    private func start(
-        _ task: ContainerTask,
-        of order: RunOrder,
-        at host: TenantHost,
-        _ values: [String: String],
-        _ secrets: [String: String]
-    ) throws(SpawnError) -> ContainerRun {
-        let filled = try TaskVariables.applying(values, to: task, of: order.spec)
-        let plan = try host.plan(for: filled, of: order, secrets: secrets)
-        // Podman refuses all work while a process that it remembers is a zombie.
-        reapStrays(in: snapshotOfThisTurn())
-        return try ContainerRun(plan, by: containers, receive: receiver(for: order.grant.run))
-    }
-
-    private func start(
-        _ task: PodTask,
-        of order: RunOrder,
-        at host: TenantHost,
-        _ values: [String: String]
-    ) throws(SpawnError) -> PodRun {
-        let cluster = try SpawnError.forbidding { try host.rule.permit(task.site) }
-        return PodRun(
-            PodPlan(try TaskVariables.filling(task, of: order.spec, with: values), for: order),
-            at: PodAPI(cluster, namespace: task.site.namespace, through: http),
-            on: loop,
-            mayStart: { [weak self] in await self?.letPodStart(order) ?? false },
-            receive: receiver(for: order.grant.run)
-        )
+    private func start(_ task: PodTask, in context: TaskContext) throws(SpawnError) -> PodRun {
+        let order = context.order
+        let cluster = try SpawnError.forbidding { try context.host.rule.permit(task.site) }
+        let filled = try TaskVariables.filling(task, of: order.spec, with: context.values)
+        let api = PodAPI(cluster, namespace: task.site.namespace, through: http)
+        return PodRun(PodPlan(filled, for: order), at: api, in: context) { [weak self] in
+            await self?.letPodStart(order) ?? false
+        }
     }
 
     /// Whether the Pod of `order` may start now; if so, its run is never reported as unstarted.
@@ -111,9 +88,5 @@ extension RunManager {
         let origin = nodeAddress.hasPrefix("https://") ? nodeAddress : "http://" + nodeAddress
         let url = "\(origin)/v1/runs/\(run.text)/callback/\(token)"
         return CallbackAddress(url: url, token: token)
-    }
-
-    private func receiver(for run: RunID) -> TaskReceiver {
-        { [weak self] event in self?.assumeIsolated { $0.receive(event, of: run) } }
     }
 }

@@ -49,9 +49,26 @@ enum TaskEvent: Sendable {
     /// A name and a value that Rota records, and that the task cannot set.
     case result(String, String)
     case ended(RunMachine.Ending)
+
+    /// A line of Rota's own for the run's log.
+    static func note(_ text: String) -> Self { .output(.note, Array("\(text)\n".utf8)) }
 }
 
 typealias TaskReceiver = @Sendable (TaskEvent) -> Void
+
+/// What a task of any kind is started with.
+struct TaskContext {
+    let order: RunOrder
+    let host: TenantHost
+    let secrets: [String: String]
+    /// The values for the task's templates.
+    let values: [String: String]
+    let loop: EventLoop
+    let receive: TaskReceiver
+
+    /// Passes an event to ``receive`` from any thread.
+    var emit: TaskReceiver { { [loop, receive] event in loop.call { receive(event) } } }
+}
 
 extension RunMachine.Ending {
     /// This ending, or `limited` if the kernel killed the task at its memory limit.

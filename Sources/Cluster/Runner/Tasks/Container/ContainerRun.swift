@@ -87,7 +87,7 @@ final class ContainerRun: RunningTask {
                 engine.repair(for: plan.user, brokenAt: begin) { [self] in handle(.begun) }
             case .confine(let process): handle(.confined(failure: failure(ofConfining: process)))
             case .signal(let signal): livingProcess.map { ProcessTree.signal(signal, [$0]) }
-            case .note(let text): receive(.output(.note, Array((text + "\n").utf8)))
+            case .note(let text): receive(.note(text))
             case .recordImage(let image): receive(.result(ContainerTask.imageResult, image))
             case .end(let ending):
                 receive(.outputClosed)

@@ -30,9 +30,9 @@ final class ExecutorRun: ProcesslessTask {
     private let emit: TaskReceiver
     private let state = Mutex(State())
 
-    init(_ call: ExecutorCall, on loop: EventLoop, receive: @escaping TaskReceiver) {
+    init(_ call: ExecutorCall, emit: @escaping TaskReceiver) {
         self.call = call
-        emit = { event in loop.call { receive(event) } }
+        self.emit = emit
         Task { emit(.ended(await run())) }
     }
 
@@ -53,15 +53,13 @@ final class ExecutorRun: ProcesslessTask {
         }
     }
 
-    private func addNote(_ text: String) { emit(.output(.note, Array("\(text)\n".utf8))) }
-
     private func run() async -> RunMachine.Ending {
         guard let executor = await call.choose(), !state.withLock(\.isCancelled) else {
             return .failed(
                 "no executor of \(call.task.app) \(call.task.pick == .idle ? "is idle" : "answers")"
             )
         }
-        addNote("runs at \(executor.address)")
+        emit(.note("runs at \(executor.address)"))
         // The run may have begun even without a response, so the request is never resent.
         if let refusal = await call.run(at: executor).failure { return refusal }
         return await follow(at: executor)
@@ -71,7 +69,7 @@ final class ExecutorRun: ProcesslessTask {
         var copy = Copy()
         defer {
             if let why = copy.failure {
-                addNote("from line \(copy.line) on, its log is only at the executor: \(why)")
+                emit(.note("from line \(copy.line) on, its log is only at the executor: \(why)"))
             }
         }
         var watch = ExecutorWatch(startedAt: SystemClock.monotonic)
@@ -92,7 +90,7 @@ final class ExecutorRun: ProcesslessTask {
             await copyLog(&copy, pages: known.outcome == nil ? 5 : 200, from: executor)
             if copy.line > line { watch.recordOutput(at: SystemClock.monotonic) }
             if let outcome = known.outcome {
-                if !outcome.message.isEmpty { addNote(outcome.message) }
+                if !outcome.message.isEmpty { emit(.note(outcome.message)) }
                 return .judged(nil, failure: outcome.succeeded ? nil : outcome.message)
             }
             if let beat = await call.send("idleBeat", to: executor).beat {

@@ -21,7 +21,7 @@ extension HTTPClient: HTTPSending {}
 ///
 /// TERM cancels the request; KILL abandons it, whether or not the client has noticed. For
 /// asynchronous work, TERM notifies the server if it provided a location.
-final class HTTPRun: RunningTask {
+final class HTTPRun: ProcesslessTask {
     private struct State {
         var request: Task<Void, Never>?
         var status: Int?
@@ -98,8 +98,6 @@ final class HTTPRun: RunningTask {
         }
     }
 
-    var processID: Int32? { nil }
-
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.isEnding = true }
         let (request, plan, location) = state.withLock { ($0.request, $0.waiting, $0.location) }
@@ -125,8 +123,6 @@ final class HTTPRun: RunningTask {
         }
         if !isFull { flowControl.open() }
     }
-
-    func closeOutput() {}
 
     func release() {
         state.withLock { state in
@@ -188,7 +184,7 @@ extension HTTPRun {
     private func addNote(_ text: String) {
         loop.call { [self] in
             guard !state.withLock({ $0.isOver }) else { return }
-            receive(.output(.note, Array("\(text)\n".utf8)))
+            receive(.note(text))
         }
     }
 
@@ -295,23 +291,16 @@ extension HTTPRun {
                     message = "the cancel request to its server failed: \(error)"
                 }
             }
-            let ending = message
-            loop.call { [self] in
-                if !state.withLock({ $0.isOver }) {
-                    receive(.output(.note, Array("\(ending)\n".utf8)))
-                }
-                finish(.failed(ending))
+            loop.call { [self, message] in
+                if !state.withLock(\.isOver) { receive(.note(message)) }
+                finish(.failed(message))
             }
         }
     }
 
     /// Ends the task, once.
     private func finish(_ ending: RunMachine.Ending) {
-        let isFirst = state.withLock { state in
-            defer { state.isOver = true }
-            return !state.isOver
-        }
-        guard isFirst else { return }
+        guard !state.withLock({ exchange(&$0.isOver, with: true) }) else { return }
         receive(.outputClosed)
         // Once the request is sent, the work may outlive it; only a callback confirms its end.
         if case .failed(let why) = ending, task.isAsynchronous, state.withLock(\.isEnding) {

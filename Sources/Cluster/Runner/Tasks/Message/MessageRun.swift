@@ -37,15 +37,13 @@ final class MessageRun: RunningTask {
     /// - Throws: ``SpawnError`` if its statement cannot be started.
     init(
         _ task: MessageTask,
-        for order: RunOrder,
-        values: [String: String],
-        at host: TenantHost,
+        in context: TaskContext,
         children: SQLChildren,
-        submit: @escaping @Sendable (MessageOrder) -> Void,
-        receive: @escaping TaskReceiver
+        submit: @escaping @Sendable (MessageOrder) -> Void
     ) throws(SpawnError) {
-        loop = children.loop
-        self.receive = receive
+        loop = context.loop
+        receive = context.receive
+        let (order, values, host) = (context.order, context.values, context.host)
         let mask = SecretMask(task.secretsOfParameters(among: values).map { Array($0.utf8) })
         let post: @Sendable () -> Void = { [self] in
             let table = state.withLock { $0.query?.table ?? [] }
@@ -85,7 +83,7 @@ final class MessageRun: RunningTask {
 
     func settle(_ outcome: CallbackOutcome) {
         guard waiting != nil else { return }
-        receive(.output(.note, Array("\(outcome.message)\n".utf8)))
+        receive(.note(outcome.message))
         finish(.judged(nil, failure: outcome.succeeded ? nil : outcome.message))
     }
 

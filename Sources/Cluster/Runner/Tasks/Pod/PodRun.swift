@@ -32,9 +32,8 @@ final class PodRun: ProcesslessTask {
     init(
         _ plan: PodPlan,
         at api: PodAPI,
-        on loop: EventLoop,
-        mayStart: @escaping @Sendable () async -> Bool,
-        receive: @escaping TaskReceiver
+        in context: TaskContext,
+        mayStart: @escaping @Sendable () async -> Bool
     ) {
         let machine = PodMachine(
             startWithin: plan.startWithin,
@@ -44,7 +43,7 @@ final class PodRun: ProcesslessTask {
         self.plan = plan
         self.api = api
         self.mayStart = mayStart
-        emit = { event in loop.call { receive(event) } }
+        emit = context.emit
         state = Mutex(State(machine: machine))
         let work = Task { await watch() }
         state.withLock { $0.work = work }
@@ -64,11 +63,9 @@ final class PodRun: ProcesslessTask {
     func resumeOutput() { flowControl.open() }
     func release() { state.withLock { $0.work.take() }?.cancel() }
 
-    private func addNote(_ text: String) { emit(.output(.note, Array("\(text)\n".utf8))) }
-
     private func watch() async {
         let rest = ", taken over; its log is read again, from the kubelet's last rotation on"
-        addNote("pod \(plan.name)" + (plan.manifest == nil ? rest : ""))
+        emit(.note("pod \(plan.name)" + (plan.manifest == nil ? rest : "")))
         var copying: Task<Void, Never>?
         defer { copying?.cancel() }
         while !Task.isCancelled {
@@ -89,13 +86,13 @@ final class PodRun: ProcesslessTask {
                 case .follow(let container, let image):
                     emit(.result(ContainerTask.imageResult, image))
                     copying = Task { await copyLog(of: container) }
-                case .note(let text): addNote(text)
+                case .note(let text): emit(.note(text))
                 case .leave(let why): return emit(.ended(.unreachable(why)))
                 case .pause(let length): await pause(length)
                 case .end(let ending):
                     state.withLock { $0.hasEnded = true }
                     if let copying, ending != .vanished { await wait(for: copying) }
-                    if case .failed(let why) = ending { addNote(why.text) }
+                    if case .failed(let why) = ending { emit(.note(why.text)) }
                     return emit(.ended(ending))
                 }
             }
@@ -127,11 +124,13 @@ final class PodRun: ProcesslessTask {
             if isLast {
                 guard let failure else { return }
                 tries -= 1
-                if tries == 0 { return addNote("the end of its log may be missing: \(failure)") }
+                if tries == 0 {
+                    return emit(.note("the end of its log may be missing: \(failure)"))
+                }
             } else if let failure, logStatus.load(ordering: .relaxed) != 200,
                 exchange(&reported, with: failure) != failure
             {
-                addNote("its log cannot be read now, and lines may be lost: \(failure)")
+                emit(.note("its log cannot be read now, and lines may be lost: \(failure)"))
             }
             state.withLock { $0.pause?.cancel() }
             await Task.pause(for: .milliseconds(failure == nil ? 250 : 500))
@@ -165,7 +164,7 @@ final class PodRun: ProcesslessTask {
         for piece in pieces {
             switch piece {
             case .text(let bytes): emit(.output(.out, bytes))
-            case .gap: addNote("the log was rotated or cut off here; output may be missing")
+            case .gap: emit(.note("the log was rotated or cut off here; output may be missing"))
             }
         }
     }

@@ -87,7 +87,7 @@ final class SQLRun: RunningTask {
     private func accept(_ reply: SQLReply) -> Bool {
         switch reply {
         case .output(let bytes): receive(.output(.out, bytes))
-        case .note(let text): receive(.output(.note, Array("\(text)\n".utf8)))
+        case .note(let text): receive(.note(text))
         case .ended(let end): state.withLock { $0.end = end }
         case .row(let cells):
             return state.withLock { state in

@@ -19,17 +19,14 @@ final class ShellRun: RunningTask {
     /// Starts the task; its events arrive after this returns.
     ///
     /// - Throws: ``SpawnError`` if nothing was started, including when the host forbids it.
-    init(
-        _ written: ShellTask,
-        for order: RunOrder,
-        at host: TenantHost,
-        secrets: [String: String],
-        folders: RunFolders,
-        on loop: EventLoop,
-        receive: @escaping TaskReceiver
-    ) throws(SpawnError) {
+    init(_ spec: ShellTask, in context: TaskContext, folders: RunFolders) throws(SpawnError) {
+        let (order, host, secrets) = (context.order, context.host, context.secrets)
+        func canStart(_ task: ShellTask) -> Bool {
+            FileStore.exists(task.executable)
+                && ifValid { try host.command(for: task, of: order, secrets: secrets) } != nil
+        }
+        let written = try TaskVariables.applying(context.values, to: spec, of: order.spec)
         var task = written.effective
-        let canStart = { Self.canStart($0, of: order, at: host, secrets: secrets) }
         // Earlier releases ran shell scripts under the task's shell, which must keep working. Any
         // other script fails below, with the reason why its interpreter cannot start.
         if task != written, !canStart(task),
@@ -37,7 +34,7 @@ final class ShellRun: RunningTask {
                 ?? (task.isRunByShell ? written : nil)
         {
             let message = "\(other.executable), since this host lacks or forbids \(task.executable)"
-            loop.call { receive(.result(Completion.interpreterResult, message)) }
+            context.emit(.result(Completion.interpreterResult, message))
             task = other
         }
         var command = try host.command(for: task, of: order, secrets: secrets)
@@ -57,8 +54,7 @@ final class ShellRun: RunningTask {
             if let script = task.script { command.arguments.append("\(made.path)/\(script.name)") }
         }
         do throws(SpawnError) {
-            let name = order.grant.run.text
-            let spawned = try Self.spawn(command, named: name, at: host, on: loop, receive)
+            let spawned = try Self.spawn(command, in: context)
             child = spawned.child
             cgroup = spawned.cgroup
         } catch {
@@ -87,34 +83,18 @@ final class ShellRun: RunningTask {
         }
     }
 
-    private static func canStart(
-        _ task: ShellTask,
-        of order: RunOrder,
-        at host: TenantHost,
-        secrets: [String: String]
-    ) -> Bool {
-        FileStore.exists(task.executable)
-            && ifValid { try host.command(for: task, of: order, secrets: secrets) } != nil
-    }
-
     private static func spawn(
         _ command: ChildCommand,
-        named name: String,
-        at host: TenantHost,
-        on loop: EventLoop,
-        _ receive: @escaping TaskReceiver
+        in context: TaskContext
     ) throws(SpawnError) -> (child: ChildProcess, cgroup: CgroupFolder?) {
-        let open = Mutex(ChildStream.allCases.count)
-        return try host.spawn(command, named: name, on: loop) { event, cgroup in
+        let open = Atomic(ChildStream.allCases.count)
+        let (name, receive) = (context.order.grant.run.text, context.receive)
+        return try context.host.spawn(command, named: name, on: context.loop) { event, cgroup in
             switch event {
             case .output(.out, let bytes): receive(.output(.out, bytes))
             case .output(.err, let bytes): receive(.output(.err, bytes))
             case .closed:
-                let left = open.withLock { count in
-                    count -= 1
-                    return count
-                }
-                if left == 0 { receive(.outputClosed) }
+                if open.subtract(1, ordering: .relaxed).newValue == 0 { receive(.outputClosed) }
             case .exited(let exit):
                 let limit = command.limits.memory
                 receive(.ended(Self.ending(exit).explained(by: cgroup, memoryLimit: limit)))
