@@ -50,7 +50,7 @@ extension NodeContext {
     }
 
     private func checkLogStore() -> [CheckResult] {
-        let path = RunnerPaths.logFailureFile(in: settings.member.dataFolder)
+        let path = settings.path(of: .logFailure)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
@@ -58,7 +58,7 @@ extension NodeContext {
 
     /// Warns for one day after `log-limit` has removed logs.
     private func checkLogLimit() -> [CheckResult] {
-        let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
+        let path = settings.path(of: .logLimit)
         guard let text = ifAvailable({ try TextFileDecoder.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
             time.duration(to: SystemClock.wall) < .seconds(86_400)
@@ -144,7 +144,7 @@ extension NodeContext {
         if let lag = await runner.mismatch {
             return lag.checkResult(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }
-        guard FileStore.exists(RunnerPaths.outdatedFile(in: settings.member.dataFolder)) else {
+        guard FileStore.exists(settings.path(of: .outdated)) else {
             return .ok(.runner, "its runner is responding")
         }
         return .warn(
@@ -162,7 +162,7 @@ extension NodeContext {
         if CheckResult.isInImage {
             return .ok(.cgroups, "its container's limits apply to all runs together")
         }
-        guard let group = text(at: RunnerPaths.cgroupFile(in: settings.member.dataFolder)) else {
+        guard let group = text(at: settings.path(of: .cgroup)) else {
             return .warn(.cgroups, Reasons.checks.noCgroups(), fix: fix)
         }
         guard text(at: group + "/cgroup.subtree_control")?.contains("memory") == true else {

@@ -166,22 +166,18 @@ extension NodeContext {
     /// Opens the logs for reading, and writes the files that give the runner its log store and host
     /// settings.
     private static func openLogs(_ settings: NodeSettings) throws -> any LogReader {
-        let folder = RunnerPaths.folder(in: settings.member.dataFolder)
+        let folder = RunnerFile.folder(in: settings.member.dataFolder)
         try FileStore.makeFolder(folder, mode: 0o700)
-        try FileStore.rewrite(
-            RunnerPaths.logStoreFile(in: settings.member.dataFolder),
-            with: Array((settings.logStore?.text ?? "").utf8),
-            mode: 0o600
-        )
-        try FileStore.rewrite(
-            RunnerPaths.hostFile(in: settings.member.dataFolder),
-            with: settings.host.fileBytes
-        )
-        try FileStore.rewrite(
-            RunnerPaths.logStoreSourceFile(in: settings.member.dataFolder),
-            with: Array((settings.logStorePath ?? "").utf8),
-            mode: 0o600
-        )
+        func writePrivate(_ text: String?, to file: RunnerFile) throws {
+            try FileStore.rewrite(
+                settings.path(of: file),
+                with: Array((text ?? "").utf8),
+                mode: 0o600
+            )
+        }
+        try writePrivate(settings.logStore?.text, to: .logStore)
+        try FileStore.rewrite(settings.path(of: .host), with: settings.host.fileBytes)
+        try writePrivate(settings.logStorePath, to: .logStoreSource)
         let url = settings.logStore ?? .local(in: settings.member.dataFolder)
         return try url.reader(reread: FileSetting(url.text, path: settings.logStorePath).current)
     }

@@ -28,6 +28,8 @@ package struct NodeSettings: Sendable {
     package init(_ member: MemberSettings) {
         self.member = member
     }
+
+    func path(of file: RunnerFile) -> String { file.path(in: member.dataFolder) }
 }
 
 /// How much output a node keeps.

@@ -34,10 +34,10 @@ final class ScriptedRunner: Sendable {
     ) throws {
         self.loop = loop
         state = Mutex(State(words: words))
-        try FileStore.makeFolder(RunnerPaths.folder(in: folder))
+        try FileStore.makeFolder(RunnerFile.folder(in: folder))
         let listener = try Socket.listener(
-            in: RunnerPaths.folder(in: folder),
-            called: RunnerPaths.socket
+            in: RunnerFile.folder(in: folder),
+            called: RunnerFile.socket.rawValue
         )
         loop.watch(listener.descriptor) { [self] in
             guard let socket = listener.accept() else { return }

@@ -21,10 +21,10 @@ import Vocabulary
         isFault: Bool
     ) throws {
         let world = try RunFixture(sink: FlakySink())
-        try FileStore.makeFolder(RunnerPaths.folder(in: world.folder))
+        try FileStore.makeFolder(RunnerFile.folder(in: world.folder))
         let log = DaemonLog(name: "test", minimumLevel: .error)
         var health = LogStoreHealth(dataFolder: world.folder, log: log)
-        var isReported: Bool { FileStore.exists(RunnerPaths.logFailureFile(in: world.folder)) }
+        var isReported: Bool { FileStore.exists(RunnerFile.logFailure.path(in: world.folder)) }
         let start = SystemClock.monotonic
         var now = start
         var append = health.begin(.storeCall("append"), at: now)

@@ -11,12 +11,12 @@ import Vocabulary
         let folder = try TestFolder()
         defer { withExtendedLifetime(folder) {} }
         let data = folder.path("data")
-        try FileStore.makeFolder(RunnerPaths.folder(in: data))
-        var path = RunnerPaths.logStoreFile(in: data)
+        try FileStore.makeFolder(RunnerFile.folder(in: data))
+        var path = RunnerFile.logStore.path(in: data)
         try FileStore.replace(path, with: Array("postgres://u:one@db/rota".utf8))
         if hasFile {
             path = folder.path("log.url")
-            try FileStore.replace(RunnerPaths.logStoreSourceFile(in: data), with: Array(path.utf8))
+            try FileStore.replace(RunnerFile.logStoreSource.path(in: data), with: Array(path.utf8))
         }
         let setting = try RunnerSettings(name: NodeName("a"), dataFolder: data).logStoreSetting()
         try FileStore.replace(path, with: Array("postgres://u:two@db/rota".utf8))

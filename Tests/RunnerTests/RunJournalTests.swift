@@ -149,9 +149,9 @@ import Vocabulary
     func `a session is resumed only beside a complete journal`(_ text: String?, isKept: Bool) throws
     {
         try FileStore.makeFolder(folder, mode: 0o700)
-        try FileStore.rewrite(RunnerPaths.sessionFile(in: folder), with: [])
+        try FileStore.rewrite(RunnerFile.sessionPath(in: folder), with: [])
         if let text { try FileStore.rewrite(folder + "/runs.journal", with: Array(text.utf8)) }
         _ = try RunJournal(dataFolder: folder)
-        #expect(FileStore.exists(RunnerPaths.sessionFile(in: folder)) == isKept)
+        #expect(FileStore.exists(RunnerFile.sessionPath(in: folder)) == isKept)
     }
 }

@@ -4,7 +4,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Keeps ``RunnerPaths/logFailureFile(in:)`` in place while a kind of call fails or hangs.
+/// Keeps ``RunnerFile/logFailure`` in place while a kind of call fails or hangs.
 ///
 /// A failure is reported well before ``RunLog/threshold`` runs out and a log is given up.
 struct LogStoreHealth {
@@ -16,7 +16,7 @@ struct LogStoreHealth {
     fileprivate var isCheckScheduled = false
 
     init(dataFolder: String, log: DaemonLog) {
-        file = RunnerPaths.logFailureFile(in: dataFolder)
+        file = RunnerFile.logFailure.path(in: dataFolder)
         self.log = log
         FileStore.discard(file)
     }

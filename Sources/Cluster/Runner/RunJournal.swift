@@ -72,7 +72,7 @@ package final class RunJournal {
         let path = dataFolder + "/runs.journal"
         // A node that resumes its session gives back the runs missing from the journal. So it must
         // not resume if the journal may have lost a run.
-        let session = RunnerPaths.sessionFile(in: dataFolder)
+        let session = RunnerFile.sessionPath(in: dataFolder)
         if !FileStore.exists(path) { try FileStore.remove(session) }
         file = try LineJournal(path: path)
         entries = Self.entries(in: try file.lines())

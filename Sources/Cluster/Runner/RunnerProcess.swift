@@ -18,14 +18,11 @@ package enum RunnerProcess {
     /// - Throws: ``SystemError`` or the log store's error, if its folder cannot be used.
     package static func run(_ settings: RunnerSettings, log: DaemonLog) async throws -> Int32 {
         try FileStore.makeFolder(settings.socketFolder, mode: 0o700)
-        let lock = try FileLock(path: RunnerPaths.lock(in: settings.dataFolder))
+        let lock = try FileLock(path: settings.path(of: .lock))
         guard try lock.tryLock() else { return 0 }
         defer { lock.unlock() }
-        try FileStore.rewrite(
-            RunnerPaths.processFile(in: settings.dataFolder),
-            with: Array("\(Machine.processID)\n".utf8)
-        )
-        try FileStore.remove(RunnerPaths.outdatedFile(in: settings.dataFolder))
+        try FileStore.rewrite(settings.path(of: .pid), with: Array("\(Machine.processID)\n".utf8))
+        try FileStore.remove(settings.path(of: .outdated))
         let stopping = StopSignals()
         let loop = EventLoop(name: "rota-runner")
         defer { loop.stop() }
@@ -94,12 +91,9 @@ package enum RunnerProcess {
                 occupancy
             )
             host.cgroups = cgroups
-            try FileStore.rewrite(
-                RunnerPaths.cgroupFile(in: settings.dataFolder),
-                with: Array("\(cgroups.path)\n".utf8)
-            )
+            try FileStore.rewrite(settings.path(of: .cgroup), with: Array("\(cgroups.path)\n".utf8))
         } catch {
-            FileStore.discard(RunnerPaths.cgroupFile(in: settings.dataFolder))
+            FileStore.discard(settings.path(of: .cgroup))
             log.info("runner.no-cgroups", ["error": "\(error)"])
         }
         return host

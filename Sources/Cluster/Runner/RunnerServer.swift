@@ -62,7 +62,10 @@ package actor RunnerServer: EventLoopActor {
                 }
             }
         }
-        let listener = try Socket.listener(in: settings.socketFolder, called: RunnerPaths.socket)
+        let listener = try Socket.listener(
+            in: settings.socketFolder,
+            called: RunnerFile.socket.rawValue
+        )
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
         scheduleExitCheck()
@@ -284,8 +287,7 @@ package actor RunnerServer: EventLoopActor {
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
-            let path = RunnerPaths.logLimitFile(in: settings.dataFolder)
-            try FileStore.rewrite(path, with: Array("\(policy.now)".utf8))
+            try FileStore.rewrite(settings.path(of: .logLimit), with: Array("\(policy.now)".utf8))
         } catch {
             newTenants.merge(policy.tenants) { $1 }
             log.warning("prune.failed", ["error": "\(error)"])
@@ -317,7 +319,7 @@ package actor RunnerServer: EventLoopActor {
         isOutdated = true
         log.info("runner.outdated")
         do {
-            try FileStore.rewrite(RunnerPaths.outdatedFile(in: settings.dataFolder), with: [])
+            try FileStore.rewrite(settings.path(of: .outdated), with: [])
         } catch {
             log.warning("runner.outdated-not-noted", ["error": "\(error)"])
         }

@@ -26,9 +26,8 @@ package struct RunnerSettings: Sendable {
     var logStore: LogStoreURL {
         get throws(LogError) {
             if let service { return service.logStore ?? .local(in: dataFolder) }
-            let path = RunnerPaths.logStoreFile(in: dataFolder)
             let bytes: [UInt8]?
-            do { bytes = try FileStore.readIfPresent(path) } catch {
+            do { bytes = try FileStore.readIfPresent(path(of: .logStore)) } catch {
                 throw .unavailable("\(error)")
             }
             guard let bytes, !bytes.isEmpty else { return .local(in: dataFolder) }
@@ -41,12 +40,9 @@ package struct RunnerSettings: Sendable {
         let text = try logStore.text
         if let service { return FileSetting(text, path: service.logStorePath) }
         // Nodes of older releases write no such file.
-        let source = try FileStore.readIfPresent(RunnerPaths.logStoreSourceFile(in: dataFolder))
-        let path = String(decoding: source ?? [], as: UTF8.self)
-        return FileSetting(
-            text,
-            path: path.isEmpty ? RunnerPaths.logStoreFile(in: dataFolder) : path
-        )
+        let source = try FileStore.readIfPresent(path(of: .logStoreSource))
+        let file = String(decoding: source ?? [], as: UTF8.self)
+        return FileSetting(text, path: file.isEmpty ? path(of: .logStore) : file)
     }
 
     /// Whether a runner started now would have a different program or settings.
@@ -54,13 +50,15 @@ package struct RunnerSettings: Sendable {
         get throws(SystemError) {
             if let service { return service.isOutdated() }
             // Nodes of older releases write no such file.
-            let wanted = try FileStore.readIfPresent(RunnerPaths.hostFile(in: dataFolder))
+            let wanted = try FileStore.readIfPresent(path(of: .host))
             return wanted.map { $0 != host.fileBytes } ?? false
         }
     }
 
+    func path(of file: RunnerFile) -> String { file.path(in: dataFolder) }
+
     /// The folder with the runner's socket and status files.
-    var socketFolder: String { RunnerPaths.folder(in: dataFolder) }
+    var socketFolder: String { RunnerFile.folder(in: dataFolder) }
 }
 
 /// The additional settings of a runner that systemd starts in its own unit.
@@ -118,7 +116,7 @@ package struct RunnerHost: Equatable, Sendable {
         return words
     }
 
-    /// What a node writes into ``RunnerPaths/hostFile(in:)``.
+    /// What a node writes into ``RunnerFile/host``.
     package var fileBytes: [UInt8] { arguments.flatMap { Array($0.utf8) + [0] } }
 
     /// Reads the current rule from its file.
@@ -140,53 +138,33 @@ package struct RunnerHost: Equatable, Sendable {
     }
 }
 
-/// The paths that a node and its runner share.
-package enum RunnerPaths {
-    package static let socket = "door"
+/// A file in the folder that a node shares with its runner.
+package enum RunnerFile: String {
+    case socket = "door"
+    case lock
+    /// The runner's pid, for operators and for tools that must stop it.
+    case pid
+    /// The parent of the runs' cgroups, for operators and cleanup tools.
+    case cgroup
+    /// The log store's error, which exists only while the failure lasts.
+    case logFailure = "log-failure"
+    /// The time at which `log-limit` last removed logs.
+    case logLimit = "log-limit-reached"
+    /// A marker that exists while an outdated runner waits to become idle.
+    case outdated
+    /// The task settings of the most recently started node.
+    case host
+    /// The node's log store URL, which may contain a password.
+    case logStore = "log-store"
+    /// The path of the node's `log-store-file`; empty if it has none.
+    case logStoreSource = "log-store-source"
 
     package static func folder(in dataFolder: String) -> String { dataFolder + "/runner" }
-    /// The file with the runner's pid, for operators and for tools that must stop it.
-    static func processFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/pid"
+
+    /// The file beside that folder that names the session which the node resumes after a restart.
+    package static func sessionPath(in dataFolder: String) -> String { dataFolder + "/session" }
+
+    package func path(in dataFolder: String) -> String {
+        Self.folder(in: dataFolder) + "/" + rawValue
     }
-
-    /// The file that names the parent of the runs' cgroups, for operators and cleanup tools.
-    package static func cgroupFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/cgroup"
-    }
-
-    /// The file that names the session which the node resumes after a restart.
-    package static func sessionFile(in dataFolder: String) -> String { dataFolder + "/session" }
-
-    /// The file with the log store's error, which exists only while the failure lasts.
-    package static func logFailureFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/log-failure"
-    }
-
-    /// The file with the time at which `log-limit` last removed logs.
-    package static func logLimitFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/log-limit-reached"
-    }
-
-    /// A marker file that exists while an outdated runner waits to become idle.
-    package static func outdatedFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/outdated"
-    }
-
-    /// The file with the task settings of the most recently started node.
-    package static func hostFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/host"
-    }
-
-    /// The file with the node's log store URL, which may contain a password.
-    package static func logStoreFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/log-store"
-    }
-
-    /// Holds the path of the node's `log-store-file`, and is empty if it has none.
-    package static func logStoreSourceFile(in dataFolder: String) -> String {
-        folder(in: dataFolder) + "/log-store-source"
-    }
-
-    static func lock(in dataFolder: String) -> String { folder(in: dataFolder) + "/lock" }
 }

@@ -406,8 +406,8 @@ package actor RunnerConnection: EventLoopActor {
     private func connect() {
         guard channel == nil, !isClosed else { return }
         do throws(SystemError) {
-            let folder = RunnerPaths.folder(in: dataFolder)
-            let socket = try Socket.connected(to: RunnerPaths.socket, in: folder)
+            let folder = RunnerFile.folder(in: dataFolder)
+            let socket = try Socket.connected(to: RunnerFile.socket.rawValue, in: folder)
             startHandshake(LineChannel(socket, on: loop))
         } catch {
             failures += 1

@@ -15,7 +15,7 @@ struct SessionFile {
     private let path: String
 
     init(dataFolder: String) {
-        path = RunnerPaths.sessionFile(in: dataFolder)
+        path = RunnerFile.sessionPath(in: dataFolder)
     }
 
     /// Whether a session file exists, as left by a previous process.
