@@ -14,7 +14,7 @@ extension NodeContext {
                 await forgottenRuns.watch(every: Self.forgottenInterval, under: monitor)
             }
             if let former { group.addTask { await forgottenRuns.close(of: former) } }
-            if let former { await sessions.run(resuming: former) } else { await sessions.run() }
+            await sessions.run(resuming: former)
             group.cancelAll()
         }
     }
@@ -63,19 +63,21 @@ extension NodeContext {
         return nil
     }
 
-    /// Saves a session for the next process, and has the runner hold it so it is not presumed dead.
+    /// Saves each session for the next process, and has the runner hold it so it seems alive.
     ///
     /// Failures are retried at the next renewal.
-    func saveSession(_ session: SessionID) async {
+    func saveSessions() async {
         let file = SessionFile(dataFolder: settings.member.dataFolder)
-        guard savedSession.last != session || !file.exists else { return }
-        do {
-            let identity = try await store.identify()
-            try file.write(session, at: identity.id)
-            savedSession.record(session)
-        } catch {
-            log.warning("session.unnoted", ["error": "\(error)"])
+        var saved: SessionID?
+        await saveSessionTask.run { session in
+            guard saved != session || !file.exists else { return }
+            do {
+                try file.write(session, at: await store.identify().id)
+                saved = session
+            } catch {
+                log.warning("session.unnoted", ["error": "\(error)"])
+            }
+            await runner.hold(await store.holdFile(of: session))
         }
-        await runner.hold(await store.holdFile(of: session))
     }
 }

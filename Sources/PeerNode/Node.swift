@@ -119,32 +119,18 @@ package struct Node: Sendable {
 
 extension NodeContext {
     var follower: JobListFollower {
-        JobListFollower(
-            replica: replica,
-            feed: feed,
-            consumer: dispatcher,
-            me: settings.member.name,
-            log: log
-        )
+        JobListFollower(replica: replica, feed: feed, consumer: dispatcher, me: name, log: log)
     }
 
     var watch: StoreWatch {
-        let context = self
-        return StoreWatch(
-            store: store,
-            tailer: tailer,
-            replica: replica,
-            isTailer: {
-                TailerChoice.includes(
-                    context.settings.member.name,
-                    among: context.gossip.members.filter { $0.state == .alive }.map(\.name)
-                )
-            }
-        ) { update in
-            switch update {
-            case .triggers: context.triggerWatch.refresh()
-            case .kills: await context.sessions.renewNow()
-            case .stale(let isStale): await context.recordStale(isStale)
+        let isTailer: @Sendable () -> Bool = {
+            TailerChoice.includes(name, among: members.filter { $0.state == .alive }.map(\.name))
+        }
+        return StoreWatch(store: store, tailer: tailer, replica: replica, isTailer: isTailer) {
+            switch $0 {
+            case .triggers: triggerWatch.refresh()
+            case .kills: await sessions.renewNow()
+            case .stale(let isStale): await recordStale(isStale)
             }
         }
     }
@@ -156,7 +142,7 @@ extension NodeContext {
     func routeEvents() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
-            group.addTask { await saveSessionTask.run { await saveSession($0) } }
+            group.addTask { await saveSessions() }
             group.addTask { await listTask.run { _ = await tailer.catchUp() } }
             // Most consumers run on the loop.
             await loop.run { for await item in eventQueue { await route(item) } }

@@ -24,30 +24,48 @@ extension NodeContext {
         server: MemberServer,
         log: DaemonLog
     ) async throws -> NodeContext {
-        let address = server.address
-        let loop = EventLoop(name: "rota-node")
-        let eventQueue = Mailbox<NodeEvent>()
+        try await NodeBuilder(settings: settings, address: server.address, log: log).build(
+            for: server
+        )
+    }
+}
+
+/// Creates a node's components from what they all share.
+private struct NodeBuilder {
+    let settings: NodeSettings
+    let address: String
+    let log: DaemonLog
+    let loop = EventLoop(name: "rota-node")
+    let eventQueue = Mailbox<NodeEvent>()
+
+    func build(for server: MemberServer) async throws -> NodeContext {
         let tenants = TenantWatch(settings.host)
-        let plan = plan(settings, address: address, offering: tenants.capabilities)
+        let tags = settings.ownTags(offering: tenants.capabilities)
+        let plan = MemberServices.Plan(
+            settings.member,
+            role: .node,
+            httpAddress: address,
+            tags: tags
+        )
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             eventQueue.post(.gossip($0))
         }
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
-        let logs = try openLogs(settings)
+        let logs = try openLogs()
         let client = MemberClient(certificates: server.certificates) {
             services.keys.keys.memberToken
         }
-        let (copies, copier) = openCopies(settings, logs, gossip, client, log)
-        let runner = runnerConnection(settings, address, tenants, loop, eventQueue, log)
+        let (copies, copier) = openCopies(logs, gossip, client)
+        let runner = runnerConnection(tenants)
         let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
-        let completions = completions(store, runner, spans, loop, eventQueue, log)
+        let completions = completions(store, runner, spans)
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let operations = Operations(services, zones: zones, clock: EditClock(gossip))
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps.registry) {
             eventQueue.post(.apps)
         }
-        let dispatcher = dispatcher(settings, services, operations, loop, log) { update in
+        let dispatcher = dispatcher(services, operations) { update in
             // Completions bypass the event queue, where a stopping node would miss them.
             if case .finish(let end) = update { return completions.assumeIsolated { $0.add(end) } }
             guard case .start(let order) = update else {
@@ -74,8 +92,7 @@ extension NodeContext {
             spans: spans,
             dispatcher: dispatcher,
             zones: zones,
-            sessions: sessionManager(settings, address, loop, store, eventQueue, log),
-            counters: RunCounters(),
+            sessions: sessionManager(store),
             eventQueue: eventQueue,
             client: client,
             broker: broker,
@@ -85,13 +102,10 @@ extension NodeContext {
         )
     }
 
-    private static func completions(
+    private func completions(
         _ store: any LeaseStore,
         _ runner: RunnerConnection,
-        _ spans: SpanExporter?,
-        _ loop: EventLoop,
-        _ eventQueue: Mailbox<NodeEvent>,
-        _ log: DaemonLog
+        _ spans: SpanExporter?
     ) -> Completions {
         Completions(
             loop: loop,
@@ -108,30 +122,18 @@ extension NodeContext {
         )
     }
 
-    private static func runnerConnection(
-        _ settings: NodeSettings,
-        _ address: String,
-        _ tenants: TenantWatch,
-        _ loop: EventLoop,
-        _ eventQueue: Mailbox<NodeEvent>,
-        _ log: DaemonLog
-    ) -> RunnerConnection {
-        var runner = RunnerSettings(
-            name: settings.member.name,
-            dataFolder: settings.member.dataFolder
-        )
-        runner.host = settings.host
-        let arguments = RunnerCommand.arguments(runner, log: log)
-        var demands = RunnerConnection.Requirements()
-        demands.ruleFile = settings.host.ruleFile
-        demands.isolatesTenants = { tenants.mayRequireIsolation }
-        demands.replacesOlderRelease = settings.startsRunner
+    private func runnerConnection(_ tenants: TenantWatch) -> RunnerConnection {
+        let arguments = RunnerCommand.arguments(for: settings, log: log)
+        var requirements = RunnerConnection.Requirements()
+        requirements.ruleFile = settings.host.ruleFile
+        requirements.isolatesTenants = { tenants.mayRequireIsolation }
+        requirements.replacesOlderRelease = settings.startsRunner
         return RunnerConnection(
             loop: loop,
             dataFolder: settings.member.dataFolder,
             address: settings.member.tls == nil ? address : "https://" + address,
             log: log,
-            requirements: demands,
+            requirements: requirements,
             launch: { ended throws(SystemError) in
                 guard settings.startsRunner else { return nil }
                 return try DetachedProcess(arguments: arguments, on: loop, ended: ended)
@@ -140,14 +142,7 @@ extension NodeContext {
         )
     }
 
-    private static func sessionManager(
-        _ settings: NodeSettings,
-        _ address: String,
-        _ loop: EventLoop,
-        _ store: any LeaseStore,
-        _ eventQueue: Mailbox<NodeEvent>,
-        _ log: DaemonLog
-    ) -> SessionManager {
+    private func sessionManager(_ store: any LeaseStore) -> SessionManager {
         SessionManager(
             loop: loop,
             store: store,
@@ -165,7 +160,7 @@ extension NodeContext {
 
     /// Opens the logs for reading, and writes the files that give the runner its log store and host
     /// settings.
-    private static func openLogs(_ settings: NodeSettings) throws -> any LogReader {
+    private func openLogs() throws -> any LogReader {
         let folder = RunnerFile.folder(in: settings.member.dataFolder)
         try FileStore.makeFolder(folder, mode: 0o700)
         func writePrivate(_ text: String?, to file: RunnerFile) throws {
@@ -184,12 +179,10 @@ extension NodeContext {
 
     /// Opens the storage for other nodes' log copies and the copier for this node's; both are `nil`
     /// if all nodes share one log store.
-    private static func openCopies(
-        _ settings: NodeSettings,
+    private func openCopies(
         _ logs: any LogReader,
         _ gossip: GossipDriver,
-        _ client: MemberClient,
-        _ log: DaemonLog
+        _ client: MemberClient
     ) -> (LogCopies?, LogCopier?) {
         if case .postgres = settings.logStore { return (nil, nil) }
         let me = settings.member.name
@@ -213,25 +206,9 @@ extension NodeContext {
         }
     }
 
-    private static func plan(
-        _ settings: NodeSettings,
-        address: String,
-        offering capabilities: HostCapabilities
-    ) -> MemberServices.Plan {
-        MemberServices.Plan(
-            settings.member,
-            role: .node,
-            httpAddress: address,
-            tags: settings.ownTags(offering: capabilities)
-        )
-    }
-
-    private static func dispatcher(
-        _ settings: NodeSettings,
+    private func dispatcher(
         _ services: MemberServices,
         _ operations: Operations,
-        _ loop: EventLoop,
-        _ log: DaemonLog,
         notify: @escaping @Sendable (Dispatcher.Update) -> Void
     ) -> Dispatcher {
         let me = settings.member.name
@@ -254,7 +231,7 @@ extension NodeContext {
             ),
             log: log,
             definitions: {
-                var jobs = await definitions(of: $0, in: services.replica, log)
+                var jobs = await definitions(of: $0, in: services.replica)
                 do throws(StoreError) { try await addStoreOnlyNodes(to: &jobs, services) } catch {
                     // Jobs with `shards: nodes` are retried later, so that they do not delay the
                     // others.
@@ -271,7 +248,7 @@ extension NodeContext {
         )
     }
 
-    private static func addStoreOnlyNodes(
+    private func addStoreOnlyNodes(
         to jobs: inout [UID: JobDefinition],
         _ services: MemberServices
     ) async throws(StoreError) {
@@ -288,11 +265,7 @@ extension NodeContext {
     }
 
     /// Returns the readable definitions of these jobs, and logs the failures.
-    private static func definitions(
-        of uids: [UID],
-        in replica: Replica,
-        _ log: DaemonLog
-    ) async -> [UID: JobDefinition] {
+    private func definitions(of uids: [UID], in replica: Replica) async -> [UID: JobDefinition] {
         do throws(ReplicaError) {
             let found = try await replica.definitions(of: uids)
             return found.compactMapValues { result -> JobDefinition? in

@@ -34,7 +34,7 @@ struct NodeContext: Sendable {
     /// The time zone data that schedules are evaluated with.
     let zones: ZoneCatalog
     let sessions: SessionManager
-    let counters: RunCounters
+    let counters = RunCounters()
     let eventQueue: Mailbox<NodeEvent>
     let client: MemberClient
     let broker: WorkerBroker
@@ -46,7 +46,6 @@ struct NodeContext: Sendable {
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = PendingSends()
     let notifierWakeUp = NotifierWakeUp()
-    let savedSession = SavedSession()
     let triggerWatch = TriggerWatch()
     let saveSessionTask = CoalescingTask<SessionID>()
     let listTask = CoalescingTask<Void>()
@@ -70,22 +69,17 @@ struct NodeContext: Sendable {
         )
     }
 
-    /// One readiness check.
-    struct Check: Sendable {
-        let name: String
-        let isPassing: Bool
-    }
-
-    func checks() async -> [Check] {
+    /// Runs the readiness checks.
+    func checks() async -> [(name: String, isPassing: Bool)] {
         let trusted = await dispatcher.isTrusted
         return [
-            Check(name: "session", isPassing: trusted),
-            Check(name: "clock", isPassing: !health.conditions.isClockSkewed),
-            Check(name: "list-fresh", isPassing: !health.conditions.isStale),
-            Check(name: "runner", isPassing: !health.conditions.isRunnerUnresponsive),
-            Check(name: "disk", isPassing: !health.conditions.isDiskFull),
-            Check(name: "list", isPassing: await replica.position().revision > .zero),
-            Check(name: "tzdata", isPassing: ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),
+            ("session", trusted),
+            ("clock", !health.conditions.isClockSkewed),
+            ("list-fresh", !health.conditions.isStale),
+            ("runner", !health.conditions.isRunnerUnresponsive),
+            ("disk", !health.conditions.isDiskFull),
+            ("list", await replica.position().revision > .zero),
+            ("tzdata", ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),
         ]
     }
 

@@ -39,10 +39,10 @@ enum RunnerCommand {
     )
 
     /// The command line of a runner.
-    static func arguments(_ settings: RunnerSettings, log: DaemonLog) -> [String] {
+    static func arguments(for settings: NodeSettings, log: DaemonLog) -> [String] {
         [
-            "rota-node", name, "--name", settings.name.text, "--data", settings.dataFolder,
-            "--log-level", "\(log.minimumLevel)",
+            "rota-node", name, "--name", settings.member.name.text,
+            "--data", settings.member.dataFolder, "--log-level", "\(log.minimumLevel)",
         ] + settings.host.arguments
     }
 

@@ -4,7 +4,6 @@ internal import Documents
 internal import LockLease
 internal import Platform
 internal import Runner
-internal import Synchronization
 internal import Vocabulary
 
 /// The file in a node's data folder that records its session.
@@ -12,11 +11,9 @@ internal import Vocabulary
 /// A session is resumed only on the same boot of the same machine, with the same store, and once
 /// the process that held it is gone, so a copy of the folder elsewhere resumes nothing.
 struct SessionFile {
-    private let path: String
+    let dataFolder: String
 
-    init(dataFolder: String) {
-        path = RunnerFile.sessionPath(in: dataFolder)
-    }
+    private var path: String { RunnerFile.sessionPath(in: dataFolder) }
 
     /// Whether a session file exists, as left by a previous process.
     var exists: Bool { FileStore.exists(path) }
@@ -48,16 +45,5 @@ struct SessionFile {
         let holder = ProcessTable.entry(of: Int32(truncatingIfNeeded: processID))
         let isGone = holder.map { $0.isZombie || $0.startTime != UInt64(clamping: startTime) }
         return isGone ?? true ? SessionID(session) : nil
-    }
-}
-
-/// The session that was last saved, so that each is written only once.
-final class SavedSession: Sendable {
-    private let session = Mutex<SessionID?>(nil)
-
-    var last: SessionID? { session.withLock(\.self) }
-
-    func record(_ session: SessionID) {
-        self.session.withLock { $0 = session }
     }
 }
