@@ -84,7 +84,7 @@ extension NodeContext {
             candidates[me].tags.merge(await broker.tags.all) { $1 }
             tenants.capabilities.writeTags(&candidates[me].tags)
         }
-        await dispatcher.updateMembers(candidates)
+        await dispatcher.update(.members(candidates))
     }
 
     /// Records and publishes whether the local replica is stale.
@@ -170,7 +170,7 @@ extension NodeContext {
         do throws(SystemError) {
             defer { FileStore.discard(path) }
             try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
-            await dispatcher.updateDisk(isWritable: true)
+            await dispatcher.handle(.disk(isWritable: true))
         } catch {
             log.debug("disk.unwritable", ["error": "\(error)"])
         }
@@ -182,7 +182,7 @@ extension NodeContext {
         let change = watch.renewal(found: ZoneInfoFiles.version, at: SystemClock.monotonic)
         guard let release = change else { return }
         zones.reset(to: release)
-        await dispatcher.renewZones()
+        await dispatcher.update(.zonesRenewed)
         await gossip.setZoneData(release, missing: zones.missing)
         log.info("tzdata.renewed", ["from": former, "to": release])
     }
@@ -194,7 +194,7 @@ extension NodeContext {
         if !missing.isEmpty, watch.isCheckDue(at: SystemClock.monotonic),
             missing.contains(where: { zones.rules(named: $0) != nil })
         {
-            await dispatcher.renewZones()
+            await dispatcher.update(.zonesRenewed)
             missing = zones.missing
         }
         for zone in watch.newlyMissing(among: missing) {

@@ -17,7 +17,7 @@ extension NodeContext {
         var rest: Duration { max(.zero, SystemClock.monotonic.duration(to: end)) }
         log.info("node.stopping")
         ServiceManager.reportStopping(within: grace + .seconds(75))
-        await dispatcher.beginStop()
+        await dispatcher.handle(.stopping)
         await publishStatus()
         await wait(atMost: rest) { await !dispatcher.isClaiming }
         await runner.stop(grace: rest)

@@ -160,12 +160,12 @@ extension NodeContext {
             await updateCandidates(gossip.members)
         case .failuresPosted: await wakeNotifier()
         case .timersEnded(let job, let hint):
-            await dispatcher.handleTimers(.recorded(job))
+            await dispatcher.handle(.timers(.recorded(job)))
             if let hint { await gossip.send(.timers(hint), to: nil) }
         case .session(let update): await route(update)
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
-            await dispatcher.adopt(orders)
+            await dispatcher.handle(.adopted(orders))
         case .runner(.messages(let messages, let order)): send(messages, of: order)
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.report(let report)):
@@ -180,16 +180,8 @@ extension NodeContext {
 
     private func route(_ update: Dispatcher.Update) async {
         switch update {
-        case .settle(let notes):
-            await gossip.send(
-                .settled(notes.map { SettledShard(shard: $0.shard, through: $0.through) }),
-                to: nil
-            )
-        case .pass(let notes):
-            await gossip.send(
-                .passed(notes.map { SettledShard(shard: $0.shard, through: $0.through) }),
-                to: nil
-            )
+        case .settle(let notes): await gossip.send(.settled(notes.map(\.gossiped)), to: nil)
+        case .pass(let notes): await gossip.send(.passed(notes.map(\.gossiped)), to: nil)
         case .placement(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
         case .finish(let item): await completions.add(item)
         case .triggered:
@@ -209,24 +201,19 @@ extension NodeContext {
         case .signal(.kill(let order), from: _):
             await runner.kill(order)
         case .signal(.settled(let shards), from: _):
-            await dispatcher.recordSettled(
-                shards.map { SettledNote(shard: $0.shard, through: $0.through) }
-            )
+            await dispatcher.update(.settled(shards.map(\.note)))
         case .signal(.passed(let shards), from: let name):
-            await dispatcher.recordPassed(
-                shards.map { SettledNote(shard: $0.shard, through: $0.through) },
-                by: name
-            )
-        case .signal(.ran(let lastNodes), from: _): await dispatcher.recordLastNodes(lastNodes)
+            await dispatcher.update(.passed(shards.map(\.note), by: name))
+        case .signal(.ran(let lastNodes), from: _): await dispatcher.update(.ran(lastNodes))
         case .signal(.triggers, from: _): triggerWatch.refresh()
         case .signal(.notifier, from: _): notifierWakeUp.signal()
-        case .signal(.timers(let hint), from: _): await dispatcher.handleTimers(.hint(hint))
+        case .signal(.timers(let hint), from: _): await dispatcher.handle(.timers(.hint(hint)))
         }
     }
 
     private func watchTriggers() async {
         await triggerWatch.run(polling: store, on: loop, log: log) {
-            await dispatcher.updateTriggers($0, waiting: $1)
+            await dispatcher.handle(.triggers($0, waiting: $1))
         }
     }
 
@@ -234,7 +221,7 @@ extension NodeContext {
         switch update {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))
-            await dispatcher.updateTrust(session, until: until)
+            await dispatcher.handle(.trusted(session, until: until))
             if let session { saveSessionTask.request(session) }
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
@@ -255,4 +242,12 @@ extension NodeContext {
         guard let session, let until else { return nil }
         return SessionTrust(session: session, until: until, term: settings.session.term)
     }
+}
+
+extension SettledNote {
+    fileprivate var gossiped: SettledShard { SettledShard(shard: shard, through: through) }
+}
+
+extension SettledShard {
+    fileprivate var note: SettledNote { SettledNote(shard: shard, through: through) }
 }

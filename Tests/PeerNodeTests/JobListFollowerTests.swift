@@ -5,13 +5,14 @@ import Foundation
 import JobList
 import LockLease
 import Manifests
-import PeerNode
 import Platform
 import Scheduler
 import StoreOpening
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import PeerNode
 
 @Suite struct ListFollowerTests {
     private let folder: String
@@ -210,6 +211,18 @@ private actor Holder: JobListConsumer {
     /// Those that were told of as the whole list's.
     private(set) var loadedCalendars: [String] = []
     private var found: Set<String> = []
+
+    func update(_ event: SchedulerEvent) {
+        switch event {
+        case .load(let page): load(page)
+        case .loadCalendars(let calendars): load(calendars)
+        case .calendars(let entries): putCalendars(entries)
+        case .calendarsRemoved(let names): removeCalendars(names)
+        case .put(let entries): put(entries)
+        case .removed(let uids): removeJobs(uids)
+        default: Issue.record("a follower sent \(event)")
+        }
+    }
 
     func load(_ calendars: [CalendarEntry]) {
         told.calendars.formUnion(calendars.map(\.name.name))

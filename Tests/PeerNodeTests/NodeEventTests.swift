@@ -110,7 +110,7 @@ import Vocabulary
         let parts = try await parts()
         defer { parts.loop.stop() }
         let order = RunOrder.order(.shell(ShellTask(command: "true")))
-        await parts.dispatcher.adopt([order])
+        await parts.dispatcher.handle(.adopted([order]))
         await parts.dispatcher.recordEnd(RunReport(order.grant, .succeeded, nil, .unexplained))
         try await requireEventually { await parts.dispatcher.status.openRuns == 0 }
         #expect(await parts.completions.has(order.grant.run))

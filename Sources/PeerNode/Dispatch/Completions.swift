@@ -16,11 +16,6 @@ package actor Completions {
         /// The timer that started the run, if any.
         package var timer: (job: UID, key: TimerKey)?
 
-        package init(session: SessionID, completion: Completion) {
-            self.session = session
-            self.completion = completion
-        }
-
         /// Whether other runs may start once this is recorded.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
 

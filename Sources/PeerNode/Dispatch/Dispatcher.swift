@@ -46,7 +46,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     private let notify: @Sendable (Update) -> Void
     private var machine: DispatchMachine
     private var wakeUpTimer = WakeUpTimer()
-    private var claims = ClaimCounts()
+    private(set) var claimCounts = ClaimCounts()
     private var ends = CompletionBatch()
     private let work = Mailbox<Work>()
 
@@ -86,70 +86,13 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     // MARK: What the node learns
 
-    package func put(_ entries: [JobEntry]) {
-        handle(.scheduler(.put(entries)))
-    }
-
-    package func load(_ page: JobPage) {
-        handle(.scheduler(.load(page)))
-    }
-
-    /// Recomputes schedules with the current time zone data.
-    package func renewZones() {
-        handle(.scheduler(.zonesRenewed))
-    }
-
-    package func removeJobs(_ uids: [UID]) {
-        handle(.scheduler(.removed(uids)))
-    }
-
-    package func load(_ calendars: [CalendarEntry]) {
-        handle(.scheduler(.loadCalendars(calendars)))
-    }
-
-    package func putCalendars(_ entries: [CalendarEntry]) {
-        handle(.scheduler(.calendars(entries)))
-    }
-
-    package func removeCalendars(_ names: [ObjectKey]) {
-        handle(.scheduler(.calendarsRemoved(names)))
+    package func update(_ event: SchedulerEvent) {
+        handle(.scheduler(event))
     }
 
     package func removeCalendars(allBut kept: Set<ObjectKey>) {
         let gone = machine.calendarNames.subtracting(kept)
         if !gone.isEmpty { handle(.scheduler(.calendarsRemoved(gone.sorted()))) }
-    }
-
-    package func updateMembers(_ candidates: [Candidate]) {
-        handle(.scheduler(.members(candidates)))
-    }
-
-    package func updateTrust(_ session: SessionID?, until: MonotonicInstant?) {
-        handle(.trusted(session, until: until))
-    }
-
-    func updateWorkers(_ slots: [WorkerSlots]) {
-        handle(.scheduler(.workers(slots)))
-    }
-
-    package func updateTriggers(_ triggers: [Trigger], waiting: [UID: Int]) {
-        handle(.triggers(triggers, waiting: waiting))
-    }
-
-    package func recordSettled(_ notes: [SettledNote]) {
-        handle(.scheduler(.settled(notes)))
-    }
-
-    package func recordPassed(_ notes: [SettledNote], by node: NodeName) {
-        handle(.scheduler(.passed(notes, by: node)))
-    }
-
-    package func recordLastNodes(_ lastNodes: [LastNode]) {
-        handle(.scheduler(.ran(lastNodes)))
-    }
-
-    package func handleTimers(_ event: TimerEvent) {
-        handle(.timers(event))
     }
 
     /// Stops or resumes claiming; active runs continue.
@@ -160,24 +103,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// Whether the disk is writable, which this node requires to claim runs.
     var isDiskWritable: Bool { machine.isDiskWritable }
 
-    func updateDisk(isWritable: Bool) {
-        handle(.disk(isWritable: isWritable))
-    }
-
     var acceptsRuns: Bool { machine.acceptsRuns }
 
     func updateRunner(isOutdated: Bool) {
         if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }
-    }
-
-    /// Stops claiming for good.
-    func beginStop() {
-        handle(.stopping)
-    }
-
-    /// Adopts the previous process's runs that are still active or about to report their ends.
-    package func adopt(_ orders: [RunOrder]) {
-        handle(.adopted(orders))
     }
 
     /// Handles a local run's end: forwards its completion and frees its slot, batched with others.
@@ -229,8 +158,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     /// The scheduler's current status.
     package var scheduling: SchedulerStatus { machine.scheduling }
-    /// The counts of this node's claims and their outcomes.
-    package var claimCounts: ClaimCounts { claims }
 
     // MARK: The machine
 
@@ -238,7 +165,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic)
     }
 
-    private func handle(_ event: DispatchMachine.Event) {
+    /// Passes `event` to the machine, and performs the resulting actions.
+    package func handle(_ event: DispatchMachine.Event) {
         perform(machine.handle(event, at: now))
     }
 
@@ -257,9 +185,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
                 let completion = run.completion(chance: .random(in: 0..<1))
-                var item = Completions.Item(session: run.session, completion: completion)
-                item.timer = run.timer.map { (run.report.key.job, $0) }
-                notify(.finish(item))
+                let timer = run.timer.map { (job: run.report.key.job, key: $0) }
+                notify(.finish(.init(session: run.session, completion: completion, timer: timer)))
             case .timers(let action): perform(action)
             case .readCursors(let uids): work.post(.readCursors(uids))
             case .readLastNodes(let uids): work.post(.readLastNodes(uids))
@@ -279,14 +206,11 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case .audit(let job, let through): work.post(.audit(job, through: through))
         case .kill(let order): notify(.kill(order))
         case .close(let job, let end):
-            var item = Completions.Item(
-                session: machine.session ?? SessionID(0),
-                completion: end.completion
-            )
-            item.timer = (job, end.key)
-            notify(.finish(item))
+            let session = machine.session ?? SessionID(0)
+            let timer = (job: job, key: end.key)
+            notify(.finish(.init(session: session, completion: end.completion, timer: timer)))
         case .wake(let time):
-            schedule(at: time) { $0.handleTimers(.deadlineReached) }
+            schedule(at: time) { $0.handle(.timers(.deadlineReached)) }
         }
     }
 
@@ -337,17 +261,13 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
         case .survey(let survey): await fill(in: survey)
         case .readSummary:
-            handleTimers(.summary(await ifSuccessful { try await store.timerSummary() }))
-        case .claimTimers(let job, let claim): handleTimers(await send(claim, of: job))
+            handle(.timers(.summary(await ifSuccessful { try await store.timerSummary() })))
+        case .claimTimers(let job, let claim): handle(.timers(await send(claim, of: job)))
         case .audit(let job, let through):
-            guard
-                let running = await ifSuccessful({
-                    try await store.runningTimers(of: job, through: through)
-                })
-            else {
-                return
+            let running = await ifSuccessful {
+                try await store.runningTimers(of: job, through: through)
             }
-            handleTimers(.audited(job, running))
+            if let running { handle(.timers(.audited(job, running))) }
         }
     }
 
@@ -405,10 +325,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     private func claim(_ id: RequestID, _ items: [ClaimItem], _ session: SessionID) async {
         do throws(StoreError) {
-            claims.sent += 1
-            claims.items += items.count
+            claimCounts.sent += 1
+            claimCounts.items += items.count
             let outcomes = try await store.claimWithInputs(session, id: id, items: items)
-            claims.record(outcomes)
+            claimCounts.record(outcomes)
             handle(.claimed(id, outcomes))
             if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
                 notify(.triggered)

@@ -1,24 +1,17 @@
 // Turns the change feed into jobs for the dispatcher.
 
-package import JobList
+internal import JobList
 internal import Manifests
-package import Platform
-package import Scheduler
-package import Vocabulary
+internal import Platform
+internal import Scheduler
+internal import Vocabulary
 
 /// The receiver of the job list and its changes, implemented by the dispatcher.
-package protocol JobListConsumer: Sendable {
-    /// Loads one page of a full job list; jobs that are absent after the last page no longer exist.
-    func load(_ page: JobPage) async
-    /// Loads the calendars of a full job list, replacing even newer ones, since the history may
-    /// have been rolled back.
-    func load(_ calendars: [CalendarEntry]) async
-    func putCalendars(_ entries: [CalendarEntry]) async
-    func removeCalendars(_ names: [ObjectKey]) async
+protocol JobListConsumer: Sendable {
+    /// Applies an event about jobs or calendars.
+    func update(_ event: SchedulerEvent) async
     /// Removes every calendar that is not in `kept`.
     func removeCalendars(allBut kept: Set<ObjectKey>) async
-    func put(_ entries: [JobEntry]) async
-    func removeJobs(_ uids: [UID]) async
     /// Sets whether this node is draining, and so takes no new runs.
     func drain(_ isDraining: Bool) async
 }
@@ -27,35 +20,20 @@ package protocol JobListConsumer: Sendable {
 ///
 /// If the history at its cursor is gone, it reloads everything. Objects that are then missing were
 /// deleted meanwhile, and no change will report that.
-package struct JobListFollower: Sendable {
-    private let replica: Replica
-    private let feed: ChangeFeed
-    private let consumer: any JobListConsumer
-    private let me: NodeName
-    private let log: DaemonLog
-
-    package init(
-        replica: Replica,
-        feed: ChangeFeed,
-        consumer: any JobListConsumer,
-        me: NodeName,
-        log: DaemonLog
-    ) {
-        self.replica = replica
-        self.feed = feed
-        self.consumer = consumer
-        self.me = me
-        self.log = log
-    }
+struct JobListFollower: Sendable {
+    let replica: Replica
+    let feed: ChangeFeed
+    let consumer: any JobListConsumer
+    let me: NodeName
+    let log: DaemonLog
 
     /// Follows until the surrounding task is cancelled.
-    package func run(under monitor: ActivityMonitor) async {
-        let loader = JobListLoader(replica: replica, consumer: consumer, log: log)
+    func run(under monitor: ActivityMonitor) async {
         var cursor: FeedCursor?
         await monitor.loop("job-list", every: .zero) {
             // A load alone does not count as a success, or it would hide a feed that keeps failing.
             if cursor == nil {
-                let start = try await loader.load()
+                let start = try await load()
                 await setDrain(try await replica.record(NodeDocument.key(of: me)))
                 let filter = FeedFilter(kinds: [.calendar, .job, .node])
                 cursor = feed.cursor(since: start, filter: filter)
@@ -106,26 +84,20 @@ package struct JobListFollower: Sendable {
         }
         // Apply calendars before the jobs that refer to them.
         let gone = calendars.filter { $0.value == nil }.keys.sorted()
-        if !gone.isEmpty { await consumer.removeCalendars(gone) }
+        if !gone.isEmpty { await consumer.update(.calendarsRemoved(gone)) }
         let present = calendars.values.compactMap { $0 }.sorted { $0.name < $1.name }
-        if !present.isEmpty { await consumer.putCalendars(present) }
+        if !present.isEmpty { await consumer.update(.calendars(present)) }
         let removed = jobs.filter { $0.value == nil }.keys.sorted()
-        if !removed.isEmpty { await consumer.removeJobs(removed) }
+        if !removed.isEmpty { await consumer.update(.removed(removed)) }
         let changed = jobs.values.compactMap { $0 }.sorted { $0.name < $1.name }
-        if !changed.isEmpty { await consumer.put(changed) }
+        if !changed.isEmpty { await consumer.update(.put(changed)) }
     }
 
     /// Parses a job's record; if this release cannot, it logs that and returns `nil`, so others
     /// continue.
     private func entry(of record: ObjectRecord) -> JobEntry? {
         do {
-            return JobEntry(
-                uid: record.uid,
-                name: record.key,
-                revision: record.revision,
-                job: try JobDocument.decodeBody(record.body),
-                createdAt: record.createdAt
-            )
+            return try JobEntry(record)
         } catch {
             log.error("job.unreadable", ["job": record.key.description, "error": "\(error)"])
             return nil
@@ -139,6 +111,18 @@ package struct JobListFollower: Sendable {
         let isDraining = !record.isDeleted && NodeDocument.isDraining(record.body)
         log.info("node.drain", ["draining": "\(isDraining)"])
         await consumer.drain(isDraining)
+    }
+}
+
+extension JobEntry {
+    init(_ record: ObjectRecord) throws {
+        self.init(
+            uid: record.uid,
+            name: record.key,
+            revision: record.revision,
+            job: try JobDocument.decodeBody(record.body),
+            createdAt: record.createdAt
+        )
     }
 }
 

@@ -1,29 +1,17 @@
 // Loading of the whole job list into the scheduler's index, from the replica's columns.
 
 package import JobList
-internal import Manifests
 internal import Platform
 package import Scheduler
 internal import Vocabulary
 
-/// Reads all calendars and the columns of all jobs, and hands them to the holder.
-struct JobListLoader: Sendable {
+extension JobListFollower {
     private static let pageLimit = 20_000
-
-    private let replica: Replica
-    private let consumer: any JobListConsumer
-    private let log: DaemonLog
-
-    init(replica: Replica, consumer: any JobListConsumer, log: DaemonLog) {
-        self.replica = replica
-        self.consumer = consumer
-        self.log = log
-    }
 
     /// Loads the job list, and returns the revision from which to follow its changes.
     ///
     /// Objects from an earlier load that are no longer in the job list are removed.
-    func load() async throws(ReplicaError) -> Revision {
+    func load() async throws -> Revision {
         let began = SystemClock.monotonic
         // Changes made during the load are delivered again by the feed.
         let start = await replica.position().revision
@@ -38,7 +26,7 @@ struct JobListLoader: Sendable {
     }
 
     /// Loads all calendars, which must precede the jobs that refer to them.
-    private func loadCalendars() async throws(ReplicaError) {
+    private func loadCalendars() async throws {
         var found: Set<ObjectKey> = []
         var key: ObjectKey?
         while true {
@@ -52,14 +40,14 @@ struct JobListLoader: Sendable {
             key = last.key
             let entries = records.compactMap { CalendarEntry($0, log: log) }
             found.formUnion(entries.map(\.name))
-            await consumer.load(entries)
+            await consumer.update(.loadCalendars(entries))
         }
         await consumer.removeCalendars(allBut: found)
     }
 
-    private func loadJobs() async throws(ReplicaError) -> Int {
+    private func loadJobs() async throws -> Int {
         let counts = try await ListColumns.read(from: replica, limit: Self.pageLimit) { page in
-            await consumer.load(page)
+            await consumer.update(.load(page))
         }
         if counts.unreadable > 0 {
             log.error("jobs.unreadable", ["count": "\(counts.unreadable)"])
@@ -70,18 +58,22 @@ struct JobListLoader: Sendable {
 
 /// Reads the replica's job columns as pages for the scheduler.
 package enum ListColumns {
-    /// Passes all jobs of `replica` to `take`, in pages of up to `limit`.
+    /// Passes all jobs of `replica` to `consume`, in pages of up to `limit`.
     ///
     /// - Returns: How many were read, and how many this release cannot read.
     package static func read(
         from replica: Replica,
         limit: Int,
         _ consume: (JobPage) async -> Void
-    ) async throws(ReplicaError) -> (read: Int, unreadable: Int) {
+    ) async throws -> (read: Int, unreadable: Int) {
         var numbering = OutlineNumbering()
         var counts = (read: 0, unreadable: 0)
         var isFirst = true
-        var next = try await entries(of: replica, from: 0, limit: limit, known: []).get()
+        @Sendable func entries(from start: Int64?, known: Set<Int64>) async throws -> EntryPage? {
+            guard let start else { return nil }
+            return try await replica.entries(from: start, limit: limit, known: known)
+        }
+        var next = try await entries(from: 0, known: [])
         while let rows = next {
             var page = JobPage(
                 outlines: [],
@@ -95,44 +87,19 @@ package enum ListColumns {
             counts.read += page.rows.count + page.others.count
             // The next page is read while the scheduler takes this one.
             let known = numbering.known
-            async let nextPage = entries(of: replica, from: rows.next, limit: limit, known: known)
+            async let nextPage = entries(from: rows.next, known: known)
             await consume(page)
-            next = try await nextPage.get()
+            next = try await nextPage
             isFirst = false
         }
         return counts
     }
 
-    private static func entries(
-        of replica: Replica,
-        from start: Int64?,
-        limit: Int,
-        known: Set<Int64>
-    ) async -> Result<EntryPage?, ReplicaError> {
-        guard let start else { return .success(nil) }
-        do throws(ReplicaError) {
-            return .success(try await replica.entries(from: start, limit: limit, known: known))
-        } catch { return .failure(error) }
-    }
-
-    private static func others(
-        _ uids: [UID],
-        in replica: Replica
-    ) async throws(ReplicaError) -> [JobEntry] {
+    private static func others(_ uids: [UID], in replica: Replica) async throws -> [JobEntry] {
         var entries: [JobEntry] = []
         for uid in uids {
-            guard let record = try await replica.record(uid: uid),
-                let job = ifValid({ try JobDocument.decodeBody(record.body) })
-            else { continue }
-            entries.append(
-                JobEntry(
-                    uid: uid,
-                    name: record.key,
-                    revision: record.revision,
-                    job: job,
-                    createdAt: record.createdAt
-                )
-            )
+            guard let record = try await replica.record(uid: uid) else { continue }
+            if let entry = ifValid({ try JobEntry(record) }) { entries.append(entry) }
         }
         return entries
     }

@@ -17,15 +17,6 @@ package actor SessionManager: EventLoopActor {
         case nameInUse(StoreError)
     }
 
-    private enum Work: Sendable {
-        case open
-        case resume(SessionID)
-        case renew(SessionID)
-        case observe
-        case expire(SessionID, Beat)
-        case takeOver(SessionID, endedFor: Duration)
-    }
-
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let identity: NodeIdentity
@@ -34,7 +25,7 @@ package actor SessionManager: EventLoopActor {
     private let notify: @Sendable (Update) -> Void
     private var machine: SessionMachine
     private var session: SessionID?
-    private let work = Mailbox<Work>()
+    private let work = Mailbox<SessionMachine.Action>()
 
     package init(
         loop: EventLoop,
@@ -90,12 +81,7 @@ package actor SessionManager: EventLoopActor {
     private func handle(_ event: SessionMachine.Event) {
         for action in machine.handle(event, at: SystemClock.monotonic) {
             switch action {
-            case .open: work.post(.open)
-            case .resume(let session): work.post(.resume(session))
-            case .renew(let session): work.post(.renew(session))
-            case .observe: work.post(.observe)
-            case .expire(let session, let beat): work.post(.expire(session, beat))
-            case .takeOver(let session, let age): work.post(.takeOver(session, endedFor: age))
+            case .open, .resume, .renew, .observe, .expire, .takeOver: work.post(action)
             case .trust(let session, let until):
                 if session != self.session { logChange(to: session) }
                 self.session = session
@@ -114,7 +100,7 @@ package actor SessionManager: EventLoopActor {
         }
     }
 
-    private func perform(_ work: Work) async {
+    private func perform(_ work: SessionMachine.Action) async {
         let sentAt = SystemClock.monotonic
         do throws(StoreError) {
             switch work {
@@ -137,6 +123,7 @@ package actor SessionManager: EventLoopActor {
                 try await takeOver(dead, endedFor: .zero)
             case .takeOver(let dead, let age):
                 try await takeOver(dead, endedFor: age)
+            case .trust, .wake: break
             }
         } catch {
             handleFailure(work, error)
@@ -156,7 +143,7 @@ package actor SessionManager: EventLoopActor {
         }
     }
 
-    private func handleFailure(_ work: Work, _ error: StoreError) {
+    private func handleFailure(_ work: SessionMachine.Action, _ error: StoreError) {
         switch work {
         case .open:
             log.warning("session.open-failed", ["error": "\(error)"])
@@ -164,25 +151,14 @@ package actor SessionManager: EventLoopActor {
             notify(.nameInUse(error))
             handle(.openRefused)
         case .resume(let session):
-            let isLost = Self.isOver(error)
+            let isLost = if case .nodeNameInUse = error { true } else { error == .sessionLost }
             log.warning("session.not-resumed", ["error": "\(error)"])
             handle(.resumeFailed(session, isLost: isLost))
         case .renew(let session):
             log.warning("session.renew-failed", ["error": "\(error)"])
             handle(.renewFailed(session, isLost: error == .sessionLost))
-        case .observe, .expire, .takeOver:
+        case .observe, .expire, .takeOver, .trust, .wake:
             log.debug("session.observe-failed", ["error": "\(error)"])
-        }
-    }
-
-    /// Whether `error` says that a session cannot be resumed, now or later.
-    private static func isOver(_ error: StoreError) -> Bool {
-        switch error {
-        case .sessionLost, .nodeNameInUse: true
-        case .unavailable, .unknown, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
-            .ledgerChanged:
-            false
         }
     }
 }

@@ -4,6 +4,7 @@ internal import LockLease
 internal import Operations
 internal import Platform
 internal import Runner
+internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
@@ -148,7 +149,7 @@ actor WorkerBroker: EventLoopActor {
             }
         }
         let (slots, former) = (machine.slots, tags)
-        dispatcher?.assumeIsolated { $0.updateWorkers(slots) }
+        dispatcher?.assumeIsolated { $0.update(.workers(slots)) }
         tags.update(machine.builds, at: SystemClock.wall)
         if tags != former { tagsChanged() }
         if ticks == nil, !machine.isIdle { tickLater(0) }

@@ -48,7 +48,7 @@ import Vocabulary
         try await racing { dispatcher in
             store.gate.open()
             let order = RunOrder.shell("true")
-            await dispatcher.adopt([order])
+            await dispatcher.handle(.adopted([order]))
             let open = [order.grant.run, RunID("01FORGOTTEN")].map(HeldStore.record)
             let unknown = await dispatcher.unknownRuns(among: open, within: .seconds(60))
             #expect(unknown?.map(\.id) == [RunID("01FORGOTTEN")])

@@ -61,9 +61,9 @@ struct Racer: Sendable {
     func race(_ work: (Dispatcher) async throws -> Void) async throws {
         let running = Task { await dispatcher.run() }
         let hour = SystemClock.monotonic.advanced(by: .seconds(3_600))
-        await dispatcher.updateTrust(session, until: hour)
-        await dispatcher.updateMembers([Candidate(name: me)])
-        await dispatcher.put(entries)
+        await dispatcher.handle(.trusted(session, until: hour))
+        await dispatcher.update(.members([Candidate(name: me)]))
+        await dispatcher.update(.put(entries))
         try await work(dispatcher)
         running.cancel()
         await running.value
