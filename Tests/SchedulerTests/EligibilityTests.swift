@@ -1,7 +1,8 @@
 import CronEval
-import Scheduler
 import Testing
 import Vocabulary
+
+@testable import Scheduler
 
 /// Who takes part in the race for a job, and in which order.
 @Suite struct `Eligibility for a job` {

@@ -1,7 +1,8 @@
 import CronEval
-import Scheduler
 import Testing
 import Vocabulary
+
+@testable import Scheduler
 
 @Suite struct `A job that is past its last day` {
     @Test func `is due no more, and its last success meets no later precondition`() throws {

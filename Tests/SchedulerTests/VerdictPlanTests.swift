@@ -1,7 +1,8 @@
 import CronEval
-import Scheduler
 import Testing
 import Vocabulary
+
+@testable import Scheduler
 
 private let zones = ZoneCatalog(load: { _ in nil })
 
@@ -39,7 +40,11 @@ func plan(
         from: cursor,
         at: now,
         along: try timeline(of: job),
-        under: VerdictRules(job.spec, lateAfter: .seconds(5), outages: absences),
+        under: VerdictRules(
+            misfires: JobPlan.Misfires(job.spec),
+            lateAfter: .seconds(5),
+            outages: absences
+        ),
         within: limits
     )
 }
@@ -238,5 +243,13 @@ func skip(
         #expect(steps == 53)
         #expect(counted + runs.count == 525_601)
         #expect(runs == [Run(seconds(20), .schedule)])
+    }
+}
+
+extension Timeline {
+    /// The first scheduled time after `time`, paused or not.
+    func next(after time: Instant) -> DueTime? {
+        var times = DueTimes(periods: periods[...], after: time, through: .endOfTime)
+        return times.next()
     }
 }

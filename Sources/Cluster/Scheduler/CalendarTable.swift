@@ -92,7 +92,7 @@ struct SpanCompiler {
                 let schedule = period.schedule.flatMap {
                     acquireSchedule($0, period, nil, &library)
                 }
-                append(schedule, period, through: period.through)
+                spans.append(period.span(of: schedule))
             }
             start = period.through
         }
@@ -113,7 +113,7 @@ struct SpanCompiler {
                 compileError =
                     compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
             }
-            return append(nil, period, through: period.through)
+            return spans.append(period.span(of: nil))
         }
         let named = use.names.compactMap { calendars[$0, in: tenant] }
         let pieces = use.spans(
@@ -135,7 +135,7 @@ struct SpanCompiler {
                 let rule = { use.rule(zip(named, indexes).map { $0.calendar[$1] }) }
                 schedule = acquireSchedule(text, period, (key, rule), &library)
             }
-            append(schedule, period, through: piece.through)
+            spans.append(period.span(of: schedule, through: piece.through))
         }
         if let cut = pieces.dropLast().last?.through { lastEraEnd = max(lastEraEnd ?? cut, cut) }
     }
@@ -159,14 +159,11 @@ struct SpanCompiler {
             return nil
         }
     }
+}
 
-    private mutating func append(
-        _ schedule: ScheduleLibrary.Index?,
-        _ period: JobPeriod,
-        through: Instant
-    ) {
-        spans.append(
-            JobPlan.Span(schedule: schedule, isPaused: period.isPaused, through: through)
-        )
+extension JobPeriod {
+    fileprivate func span(of index: ScheduleLibrary.Index?, through: Instant? = nil) -> JobPlan.Span
+    {
+        JobPlan.Span(schedule: index, isPaused: isPaused, through: through ?? self.through)
     }
 }

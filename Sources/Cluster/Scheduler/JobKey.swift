@@ -64,7 +64,7 @@ struct IrregularUIDs: Sendable {
 
     /// The key of `uid`; `nil` for an irregular uid that was not interned.
     func key(of uid: UID) -> JobKey? {
-        if let key = Self.key(of: uid) { return key }
+        if let key = UIDBits(uid).flatMap({ JobKey($0) }) { return key }
         return numbers[uid.text].map { JobKey(high: JobKey.irregular, low: $0) }
     }
 
@@ -87,12 +87,5 @@ struct IrregularUIDs: Sendable {
         return .text(texts[key.low] ?? "")
     }
 
-    func uid(of key: JobKey) -> UID {
-        guard key.isIrregular else { return UIDBits(high: key.high, low: key.low).uid }
-        return UID(texts[key.low] ?? "")
-    }
-
-    private static func key(of uid: UID) -> JobKey? {
-        UIDBits(uid).flatMap { JobKey($0) }
-    }
+    func uid(of key: JobKey) -> UID { UID(seed(of: key).text) }
 }

@@ -55,18 +55,18 @@ struct JobPlan: Sendable {
     let hasTimers: Bool
     /// The outline, if the plan is shared or must be recompiled when calendars change.
     var kept: HashedOutline?
-    var spans: [Span]
+    var spans: [Span] = []
     /// The error that keeps the plan's jobs from being scheduled.
     var compileError: String?
     /// Whether all schedules could be parsed and the job can ever be due.
-    var hasTimes: Bool
+    var hasTimes = false
     var lastEraEnd: Instant?
     var uncertainThrough: Instant?
     var worker: WorkerRequirement?
     /// The calendar versions that scheduled times are computed from, which claims include.
-    var calendars: [CalendarVersion]
+    var calendars: [CalendarVersion] = []
     /// The number of jobs that use this plan.
-    var users = 0
+    var users = 1
 
     /// The pause during which nothing may be claimed at `now`.
     func pause(at now: Instant) -> Pause? { Pause.inForce(pause, planned: plannedPauses, at: now) }
@@ -93,6 +93,7 @@ struct PlanLibrary: Sendable {
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
     func pause(of index: JobPlan.Index, at now: Instant) -> Pause? { plans[index].pause(at: now) }
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
+    func lastEraEnd(of index: JobPlan.Index) -> Instant? { plans[index].lastEraEnd }
     func tenant(of index: JobPlan.Index) -> String { plans[index].tenant }
 
     func compileError(of index: JobPlan.Index) -> String? { plans[index].compileError }
@@ -138,11 +139,7 @@ struct PlanLibrary: Sendable {
             plannedPauses: outline.job.plannedPauses,
             hasTimers: outline.job.spec.timers != nil,
             kept: kept,
-            spans: [],
-            hasTimes: false,
-            worker: WorkerRequirement(of: outline.job.spec.task, in: outline.tenant),
-            calendars: [],
-            users: 1
+            worker: WorkerRequirement(of: outline.job.spec.task, in: outline.tenant)
         )
         Self.compile(outline, into: &plan, &library, calendars)
         // Keep the outline, to compile a faulty plan again when the time zones change.
@@ -247,21 +244,9 @@ extension JobOutline {
     }
 }
 
-// MARK: When
+// MARK: Scheduled times
 
 extension PlanLibrary {
-    /// The next time a cursor at `time` must decide: a scheduled time or the last era's end.
-    func nextDecisionTime(
-        of index: JobPlan.Index,
-        for seed: JobSeed,
-        after time: Instant,
-        _ library: inout ScheduleLibrary
-    ) -> Instant? {
-        let due = next(of: index, for: seed, after: time, &library)
-        guard let lastEraEnd = plans[index].lastEraEnd, lastEraEnd > time else { return due }
-        return min(due ?? lastEraEnd, lastEraEnd)
-    }
-
     /// The first scheduled time after `time`, whether paused or not.
     func next(
         of index: JobPlan.Index,

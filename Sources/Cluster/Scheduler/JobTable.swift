@@ -60,10 +60,8 @@ struct JobTable: Sendable {
 
     func slot(of uid: UID) -> JobSlot? { uids.key(of: uid).flatMap { slot(of: $0) } }
 
-    func slot(of key: JobKey) -> JobSlot? { slot(of: key, hash: key.hash) }
-
-    func slot(of key: JobKey, hash: UInt64) -> JobSlot? {
-        guard case .slot(let slot) = find(key, hash) else { return nil }
+    func slot(of key: JobKey) -> JobSlot? {
+        guard case .slot(let slot) = find(key, key.hash) else { return nil }
         return slot
     }
 
@@ -73,10 +71,10 @@ struct JobTable: Sendable {
     }
 
     /// Begins a search early; see ``UIDTable/prefetchSegment(_:)``.
-    func touchPart(_ hash: UInt64) -> UInt32 { table.prefetchSegment(hash) }
+    func prefetchSegment(_ hash: UInt64) -> UInt32 { table.prefetchSegment(hash) }
 
     /// Begins a search early; see ``UIDTable/prefetch(_:)``.
-    func touch(_ hash: UInt64) -> UInt32 { table.prefetch(hash) }
+    func prefetch(_ hash: UInt64) -> UInt32 { table.prefetch(hash) }
 
     func uid(of slot: JobSlot) -> UID { uids.uid(of: self[record: slot].key) }
     func seed(of slot: JobSlot) -> JobSeed { uids.seed(of: self[record: slot].key) }
@@ -87,7 +85,7 @@ struct JobTable: Sendable {
         return record.key == key && record.phase == phase && plan(of: slot) != nil
     }
 
-    // MARK: Coming and going
+    // MARK: Inserting and removing
 
     /// Makes room for about `count` more jobs.
     mutating func reserve(_ more: Int) {
@@ -107,12 +105,7 @@ struct JobTable: Sendable {
         let shard = VirtualShard(of: uids.seed(of: key).hash)
         var record = JobRecord(key: key, shard: shard)
         record.origin = Self.noPlan
-        return insert(record, hash: key.hash)
-    }
-
-    /// Inserts `record`, whose key has the hash `hash`.
-    mutating func insert(_ record: JobRecord, hash: UInt64) -> JobSlot? {
-        guard let slot = enter(hash, at: nil) else { return nil }
+        guard let slot = enter(key.hash, at: nil) else { return nil }
         self[record: slot] = record
         return slot
     }
@@ -181,6 +174,8 @@ struct JobTable: Sendable {
         let plan = self[record: slot].origin & Self.planMask
         return plan == Self.noPlan ? nil : JobPlan.Index(plan)
     }
+
+    func plan(of uid: UID) -> JobPlan.Index? { slot(of: uid).flatMap { plan(of: $0) } }
 
     mutating func setPlan(of slot: JobSlot, to plan: JobPlan.Index?) {
         let number = plan.map { UInt64($0) } ?? Self.noPlan

@@ -175,7 +175,7 @@ struct PendingClaims: Sendable {
 }
 
 extension ClaimItem {
-    fileprivate var runCount: Int {
+    var runCount: Int {
         switch subject {
         case .scheduledTimes(_, _, let runs, _): runs.count
         case .trigger: 1

@@ -167,11 +167,6 @@ struct Ranking: Sendable {
 
     private mutating func refreshIfStale(_ audience: Audience) {
         guard var cache = caches[audience], cache.membership != membership else { return }
-        refresh(&cache)
-        caches[audience] = cache
-    }
-
-    private func refresh(_ cache: inout Cache) {
         cache.membership = membership
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
         cache.usesDefaultOrder = false
@@ -182,6 +177,7 @@ struct Ranking: Sendable {
         let isEligible = cache.eligible.contains { $0.name == me }
         cache.ranks = isEligible ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
         if !isEligible { cache.eligible = [] }
+        caches[audience] = cache
     }
 }
 

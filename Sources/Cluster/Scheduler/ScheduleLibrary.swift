@@ -221,7 +221,6 @@ struct ScheduleLibrary: Sendable {
             if let position = position(index, for: seed) {
                 return caches[index]?.compiled[position].next(after: instant)
             }
-            return schedule(index, for: seed)?.next(after: instant)
         }
         return schedule(index, for: seed)?.next(after: instant)
     }

@@ -29,12 +29,7 @@ extension SchedulerMachine {
             let isForLane = isForLane(item)
             let capacity = batch.capacity
             if isForLane, capacity > 0,
-                laneCapacity(
-                    of: item.tenant,
-                    free: capacity,
-                    planned: batch.laneRuns[item.tenant] ?? 0
-                )
-                    <= 0
+                laneCapacity(of: item.tenant, free: capacity, planned: batch.laneRuns) <= 0
             {
                 lanes.hold(item)
                 continue
@@ -73,7 +68,7 @@ extension SchedulerMachine {
         let cursor = jobs[slot].position
         let clock = planClock.time(at: now)
         var rules = VerdictRules(
-            shared.misfires,
+            misfires: shared.misfires,
             lateAfter: settings.lateAfter,
             outages: outages.all(at: now.wall)
         )
@@ -95,13 +90,7 @@ extension SchedulerMachine {
         batch.examined += plan.examined
         guard plan.to > cursor else {
             switch plan.end {
-            case .noSlot:
-                waitForSlot(
-                    item,
-                    slot,
-                    shared.audience,
-                    for: batch.capacity > 0 ? shared.worker : nil
-                )
+            case .noSlot: waitForSlot(item, slot, for: batch.capacity > 0 ? shared.worker : nil)
             case .paced: paced.insert(item)
             case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
@@ -120,7 +109,10 @@ extension SchedulerMachine {
     ) {
         let cursor = jobs[slot].position
         budget.spend(plan.runs.count { $0.cause == .catchUp })
-        let runs = plan.runs.map { plannedRun($0, at: now) }
+        let runs = plan.runs.map {
+            let id = RunID.make(at: now.wall, using: &random)
+            return PlannedRun(scheduledTime: $0.scheduledTime, run: id, cause: $0.cause)
+        }
         enter(slot, .claiming)
         var claim = ClaimItem(
             job: jobs.uid(of: slot),
@@ -135,25 +127,9 @@ extension SchedulerMachine {
                 continuesThrough: plan.end == .complete ? nil : clock
             )
         }
-        batch.add(
-            claim,
-            about: .job(
-                slot,
-                jobs[record: slot].key,
-                to: plan.to,
-                catchUpRuns: plan.end == .complete ? nil : plan.catchUpRuns
-            ),
-            runs: runs.count,
-            for: shared.worker
-        )
-    }
-
-    private mutating func plannedRun(_ run: VerdictPlan.Run, at now: Moment) -> PlannedRun {
-        PlannedRun(
-            scheduledTime: run.scheduledTime,
-            run: RunID.make(at: now.wall, using: &random),
-            cause: run.cause
-        )
+        let key = jobs[record: slot].key
+        let used = plan.end == .complete ? nil : plan.catchUpRuns
+        batch.add(claim, about: .job(slot, key, to: plan.to, catchUpRuns: used), for: shared.worker)
     }
 
     func worker(of slot: JobSlot) -> WorkerRequirement? {
@@ -179,21 +155,12 @@ extension SchedulerMachine {
     private mutating func waitForSlot(
         _ item: ReadyItem,
         _ slot: JobSlot,
-        _ audience: Ranking.Audience,
         for worker: WorkerRequirement?
     ) {
         if let worker { workerWaits.hold(item, for: worker) } else { starved.insert(item) }
-        if ranking.count(audience) > 1 {
+        if hasCompetitors(slot) {
             passedShards.pass(jobs[record: slot].shard, through: item.scheduledTime)
         }
-    }
-
-    /// The end of the pause that holds `trigger` back; the store enforces only open-ended pauses.
-    private func endOfPause(holding trigger: Trigger, at now: Instant) -> Instant? {
-        guard trigger.cause.waitsInPause, let slot = jobs.slot(of: trigger.key.job) else {
-            return nil
-        }
-        return jobs.plan(of: slot).flatMap { plans.pause(of: $0, at: now) }?.until
     }
 
     private mutating func plan(
@@ -206,7 +173,10 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: entry.trigger.key.job) else {
             return triggers.wait(id, .waiting, until: now.wall)
         }
-        if let end = endOfPause(holding: entry.trigger, at: now.wall) {
+        // The store enforces only open-ended pauses.
+        if entry.trigger.cause.waitsInPause, let plan = jobs.plan(of: slot),
+            let end = plans.pause(of: plan, at: now.wall)?.until
+        {
             let next = min(
                 end + .milliseconds(1),
                 now.wall + Self.pauseCheckInterval
@@ -221,16 +191,12 @@ extension SchedulerMachine {
             return workerWaits.hold(item, for: worker)
         }
         triggers.enter(id, .claiming)
-        batch.add(
-            ClaimItem(
-                job: entry.trigger.key.job,
-                revision: jobs.revision(of: slot),
-                subject: .trigger(id, run: RunID.make(at: now.wall, using: &random))
-            ),
-            about: .trigger(id),
-            runs: 1,
-            for: worker
+        let claim = ClaimItem(
+            job: entry.trigger.key.job,
+            revision: jobs.revision(of: slot),
+            subject: .trigger(id, run: RunID.make(at: now.wall, using: &random))
         )
+        batch.add(claim, about: .trigger(id), for: worker)
     }
 
     /// Retries the items that waited for a slot, once slots are free.
@@ -241,13 +207,7 @@ extension SchedulerMachine {
         while capacity > 0, let item = starved.popFirst() {
             if isForLane(item) {
                 // Otherwise the slot would stay empty while later items keep waiting.
-                guard
-                    laneCapacity(
-                        of: item.tenant,
-                        free: capacity,
-                        planned: planned[item.tenant] ?? 0
-                    ) > 0
-                else {
+                guard laneCapacity(of: item.tenant, free: capacity, planned: planned) > 0 else {
                     lanes.hold(item)
                     continue
                 }
@@ -278,7 +238,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Makes up for missed runs as far as the budget goes.
+    /// Catches up missed runs within the budget.
     mutating func retryPaced(at now: Moment) {
         guard !paced.isEmpty, ready.isEmpty else { return }
         let permits = budget.available(at: now.monotonic)
@@ -312,9 +272,7 @@ extension SchedulerMachine {
         guard !quotaWaits.isEmpty || outcomes.contains(.overQuota) else { return }
         var byTenant: [String: [ClaimOutcome]] = [:]
         for (item, outcome) in zip(items, outcomes) {
-            guard let slot = jobs.slot(of: item.job), let plan = jobs.plan(of: slot) else {
-                continue
-            }
+            guard let plan = jobs.plan(of: item.job) else { continue }
             byTenant[plans.tenant(of: plan), default: []].append(outcome)
         }
         for (tenant, outcomes) in byTenant {
@@ -329,10 +287,14 @@ extension SchedulerMachine {
         rereading mustReread: Bool,
         at now: Moment
     ) {
-        let audience = jobs.plan(of: slot).map { plans.audience(of: $0) }
-        let others = audience.map { ranking.count($0) } ?? 0
         let isOld = item.scheduledTime.duration(to: now.wall) > stagger(for: slot)
-        if others > 1, mustReread || isOld { rereadAndClaim(slot) } else { ready.insert(item) }
+        guard hasCompetitors(slot), mustReread || isOld else { return ready.insert(item) }
+        rereadAndClaim(slot)
+    }
+
+    /// Whether this node and at least one other may run the job.
+    private mutating func hasCompetitors(_ slot: JobSlot) -> Bool {
+        audience(of: slot).map { ranking.count($0) > 1 } ?? false
     }
 
     static func randomID(using random: inout SeededGenerator) -> String {
@@ -439,10 +401,7 @@ extension SchedulerMachine {
                 return hold(slot, as: .aside, for: settings.holdBack, at: now)
             }
             jobsToRefresh.append(item.job)
-            if case .gone = outcome {
-                return hold(slot, as: .aside, for: settings.holdBack, at: now)
-            }
-            hold(slot, as: .held, for: settings.holdBack, at: now)
+            hold(slot, as: outcome == .gone ? .aside : .held, for: settings.holdBack, at: now)
         case .early(let clock):
             planClock.recordStoreTime(at: clock, now.monotonic)
             // By the store's clock, the first run may be due even though the last is not.
@@ -555,21 +514,16 @@ private struct ClaimBatch {
     /// The number of runs that the shell will send in each tenant's lane.
     var laneRuns: [String: Int] = [:]
     private(set) var items: [ClaimItem] = []
-    private var subjects: [ClaimRequest.Subject] = []
-    private var runs = 0
+    private(set) var subjects: [ClaimRequest.Subject] = []
+    private(set) var runs = 0
     private(set) var workers: [WorkerRequirement: Int] = [:]
-
-    init(capacity: Int, sentAt: Moment) {
-        self.capacity = capacity
-        self.sentAt = sentAt
-    }
 
     mutating func add(
         _ item: ClaimItem,
         about subject: ClaimRequest.Subject,
-        runs: Int,
         for worker: WorkerRequirement?
     ) {
+        let runs = item.runCount
         if let worker { workers[worker, default: 0] += runs }
         items.append(item)
         subjects.append(subject)

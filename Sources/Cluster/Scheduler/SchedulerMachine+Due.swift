@@ -189,8 +189,7 @@ extension SchedulerMachine {
         }
         let settled = settledThrough(slot)
         if settled >= due { return pass(slot, through: settled, at: now) }
-        jobs[record: slot].hasTurn = true
-        requestRead(slot)
+        rereadAndClaim(slot)
     }
 
     /// Whether the job must catch up on all missed runs, which only one node should count.
@@ -199,19 +198,12 @@ extension SchedulerMachine {
     private func mustCatchUpAll(_ slot: JobSlot, due: Instant, at now: Moment) -> Bool {
         guard due.duration(to: now.wall) > settings.lateAfter,
             let plan = jobs.plan(of: slot),
-            ranking.route(of: plans.audience(of: plan)) == .spread
+            ranking.route(of: plans.audience(of: plan)) == .spread,
+            case .all = plans[plan].misfires.policy
         else { return false }
-        switch plans[plan].misfires.policy {
-        case .all:
-            // Runs that fell into a pause are not caught up.
-            let missed = plans.timeline(of: plan, for: jobs.seed(of: slot), library).newest(
-                after: due - .milliseconds(1),
-                through: now.wall - settings.lateAfter,
-                passing: { _ in nil }
-            )
-            return missed != nil
-        case .latest, .skip: return false
-        }
+        // Runs that fell into a pause are not caught up.
+        let late = now.wall - settings.lateAfter
+        return timeline(of: slot)?.newest(after: due - .milliseconds(1), through: late) != nil
     }
 
     /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
@@ -228,8 +220,7 @@ extension SchedulerMachine {
     /// The number of nodes ahead of this node's `rank` that have passed on the run at `due`.
     private mutating func passedNodeCount(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
         let passing = passedShards.passing(jobs[record: slot].shard, at: due)
-        guard rank > 0, !passing.isEmpty, let plan = jobs.plan(of: slot) else { return 0 }
-        let audience = plans.audience(of: plan)
+        guard rank > 0, !passing.isEmpty, let audience = audience(of: slot) else { return 0 }
         let order = ranking.order(
             audience,
             jobs[record: slot].shard,
@@ -298,7 +289,7 @@ extension SchedulerMachine {
         }
         let step = min(rank, 3)
         let jitter = jitters?.delays[step - 1] ?? .zero
-        return base.advanced(by: stagger(for: slot) * step + jitter)
+        return base + (stagger(for: slot) * step + jitter)
     }
 
     // MARK: Triggers
@@ -306,7 +297,7 @@ extension SchedulerMachine {
     private mutating func handleDue(_ entry: TriggerTable.Entry, at now: Moment) {
         let id = entry.trigger.id
         if case .shard(let owner?) = entry.trigger.cause,
-            let slot = jobs.slot(of: entry.trigger.key.job), let plan = jobs.plan(of: slot)
+            let plan = jobs.plan(of: entry.trigger.key.job)
         {
             return handleDue(entry, of: owner, plan, at: now)
         }

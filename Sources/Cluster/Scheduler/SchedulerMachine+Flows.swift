@@ -18,9 +18,7 @@ extension SchedulerMachine {
         snapshot.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
             || spec.isFollower
-        if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
-            let plan = jobs.plan(of: slot)
-        {
+        if spec.flow.shards == .nodes, let plan = jobs.plan(of: item.job) {
             snapshot.nodes = ranking.selected(for: plans.audience(of: plan))
         }
         let scheduledTimes =
@@ -68,7 +66,7 @@ extension SchedulerMachine {
             time = time - delay
         }
         let hasOwnZone = spec.isFollower && spec.timeZone != "UTC"
-        let firstPlan = first.flatMap { jobs.slot(of: $0) }.flatMap { jobs.plan(of: $0) }
+        let firstPlan = first.flatMap { jobs.plan(of: $0) }
         let inherited = schedule?.zoneName ?? firstPlan.map { plans[$0].timeZone }
         let zone = hasOwnZone ? spec.timeZone : inherited ?? spec.timeZone
         return library.zones.offset(at: time, in: zone).map {
@@ -77,8 +75,7 @@ extension SchedulerMachine {
     }
 
     private func periods(of job: UID) -> [Timeline.Period] {
-        guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot) else { return [] }
-        return plans.timeline(of: plan, for: jobs.seed(of: slot), library).periods
+        jobs.slot(of: job).flatMap(timeline)?.periods ?? []
     }
 
     /// Claims this node's shard of a broadcast at once, and another's only after its start

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Vocabulary
 
 extension SchedulerMachine {
-    // MARK: The list
+    // MARK: The job list
 
     mutating func put(_ entry: JobEntry, at now: Moment) {
         let outline = JobOutline(of: entry.job, in: entry.name.tenant)
@@ -61,7 +61,6 @@ extension SchedulerMachine {
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
         if let old { plans.release(old, &library, &ranking, &calendars) }
-        recordScheduleError(of: slot)
         reschedule(slot, at: now)
     }
 
@@ -89,31 +88,16 @@ extension SchedulerMachine {
 
     // MARK: Calendars
 
-    mutating func put(_ entry: CalendarEntry, at now: Moment) {
-        guard calendars.put(entry) else { return }
-        recompile(calendars.plans(using: entry.name), at: now)
-    }
-
-    mutating func load(_ entry: CalendarEntry, at now: Moment) {
-        guard calendars.load(entry) else { return }
-        recompile(calendars.plans(using: entry.name), at: now)
-    }
-
-    mutating func remove(_ name: ObjectKey, at now: Moment) {
-        guard calendars.remove(name) else { return }
-        recompile(calendars.plans(using: name), at: now)
-    }
-
-    /// Recompiles the `changed` plans and reschedules their jobs.
+    /// Recompiles the plans that use `calendar`, and reschedules their jobs.
     ///
     /// - Complexity: O(jobs), as there is no index from plans to jobs; calendars change rarely.
-    private mutating func recompile(_ changed: [JobPlan.Index], at now: Moment) {
+    mutating func recompile(using calendar: ObjectKey, at now: Moment) {
+        let changed = calendars.plans(using: calendar)
         guard !changed.isEmpty else { return }
         for plan in changed { plans.recompile(plan, &library, calendars) }
-        let changed = Set(changed)
+        let changedSet = Set(changed)
         for slot in 0..<jobs.end {
-            guard let plan = jobs.plan(of: slot), changed.contains(plan) else { continue }
-            recordScheduleError(of: slot)
+            guard let plan = jobs.plan(of: slot), changedSet.contains(plan) else { continue }
             reschedule(slot, at: now)
         }
     }
@@ -125,12 +109,12 @@ extension SchedulerMachine {
         library.recompileAll()
         for plan in plans.invalid { plans.recompile(plan, &library, calendars) }
         for slot in 0..<jobs.end where jobs.plan(of: slot) != nil {
-            recordScheduleError(of: slot)
             reschedule(slot, at: now)
         }
     }
 
     private mutating func reschedule(_ slot: JobSlot, at now: Moment) {
+        recordScheduleError(of: slot)
         switch jobs[record: slot].phase {
         case .resting, .dormant, .turn:
             waitUntilDue(slot, at: now)
@@ -155,7 +139,7 @@ extension SchedulerMachine {
         auditAt = now.monotonic + stagger * 4
     }
 
-    // MARK: Where a job stands
+    // MARK: Phases
 
     /// Changes a job's phase; all changes must go through here to keep the counters right.
     mutating func enter(_ slot: JobSlot, _ phase: JobState.Phase) {
@@ -255,20 +239,18 @@ extension SchedulerMachine {
         )
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
+    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
     mutating func nextDueTime(_ slot: JobSlot, after instant: Instant) -> Instant? {
         guard let plan = jobs.plan(of: slot) else { return nil }
-        return plans.nextDecisionTime(
-            of: plan,
-            for: jobs.seed(of: slot),
-            after: instant,
-            &library
-        )
+        let due = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
+        guard let lastEraEnd = plans.lastEraEnd(of: plan), lastEraEnd > instant else { return due }
+        return min(due ?? lastEraEnd, lastEraEnd)
     }
 
     /// The group of nodes that may run the job.
-    private func audience(of slot: JobSlot) -> Ranking.Audience? {
+    func audience(of slot: JobSlot) -> Ranking.Audience? {
         jobs.plan(of: slot).map { plans.audience(of: $0) }
     }
 
@@ -313,14 +295,13 @@ extension SchedulerMachine {
         switch context.route {
         case .spread, .leastLoaded, .node: break
         case .sticky: context.last = lastNodes[slot]?.node
-        case .roundRobin: context.ordinal = ordinal(slot, of: due)
+        case .roundRobin: context.ordinal = timeline(of: slot)?.ordinal(of: due) ?? 0
         }
         return context
     }
 
-    private func ordinal(_ slot: JobSlot, of due: Instant) -> Int64 {
-        guard let plan = jobs.plan(of: slot) else { return 0 }
-        return plans.timeline(of: plan, for: jobs.seed(of: slot), library).ordinal(of: due)
+    func timeline(of slot: JobSlot) -> Timeline? {
+        jobs.plan(of: slot).map { plans.timeline(of: $0, for: jobs.seed(of: slot), library) }
     }
 
     // MARK: Where jobs ran

@@ -72,8 +72,8 @@ extension SchedulerMachine {
     /// How many more slots a tenant's lane may reserve, while leaving as many free as it holds.
     ///
     /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
-    func laneCapacity(of tenant: String, free: Int, planned: Int = 0) -> Int {
-        (free - pendingClaims.reserved(byLaneOf: tenant) - planned + 1) / 2
+    func laneCapacity(of tenant: String, free: Int, planned: [String: Int] = [:]) -> Int {
+        (free - pendingClaims.reserved(byLaneOf: tenant) - planned[tenant, default: 0] + 1) / 2
     }
 
     /// Retries the items that waited for their lane, as far as the lane has room.

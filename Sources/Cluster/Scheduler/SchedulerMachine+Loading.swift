@@ -135,10 +135,7 @@ extension SchedulerMachine {
         of plan: JobPlan.Index,
         at now: Moment
     ) -> Loading.FirstDue {
-        guard plans.compileError(of: plan) == nil, let schedule = plans.onlySchedule(of: plan)
-        else {
-            return .other
-        }
+        guard let schedule = plans.onlySchedule(of: plan) else { return .other }
         switch library.spreading(of: schedule) {
         // The result does not depend on the seed.
         case .none: return computeFirstDue(of: schedule, for: .text(""), at: now)
@@ -213,9 +210,7 @@ extension SchedulerMachine {
 
     /// The template record for new jobs; `nil` if the position does not fit into a record.
     private func templateRecord(at now: Moment) -> JobRecord? {
-        var state = JobState()
-        state.position = now.wall
-        state.phase = .unread
+        let state = JobState(position: now.wall, phase: .unread)
         var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
         guard record.pack(state) == nil else { return nil }
         record.loadMarker = loading.generation
@@ -228,8 +223,8 @@ extension SchedulerMachine {
     /// full before the next, it would wait for them one at a time.
     private mutating func prefetch(_ rows: ArraySlice<JobPage.Row>, _ prepared: [Loading.Row]) {
         var sum: UInt32 = 0
-        for row in prepared { sum &+= jobs.touchPart(row.hash) }
-        for row in prepared { sum &+= jobs.touch(row.hash) }
+        for row in prepared { sum &+= jobs.prefetchSegment(row.hash) }
+        for row in prepared { sum &+= jobs.prefetch(row.hash) }
         for row in rows where loading.entries.indices.contains(row.outline) {
             sum &+= loading.entries[row.outline]?.used ?? 0
         }
@@ -319,8 +314,6 @@ extension SchedulerMachine {
             let rest = Loading.reservedReferences - Int(entry.used)
             plans.release(JobPlan.Index(entry.plan), by: rest, &library, &ranking, &calendars)
         }
-        let generation = loading.generation
-        loading = Loading()
-        loading.generation = generation
+        loading = Loading(generation: loading.generation)
     }
 }

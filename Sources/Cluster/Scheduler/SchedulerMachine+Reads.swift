@@ -63,10 +63,7 @@ extension SchedulerMachine {
         for (uid, cursor) in cursors.sorted(by: { $0.key < $1.key }) {
             guard let slot = jobs.slot(of: uid) else { continue }
             switch jobs[record: slot].phase {
-            case .wantsRead, .reading: applyCursor(slot, cursor, at: now)
-            case .unread:
-                fires.remove(slot, &jobs)
-                applyCursor(slot, cursor, at: now)
+            case .wantsRead, .reading, .unread: applyCursor(slot, cursor, at: now)
             case .resting, .dormant, .turn, .ready, .claiming, .held, .aside: break
             }
         }

@@ -122,9 +122,16 @@ package struct SchedulerMachine: Sendable {
         case .put(let entries): for entry in entries { put(entry, at: now) }
         case .removed(let uids): for uid in uids { remove(uid) }
         case .load(let page): load(page, at: now)
-        case .calendars(let entries): for entry in entries { put(entry, at: now) }
-        case .loadCalendars(let entries): for entry in entries { load(entry, at: now) }
-        case .calendarsRemoved(let names): for name in names { remove(name, at: now) }
+        case .calendars(let entries):
+            for entry in entries where calendars.put(entry) {
+                recompile(using: entry.name, at: now)
+            }
+        case .loadCalendars(let entries):
+            for entry in entries where calendars.load(entry) {
+                recompile(using: entry.name, at: now)
+            }
+        case .calendarsRemoved(let names):
+            for name in names where calendars.remove(name) { recompile(using: name, at: now) }
         case .zonesRenewed: renewZones(at: now)
         case .members(let candidates): update(candidates, at: now)
         case .trusted(let until): setTrusted(until: until, at: now)

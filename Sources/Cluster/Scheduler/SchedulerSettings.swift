@@ -11,25 +11,25 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// that is too short is raised, up to ``staggerLimit``.
     package var stagger = Duration.milliseconds(250)
     /// The most that measurements may raise the stagger to; from `stagger` to 60 s.
-    package var staggerLimit = Duration.seconds(2)
+    package let staggerLimit = Duration.seconds(2)
     /// The most catch-up runs that this node starts per second; 1 to 100,000.
     package var catchUpRate = 20
     /// How long other nodes wait for the first to make progress on a job's missed runs.
     ///
     /// Applies to jobs owed several runs, which the first node counts. At least `staggerLimit`.
-    package var catchUpTimeout = Duration.seconds(60)
+    package let catchUpTimeout = Duration.seconds(60)
     /// The age up to which a run is on time even though a newer one is also due; 0 to 60 s.
     ///
     /// Older runs, except the newest, are missed: after a stall, a job that is due every second
     /// runs for the last few seconds, not for all of them at once. Only older runs can be skipped
     /// as `store`, so a short store outage costs nothing.
-    package var lateAfter = Duration.seconds(5)
+    package let lateAfter = Duration.seconds(5)
     /// The retry delay after a claim was refused as stale, disabled or gone; at least `stagger`.
-    package var holdBack = Duration.seconds(5)
+    package let holdBack = Duration.seconds(5)
     /// The timeout after which a read of cursors is retried; at least 100 ms.
-    package var readTimeout = Duration.seconds(5)
+    package let readTimeout = Duration.seconds(5)
     /// The first bound of the random wait after a failure of the store; at least 1 ms.
-    package var backoff = Duration.milliseconds(50)
+    package let backoff = Duration.milliseconds(50)
     /// The limit up to which the backoff doubles; at least `backoff`.
     package var backoffLimit = Duration.seconds(5)
     /// Items in the first claim of a burst, so that the first runs start early; at least 1.
@@ -37,19 +37,19 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// Items in any further claim; at least `firstBatch`.
     package var batchLimit = 250
     /// The most claims in flight at once, excluding those in tenants' lanes; at least 1.
-    package var requestLimit = 2
+    package let requestLimit = 2
     /// Jobs in one read of cursors; at least 1.
-    package var readBatch = 500
+    package let readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
-    package var readLimit = 4_000
+    package let readLimit = 4_000
     /// The most scheduled times of one job in one claim; the rest follow in the next claim.
-    package var timesPerItem = 10_000
+    package let timesPerItem = 10_000
     /// The most scheduled times examined in one call; the rest wait for the next call.
-    package var timesPerCall = 20_000
+    package let timesPerCall = 20_000
     /// Jobs that one call may find due before the rest waits for the next call; at least 1.
-    package var jobsPerCall = 10_000
+    package let jobsPerCall = 10_000
     /// How far ahead of this node's clock a note may settle a shard; 0 to 60 s.
-    package var noteLead = Duration.seconds(1)
+    package let noteLead = Duration.seconds(1)
 
     package init() {}
 
@@ -68,20 +68,10 @@ package struct SchedulerSettings: Equatable, Sendable {
             "staggerLimit \(staggerLimit) is outside \(stagger) to 60 s"
         )
         check(
-            catchUpTimeout >= staggerLimit,
-            "catchUpTimeout \(catchUpTimeout) is less than staggerLimit \(staggerLimit)"
-        )
-        check(
             (1...100_000).contains(catchUpRate),
             "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
         )
-        check(
-            lateAfter >= .zero && lateAfter <= .seconds(60),
-            "lateAfter \(lateAfter) is outside 0 to 60 s"
-        )
         check(holdBack >= stagger, "holdBack \(holdBack) is less than stagger \(stagger)")
-        check(readTimeout >= .milliseconds(100), "readTimeout \(readTimeout) is under 100 ms")
-        check(backoff >= .milliseconds(1), "backoff \(backoff) is under 1 ms")
         check(
             backoffLimit >= backoff,
             "backoffLimit \(backoffLimit) is less than backoff \(backoff)"
@@ -90,22 +80,6 @@ package struct SchedulerSettings: Equatable, Sendable {
         check(
             batchLimit >= firstBatch,
             "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
-        )
-        check(requestLimit >= 1, "requestLimit \(requestLimit) is under 1")
-        check(readBatch >= 1, "readBatch \(readBatch) is under 1")
-        check(
-            readLimit >= readBatch,
-            "readLimit \(readLimit) is less than readBatch \(readBatch)"
-        )
-        check(timesPerItem >= 1, "timesPerItem \(timesPerItem) is under 1")
-        check(
-            timesPerCall >= timesPerItem,
-            "timesPerCall \(timesPerCall) is less than timesPerItem \(timesPerItem)"
-        )
-        check(jobsPerCall >= 1, "jobsPerCall \(jobsPerCall) is under 1")
-        check(
-            noteLead >= .zero && noteLead <= .seconds(60),
-            "noteLead \(noteLead) is outside 0 to 60 s"
         )
         return errors
     }

@@ -1,75 +1,33 @@
 // The misfire rules: a pure function that runs or skips each time between a cursor and now.
 
-package import Vocabulary
+internal import Vocabulary
 
 /// A time in which the store could not be reached: `(from, through]`.
-package struct OutagePeriod: Hashable, Sendable {
-    package let from: Instant
-    package let through: Instant
-
-    package init(from: Instant, through: Instant) {
-        self.from = from
-        self.through = through
-    }
+struct OutagePeriod: Hashable, Sendable {
+    let from: Instant
+    let through: Instant
 }
 
 /// The job settings and past events that decide whether a scheduled time runs or is skipped.
-package struct VerdictRules: Equatable, Sendable {
-    package var misfire: MisfirePolicy
-    package var startDeadline: Duration
-    package var catchUpWindow: Duration
-    package var lateAfter: Duration
-    /// The outages whose runs are skipped as `store`; empty unless the job has `store_loss: skip`.
-    package var outages: [OutagePeriod]
+struct VerdictRules: Sendable {
+    let misfires: JobPlan.Misfires
+    var lateAfter: Duration
+    /// The outages whose runs are skipped as `store`, if the job has `store_loss: skip`.
+    var outages: [OutagePeriod]
     /// Since when the tenant has been waiting for its quota, if it is.
     var overQuotaSince: Instant?
-
-    package init(
-        misfire: MisfirePolicy,
-        startDeadline: Duration,
-        catchUpWindow: Duration,
-        lateAfter: Duration,
-        outages: [OutagePeriod] = []
-    ) {
-        self.misfire = misfire
-        self.startDeadline = startDeadline
-        self.catchUpWindow = catchUpWindow
-        self.lateAfter = lateAfter
-        self.outages = outages
-    }
-
-    package init(_ spec: JobSpec, lateAfter: Duration, outages: [OutagePeriod]) {
-        self.init(JobPlan.Misfires(spec), lateAfter: lateAfter, outages: outages)
-    }
-
-    init(_ misfires: JobPlan.Misfires, lateAfter: Duration, outages: [OutagePeriod]) {
-        self.init(
-            misfire: misfires.policy,
-            startDeadline: misfires.startDeadline,
-            catchUpWindow: misfires.catchUpWindow,
-            lateAfter: lateAfter,
-            outages: misfires.storeLoss == .skip ? outages : []
-        )
-    }
 }
 
 /// How much one plan may hold.
-package struct PlanLimits: Equatable, Sendable {
+struct PlanLimits: Equatable, Sendable {
     /// The most scheduled times to decide; at least 1.
-    package var scheduledTimes: Int
+    var scheduledTimes: Int
     /// Runs to plan; 0 plans skips only.
-    package var runs: Int
+    var runs: Int
     /// Catch-up runs to plan.
-    package var catchUps: Int
+    var catchUps = Int.max
     /// How much of `all(limit)` earlier plans of the same catch-up have used.
-    package var runsBefore: Int
-
-    package init(scheduledTimes: Int, runs: Int, catchUps: Int = .max, runsBefore: Int = 0) {
-        self.scheduledTimes = scheduledTimes
-        self.runs = runs
-        self.catchUps = catchUps
-        self.runsBefore = runsBefore
-    }
+    var runsBefore = 0
 }
 
 /// The decision to run or skip each scheduled time in `(cursor, to]`.
@@ -84,18 +42,18 @@ package struct PlanLimits: Equatable, Sendable {
 /// - Otherwise it is missed. Beyond the catch-up window, it is skipped as `window`. Within it,
 ///   `latest` runs it if it is the newest, so an outage ends in one run, on time or caught up;
 ///   `skip` skips it; `all(limit)` runs the oldest up to the limit and skips the rest as `limit`.
-package struct VerdictPlan: Equatable, Sendable {
-    package struct Run: Hashable, Sendable {
-        package let scheduledTime: Instant
-        package let cause: Cause
+struct VerdictPlan: Equatable, Sendable {
+    struct Run: Hashable, Sendable {
+        let scheduledTime: Instant
+        let cause: Cause
 
-        package init(_ scheduledTime: Instant, _ cause: Cause) {
+        init(_ scheduledTime: Instant, _ cause: Cause) {
             self.scheduledTime = scheduledTime
             self.cause = cause
         }
     }
 
-    package enum End: Equatable, Sendable {
+    enum End: Equatable, Sendable {
         /// Everything up to now is decided.
         case complete
         /// There are more scheduled times than one plan may hold.
@@ -106,16 +64,16 @@ package struct VerdictPlan: Equatable, Sendable {
         case paced
     }
 
-    package private(set) var runs: [Run] = []
+    private(set) var runs: [Run] = []
     /// Disjoint, oldest first; none covers a run.
-    package private(set) var skips: [SkipRange] = []
+    private(set) var skips: [SkipRange] = []
     /// The last time decided, or the last era's end; the cursor itself if nothing was decided.
-    package private(set) var to: Instant
-    package private(set) var end = End.complete
+    private(set) var to: Instant
+    private(set) var end = End.complete
     /// The number of scheduled times examined.
-    package private(set) var examined = 0
+    private(set) var examined = 0
     /// Catch-up runs so far, those of earlier plans included.
-    package private(set) var catchUpRuns: Int
+    private(set) var catchUpRuns: Int
 
     private enum Verdict {
         case run(Cause)
@@ -125,7 +83,7 @@ package struct VerdictPlan: Equatable, Sendable {
     /// Decides the scheduled times in `(cursor, now]`, oldest first, within `limits`.
     ///
     /// - Complexity: O(times decided).
-    package init(
+    init(
         from cursor: Instant,
         at now: Instant,
         along timeline: Timeline,
@@ -144,7 +102,7 @@ package struct VerdictPlan: Equatable, Sendable {
         let newest = timeline.newest(after: cursor, through: now) { scheduledTime in
             rules.outage(of: scheduledTime, at: now)?.from
         }
-        for due in DueTimes(of: timeline, after: cursor, through: now) {
+        for due in DueTimes(periods: timeline.periods[...], after: cursor, through: now) {
             guard examined < limits.scheduledTimes else {
                 end = .moreTimes
                 return
@@ -182,20 +140,20 @@ package struct VerdictPlan: Equatable, Sendable {
         if due.isPaused { return .skip(.paused) }
         if rules.outage(of: scheduledTime, at: now) != nil { return .skip(.store) }
         let age = scheduledTime.duration(to: now)
-        if age <= rules.startDeadline, scheduledTime == newest || age <= rules.lateAfter {
+        if age <= rules.misfires.startDeadline, scheduledTime == newest || age <= rules.lateAfter {
             return .run(.schedule)
         }
         if let since = rules.overQuotaSince,
-            scheduledTime.duration(to: since) <= rules.startDeadline
+            scheduledTime.duration(to: since) <= rules.misfires.startDeadline
         {
             // Under `all`, a newer run does not replace one that may still start.
-            guard case .all = rules.misfire, age <= rules.startDeadline else {
+            guard case .all = rules.misfires.policy, age <= rules.misfires.startDeadline else {
                 return .skip(.quota)
             }
             return .run(.schedule)
         }
-        guard age <= rules.catchUpWindow else { return .skip(.window) }
-        switch rules.misfire {
+        guard age <= rules.misfires.catchUpWindow else { return .skip(.window) }
+        switch rules.misfires.policy {
         case .latest: return scheduledTime == newest ? .run(.catchUp) : .skip(.misfire)
         case .skip: return .skip(.misfire)
         case .all(let limit): return catchUpRuns < limit ? .run(.catchUp) : .skip(.limit)
@@ -214,9 +172,11 @@ package struct VerdictPlan: Equatable, Sendable {
 }
 
 extension VerdictRules {
-    /// The store outage that contains `instant`, if `instant` is older than `lateAfter`.
+    /// The store outage that contains `scheduledTime`, if that is older than `lateAfter`.
     fileprivate func outage(of scheduledTime: Instant, at now: Instant) -> OutagePeriod? {
-        guard scheduledTime.duration(to: now) > lateAfter else { return nil }
+        guard misfires.storeLoss == .skip, scheduledTime.duration(to: now) > lateAfter else {
+            return nil
+        }
         return outages.first { $0.from < scheduledTime && scheduledTime <= $0.through }
     }
 }
