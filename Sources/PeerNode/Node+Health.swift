@@ -99,14 +99,12 @@ extension NodeContext {
     private func checkClock(at members: [Member], _ clock: inout ClockWatch) {
         let others = members.filter { $0.state == .alive && $0.name != settings.member.name }
         let offsets = others.compactMap(\.certainClockOffset)
-        let offset = ClockWatch.offset(among: offsets)
         let change = clock.update(among: offsets)
         let (isExcluded, isSplit) = (clock.isExcluded, clock.isSplit)
         health.change {
             $0.isClockSkewed = isExcluded
             $0.clockSkewedSince = isExcluded ? $0.clockSkewedSince ?? SystemClock.monotonic : nil
             $0.areClocksSplit = isSplit
-            $0.clockOffset = offset
         }
         switch change {
         case nil: break
@@ -154,11 +152,9 @@ extension NodeContext {
         if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
         let isFull = await !dispatcher.isDiskWritable || isScarce
         guard health.change({ $0.isDiskFull = isFull }).isDiskFull != isFull else { return }
-        guard isFull else {
-            return log.info("disk.has-room", ["folder": settings.member.dataFolder])
-        }
+        guard isFull else { return log.info("disk.has-room", ["folder": folder]) }
         let fields: KeyValuePairs<String, String> = [
-            "folder": settings.member.dataFolder, "effect": "output of runs is no longer kept here",
+            "folder": folder, "effect": "output of runs is no longer kept here",
             "next": "free some space, or lower the jobs' keep.log and keep.runs",
         ]
         log.error("disk.full", fields)

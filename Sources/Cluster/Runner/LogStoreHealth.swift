@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Keeps ``RunnerFile/logFailure`` in place while a kind of call fails or hangs.
 ///
-/// A failure is reported well before ``RunLog/threshold`` runs out and a log is given up.
+/// A failure is reported well before ``RunLog/retryTimeout`` runs out and a log is given up.
 struct LogStoreHealth {
     private(set) var calls = ActivityHealth(threshold: Timings().failingActivity)
     private let file: String

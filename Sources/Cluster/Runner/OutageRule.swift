@@ -30,7 +30,7 @@ package struct OutageRule: Sendable {
         let untilTakeover = monotonic.duration(to: trust.until) + order.spec.flow.outageGrace
         // A clock that is set back during the outage must not give the task more time.
         let now = max(wall, renewal.wall + renewal.monotonic.duration(to: monotonic))
-        let endIfNow = now.advanced(by: trust.grace + Self.margin)
+        let endIfNow = now + (trust.grace + Self.margin)
         let successor = min(order.successorAt, endIfNow + limit)
         return min(limit, max(.zero, untilTakeover, endIfNow.duration(to: successor)))
     }

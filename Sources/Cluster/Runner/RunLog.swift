@@ -51,7 +51,7 @@ struct RunLog {
     var isHeldBack = false
     /// Whether the log may still be stored in one write; the first flush after a line ends that.
     var canStoreWhole = false
-    /// Whether the whole log was sent in one write whose outcome is unknown.
+    /// Whether a previous process, or a write of unknown outcome, may have stored the whole log.
     private var mayBeStored = false
     private var mask = SecretMask.none
     private var lastPrinted: MonotonicInstant?
@@ -88,20 +88,6 @@ struct RunLog {
     init(continuing order: RunOrder) {
         self.init(job: order.grant.key.job, keep: order.spec.keep)
         end = nil
-    }
-
-    /// Finishes the log of a previous process's run with `text`, unless it is already complete.
-    ///
-    /// A run that printed nothing gets a log now, as proof that it ended.
-    init(
-        leftOpenBy order: RunOrder,
-        closingWith text: String,
-        at now: MonotonicInstant,
-        _ wall: Instant
-    ) {
-        self.init(continuing: order)
-        addNote(text, at: wall)
-        finish(at: now, wall)
     }
 
     /// Whether the reader should stop until the sink has caught up.
@@ -240,7 +226,7 @@ struct RunLog {
     }
 }
 
-// MARK: - What came of it
+// MARK: - Outcomes of writes
 
 extension RunLog {
     /// Records that `work` succeeded; `end` is the log's new end offset, if `work` returns one.
@@ -265,13 +251,8 @@ extension RunLog {
         switch error {
         case .closed:
             // This is expected for a log inherited from a previous process.
-            if case .findEnd = work {
-                isComplete = true
-            } else if mayBeStored {
-                isComplete = true
-            } else {
-                giveUp()
-            }
+            if case .findEnd = work { mayBeStored = true }
+            if mayBeStored { isComplete = true } else { giveUp() }
             return
         case .noSuchLog:
             switch work {

@@ -134,7 +134,7 @@ extension RunMachine {
         ///
         /// `grace` caps the delay between TERM and KILL; `nil` leaves the job's own.
         case sessionLost(grace: Duration?)
-        /// The node stops; the run may go on for `patience` before it is ended.
+        /// The node stops; the run may go on for `grace` before it is ended.
         case shutdown(grace: Duration)
         /// Another node is to watch the run's Pod; other kinds of task ignore this.
         case handOver

@@ -111,8 +111,8 @@ package struct RunMachine: Equatable, Sendable {
             return end(.killed(by: author), grace: grace ?? rules.grace, at: now)
         case .sessionLost(let most):
             return end(.sessionLost, grace: min(most ?? rules.grace, rules.grace), at: now)
-        case .shutdown(let patience):
-            return shutDown(grace: patience, at: now)
+        case .shutdown(let grace):
+            return shutDown(grace: grace, at: now)
         case .deadlineReached:
             return deadlineReached(at: now)
         }
@@ -153,7 +153,7 @@ package struct RunMachine: Equatable, Sendable {
         guard phase == .starting else { return [] }
         phase = .running
         if stop != nil { return terminate(grace: pendingGrace ?? rules.grace, at: now) }
-        timeoutAt = rules.timeout.map(now.advanced(by:))
+        timeoutAt = rules.timeout.map { now + $0 }
         return timeoutAt.map { [.wake(at: $0)] } ?? []
     }
 
@@ -352,7 +352,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 }
 
-// MARK: Words
+// MARK: Verdicts
 
 extension RunMachine {
     static let forever = Duration.seconds(100 * 365 * 86_400)
@@ -397,7 +397,7 @@ extension RunMachine {
             return (.failed, why)
         }
         if let stop {
-            if state(for: stop) == .timedOut, let fallback = rules.approvalFallback {
+            if case .timeout = stop, let fallback = rules.approvalFallback {
                 return (fallback.verdict.0, .relaying(fallback.verdict.1))
             }
             guard ignoredTerm else { return (state(for: stop), reason(for: stop)) }
@@ -409,7 +409,9 @@ extension RunMachine {
         }
         return switch ending {
         case .noRows: (.skipped, Reasons.endings.noRows())
-        case .exit(let status): verdict(for: status)
+        case .exit(.code(let code)): rules.verdict(forExitCode: code)
+        case .exit(.signal(let number)): (.failed, .relaying(rules.description(forSignal: number)))
+        case .exit(.httpStatus(let number)): verdict(forHTTPStatus: number)
         case .reported(let state, let why): (state, why)
         case .overdue(_, let limit): (.timedOut, reason(for: .timeout(limit)))
         case .vanished: (.lost, Reasons.endings.podGone())
@@ -441,14 +443,6 @@ extension RunMachine {
         case .sessionLost: Reasons.endings.sessionLost()
         case .shutdown: Reasons.endings.nodeStopped()
         case .runnerEnded: Reasons.endings.runnerEnded()
-        }
-    }
-
-    private func verdict(for status: ExitStatus) -> (RunState, Reason?) {
-        switch status {
-        case .code(let code): rules.verdict(forExitCode: code)
-        case .signal(let number): (.failed, .relaying(rules.description(forSignal: number)))
-        case .httpStatus(let number): verdict(forHTTPStatus: number)
         }
     }
 

@@ -48,15 +48,13 @@ extension RunManager {
     }
 
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.
+    ///
+    /// A run that printed nothing gets a log now, as proof that it ended.
     func endLog(leftOpenBy order: RunOrder, closingWith text: String) {
         let run = order.grant.run
-        logs[run] = RunLog(
-            leftOpenBy: order,
-            closingWith: text,
-            at: SystemClock.monotonic,
-            SystemClock.wall
-        )
-        write(run)
+        logs[run] = RunLog(continuing: order)
+        logs[run]?.addNote(text, at: SystemClock.wall)
+        endLog(of: run)
     }
 
     private func armFlush() {

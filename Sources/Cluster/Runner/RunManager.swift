@@ -302,17 +302,8 @@ package actor RunManager: EventLoopActor {
 
     /// Passes `event` to a run's state machine and performs the resulting actions.
     func handle(_ event: RunMachine.Event, for run: RunID) {
-        guard let actions = runs[run]?.machine.handle(event, at: SystemClock.monotonic) else {
-            return
-        }
-        perform(actions, for: run)
-    }
-
-    /// Carries out the machine's actions in order.
-    ///
-    /// No `await` may appear here: an event handled between two actions would reorder them.
-    private func perform(_ actions: [RunMachine.Action], for run: RunID) {
-        for action in actions {
+        // No `await` may appear here: an event handled between two actions would reorder them.
+        for action in runs[run]?.machine.handle(event, at: SystemClock.monotonic) ?? [] {
             switch action {
             case .start: launch(run)
             case .end(let signal) where runs[run]?.order.spec.task.app != nil: cancel(run, signal)
@@ -344,18 +335,17 @@ package actor RunManager: EventLoopActor {
             // Without a journal entry, the run's processes could outlive the runner undetected.
             return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
         }
-        let tenantHost: TenantHost
-        let secrets: [String: String]
         do {
-            tenantHost = try host.serving(order.name.tenant)
-            secrets = try tenantHost.secrets.values(of: order.spec.secrets, opened: order.secrets)
-        } catch {
-            return handle(.startFailed("\(error)"), for: run)
-        }
-        let hidden = order.spec.printedForms(of: secrets)
-        if let why = SecretMask.refusal(of: hidden) { return handle(.startFailed(why), for: run) }
-        logs[run]?.hide(hidden.map { Array($0.utf8) })
-        do throws(SpawnError) {
+            let tenantHost = try host.serving(order.name.tenant)
+            let secrets = try tenantHost.secrets.values(
+                of: order.spec.secrets,
+                opened: order.secrets
+            )
+            let hidden = order.spec.printedForms(of: secrets)
+            if let why = SecretMask.refusal(of: hidden) {
+                return handle(.startFailed(why), for: run)
+            }
+            logs[run]?.hide(hidden.map { Array($0.utf8) })
             let task = try makeTask(order, at: tenantHost, secrets)
             runs[run]?.task = task
             if let task { recordLeader(of: run, task) }
@@ -477,13 +467,11 @@ extension RunManager {
     }
 
     private func checkTrees() {
-        let pending = unchecked
-        unchecked = []
+        let pending = exchange(&unchecked, with: [])
         let begin = SystemClock.monotonic
         // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = takeSnapshot()
-        var isGone: [(RunID, Bool)] = []
-        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
+        let isGone = pending.map { ($0, runs[$0]?.task?.isGone(in: snapshot) ?? true) }
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.
@@ -527,9 +515,7 @@ extension RunManager {
             // An unresponsive sink must not block shutdown forever.
             return schedule(after: .seconds(5)) { $0.abandonLogs() }
         }
-        let waiters = stopWaiters
-        stopWaiters = []
-        for waiter in waiters { waiter.resume() }
+        for waiter in exchange(&stopWaiters, with: []) { waiter.resume() }
     }
 
     private func abandonLogs() {

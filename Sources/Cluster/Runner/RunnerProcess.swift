@@ -57,7 +57,8 @@ package enum RunnerProcess {
                 await server.refuseStarts()
                 await manager.stopAll(grace: settings.service?.grace ?? .zero)
             }
-            async let _ = settings.service == nil ? () : report(on: manager)
+            let status: @Sendable () async -> String = { "\(await manager.active.count) running" }
+            async let _ = settings.service == nil ? () : ServiceManager.report(status)
             await group.next()
             group.cancelAll()
         }
@@ -67,10 +68,6 @@ package enum RunnerProcess {
         await manager.awaitRemovals()
         log.info("runner.stopped", ["unrecorded": "\(await manager.reported.count)"])
         return 0
-    }
-
-    private static func report(on manager: RunManager) async {
-        await ServiceManager.report { "\(await manager.active.count) running" }
     }
 
     private static func host(_ settings: RunnerSettings, _ log: DaemonLog) throws -> TaskHost {

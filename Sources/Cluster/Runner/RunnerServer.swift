@@ -232,7 +232,7 @@ package actor RunnerServer: EventLoopActor {
         }
     }
 
-    // MARK: What it is asked
+    // MARK: Requests
 
     private func lock(hold path: String) {
         guard hold?.path != path else { return }
@@ -352,7 +352,6 @@ package actor RunnerServer: EventLoopActor {
     private func beginExit() {
         isExiting = true
         refuseStarts()
-        waiter?.resume()
-        waiter = nil
+        waiter.take()?.resume()
     }
 }

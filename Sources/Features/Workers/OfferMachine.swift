@@ -62,7 +62,7 @@ package struct OfferMachine: Sendable {
 
     package init() {}
 
-    // MARK: What happens
+    // MARK: Events
 
     /// Restricts `node` to the runs of `tenants`, and ends the open polls of other tenants.
     package mutating func serve(_ tenants: ServedTenants, as node: NodeName) {
@@ -198,7 +198,7 @@ package struct OfferMachine: Sendable {
         }
     }
 
-    // MARK: What it knows
+    // MARK: Status
 
     package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
 

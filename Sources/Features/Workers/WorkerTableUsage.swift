@@ -17,13 +17,15 @@ package struct WorkerTableUsage: Sendable {
     }
 
     /// The reason, if any, that `app` cannot have `count` more places.
+    ///
+    /// It sends the worker to the next node; a quota's 403 would make it exit.
     func refusal(of count: Int, for app: AppName) -> Problem? {
         guard count > 0 else { return nil }
         if byApp[app, default: 0] + count > Self.appLimit {
-            return Self.full(app: app.name, Self.appLimit)
+            return Problems.workers.workerLimitReached(app.name, nil, Self.appLimit)
         }
         let isFull = byTenant[app.tenant, default: 0] + count > Self.tenantLimit
-        return isFull ? Self.full(tenant: app.tenant, Self.tenantLimit) : nil
+        return isFull ? Problems.workers.workerLimitReached(nil, app.tenant, Self.tenantLimit) : nil
     }
 
     /// Allocates `count` places to `app`, or releases them if `count` is negative.
@@ -32,10 +34,5 @@ package struct WorkerTableUsage: Sendable {
         let ofTenant = byTenant[app.tenant, default: 0] + count
         byApp[app] = ofApp > 0 ? ofApp : nil
         byTenant[app.tenant] = ofTenant > 0 ? ofTenant : nil
-    }
-
-    /// An error that sends the worker to the next node; a quota's 403 would make it exit.
-    private static func full(app: String? = nil, tenant: String? = nil, _ limit: Int) -> Problem {
-        Problems.workers.workerLimitReached(app, tenant, limit)
     }
 }

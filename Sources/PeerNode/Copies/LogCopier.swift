@@ -307,11 +307,8 @@ final class LogCopier: Sendable {
 
     /// Logs when a neighbour begins to fail, and when it accepts copies again.
     private func record(_ failure: String?, _ neighbour: Neighbour) {
-        let hasChanged = isFailing.withLock { isFailing in
-            defer { isFailing = failure != nil }
-            return isFailing != (failure != nil)
-        }
-        guard hasChanged else { return }
+        let fails = failure != nil
+        guard isFailing.withLock({ exchange(&$0, with: fails) }) != fails else { return }
         if let failure {
             log.warning("copies.refused", ["by": neighbour.name.text, "answer": failure])
         } else {

@@ -154,28 +154,20 @@ package struct DispatchMachine: Sendable {
         switch event {
         case .timers(let event): return handle(event, at: now)
         case .surveyed: return []
-        case .began: return schedule(.slots(free: freeSlots), at: now)
+        case .began: break
         case .triggers(let due, _): return schedule(.triggers(due), at: now)
         case .scheduler(let event):
             let actions = schedule(event, at: now)
             let uids = sticky.jobs(in: event)
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
         case .trusted(let session, let until): return updateTrust(session, until: until, at: now)
-        case .draining(let isDraining):
-            self.isDraining = isDraining || isStopping
-            return schedule(.slots(free: freeSlots), at: now)
-        case .disk(let isWritable):
-            isDiskWritable = isWritable
-            return schedule(.slots(free: freeSlots), at: now)
-        case .runner(let isOutdated):
-            isRunnerOutdated = isOutdated
-            return schedule(.slots(free: freeSlots), at: now)
+        case .draining(let isDraining): self.isDraining = isDraining || isStopping
+        case .disk(let isWritable): isDiskWritable = isWritable
+        case .runner(let isOutdated): isRunnerOutdated = isOutdated
         case .stopping:
             isStopping = true
-            return apply(.draining(true), at: now)
-        case .adopted(let orders):
-            for order in orders { adopt(order) }
-            return schedule(.slots(free: freeSlots), at: now)
+            isDraining = true
+        case .adopted(let orders): for order in orders { adopt(order) }
         case .ended(let reports):
             let unwritable = Reasons.endings.journalUnwritable.code
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
@@ -199,6 +191,8 @@ package struct DispatchMachine: Sendable {
         case .failed(let id, let isUnknown):
             return handleClaimFailure(id, isUnknown: isUnknown, at: now)
         }
+        // The remaining events change only the number of free slots.
+        return schedule(.slots(free: freeSlots), at: now)
     }
 
     private mutating func updateTrust(
@@ -240,7 +234,7 @@ package struct DispatchMachine: Sendable {
         return actions + schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
     }
 
-    // MARK: What it knows
+    // MARK: Status
 
     /// Whether the session may be relied on.
     package func isTrusted(at now: MonotonicInstant) -> Bool {
@@ -270,7 +264,7 @@ package struct DispatchMachine: Sendable {
     var acceptsRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
-    // MARK: The scheduler's wishes
+    // MARK: The scheduler's actions
 
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         let decisions = scheduler.handle(event, at: now)
@@ -376,7 +370,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Lanes of flows
 
-    /// Queues `part` of the request `id` as a claim in its lane, or merges it into a waiting one.
+    /// Queues a part of the request `id` as a claim in its lane, or merges it into a waiting one.
     private mutating func enqueue(
         _ subrequest: Request,
         of tenant: String,
@@ -448,12 +442,16 @@ package struct DispatchMachine: Sendable {
         at now: Moment
     ) -> RunOrder {
         var order = RunOrder(
-            grant: withInputs(grant, of: job),
+            grant: grant,
             name: job.name,
             spec: job.spec,
             node: me,
             session: session
         )
+        if !job.executors.isEmpty {
+            let json = JSON.bytes(.object(job.executors.mapValues(Value.string)))
+            order.grant.inputs[ExecutorTask.executorsInput] = String(decoding: json, as: UTF8.self)
+        }
         order.body = job.body
         order.secrets = job.secrets
         order.localTime = scheduler.localTime(of: grant, job.spec)
@@ -471,17 +469,6 @@ package struct DispatchMachine: Sendable {
             retries: retries,
             lane: granted[grant.key.job]?.lane ?? .plain
         )
-    }
-
-    private func withInputs(_ grant: Grant, of job: JobDefinition) -> Grant {
-        var grant = grant
-        if !job.executors.isEmpty {
-            grant.inputs[ExecutorTask.executorsInput] = String(
-                decoding: JSON.bytes(.object(job.executors.mapValues(Value.string))),
-                as: UTF8.self
-            )
-        }
-        return grant
     }
 
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
@@ -503,14 +490,8 @@ package struct DispatchMachine: Sendable {
         // late start.
         let skips = granted[grant.key.job]?.spec.storeLoss == .skip && grant.cause == .schedule
         let isFinal = why == .ownerAway || why == .untrusted && skips
-        let report = RunReport(
-            run: grant.run,
-            key: grant.key,
-            fence: grant.fence,
-            state: isFinal ? .lost : .returned,
-            exit: nil,
-            ending: RunEnding(Reasons.endings.notStarted(why.rawValue))
-        )
+        let ending = RunEnding(Reasons.endings.notStarted(why.rawValue))
+        let report = RunReport(grant, isFinal ? .lost : .returned, nil, ending)
         return [.refuse(grant, why)] + end(report, at: now)
     }
 
@@ -551,9 +532,9 @@ private struct StickyJobFinder {
 
     private mutating func jobs(on page: JobPage) -> [UID] {
         if page.isFirst { (count, indices) = (0, []) }
-        for (placement, outline) in page.outlines.enumerated()
+        for (offset, outline) in page.outlines.enumerated()
         where outline.job.spec.route == .sticky {
-            indices.insert(count + placement)
+            indices.insert(count + offset)
         }
         count += page.outlines.count
         return page.rows.filter { indices.contains($0.outline) }.map(\.uid.uid)

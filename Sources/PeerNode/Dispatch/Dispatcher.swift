@@ -84,7 +84,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
-    // MARK: What the node learns
+    // MARK: Inputs and status
 
     package func update(_ event: SchedulerEvent) {
         handle(.scheduler(event))
@@ -167,14 +167,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     /// Passes `event` to the machine, and performs the resulting actions.
     package func handle(_ event: DispatchMachine.Event) {
-        perform(machine.handle(event, at: now))
-    }
-
-    /// Carries out the machine's actions in order.
-    ///
-    /// No `await` may appear here: an event handled between two actions would reorder them.
-    private func perform(_ actions: [DispatchMachine.Action]) {
-        for action in actions {
+        // No `await` may appear here: an event handled between two actions would reorder them.
+        for action in machine.handle(event, at: now) {
             switch action {
             case .loadDefinitions(let id, let uids): work.post(.loadDefinitions(id, uids))
             case .claim(let id, let items, let session): work.post(.claim(id, items, session))
@@ -239,7 +233,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         )
     }
 
-    // MARK: What takes time
+    // MARK: Calls to the store
 
     private func perform(_ work: Work) async {
         switch work {

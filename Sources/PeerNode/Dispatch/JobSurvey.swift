@@ -18,13 +18,7 @@ package struct JobSurvey: Sendable {
     package var upstream: Set<UID> { upstream(of: Array(revisions.keys)) }
 
     func upstream(of jobs: [UID]) -> Set<UID> {
-        var found: Set<UID> = []
-        var rest = jobs
-        while let uid = rest.popLast() {
-            guard let job = definitions[uid], job.spec.isFollower else { continue }
-            rest += job.links.after.values.filter { found.insert($0).inserted }
-        }
-        return found
+        reachable(from: jobs) { $0.spec.isFollower ? Array($0.links.after.values) : [] }
     }
 
     /// The jobs that directly or indirectly wait for the queried ones, according to `definitions`.
@@ -44,11 +38,14 @@ package struct JobSurvey: Sendable {
     }
 
     private func downstream(of jobs: [UID]) -> Set<UID> {
+        reachable(from: jobs) { Array($0.links.followers.values) }
+    }
+
+    private func reachable(from jobs: [UID], by links: (JobDefinition) -> [UID]) -> Set<UID> {
         var found: Set<UID> = []
         var rest = jobs
         while let uid = rest.popLast() {
-            rest +=
-                definitions[uid]?.links.followers.values.filter { found.insert($0).inserted } ?? []
+            rest += definitions[uid].map(links)?.filter { found.insert($0).inserted } ?? []
         }
         return found
     }

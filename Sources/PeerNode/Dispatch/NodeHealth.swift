@@ -14,8 +14,6 @@ final class NodeHealth: Sendable {
         var isClockSkewed = false
         /// Whether most members' clocks disagree, so that none can be trusted.
         var areClocksSplit = false
-        /// How far other members' clocks are ahead of this node's; `nil` if there are none.
-        var clockOffset: Duration?
         /// The most common time zone data release, if this node's is different.
         var otherZoneData: String?
         /// Whether the runner is not responding.

@@ -135,17 +135,13 @@ package struct StoreWatch: Sendable {
 }
 
 /// Tracks whether a replica is too stale to schedule from.
-package struct Freshness: Sendable {
-    private let timeout: Duration
-    private var behindSince: MonotonicInstant?
-    private var isStale = false
-
-    package init(timeout: Duration) {
-        self.timeout = timeout
-    }
+struct Freshness: Sendable {
+    let timeout: Duration
+    private(set) var behindSince: MonotonicInstant?
+    private(set) var isStale = false
 
     /// Returns whether the replica is now stale, or `nil` if that has not changed.
-    package mutating func update(isCaughtUp: Bool, at now: MonotonicInstant) -> Bool? {
+    mutating func update(isCaughtUp: Bool, at now: MonotonicInstant) -> Bool? {
         behindSince = isCaughtUp ? nil : behindSince ?? now
         let wasStale = isStale
         isStale = behindSince.map { $0.duration(to: now) >= timeout } ?? false

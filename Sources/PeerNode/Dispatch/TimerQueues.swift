@@ -18,8 +18,8 @@ struct TimerQueues: Sendable {
         /// The next time at which a claim could win a timer.
         var next: Instant?
         var lowerBound: Instant?
-        /// The obstacle that limited the last claim, and the time until which to hold off.
-        var hold: (obstacle: TimerOutcome.Blocker?, until: Instant)?
+        /// The blocker that limited the last claim, and the time until which to hold off.
+        var hold: (blocker: TimerOutcome.Blocker?, until: Instant)?
         /// The claim size, reduced under a pool or quota, where most of a full claim would be read
         /// in vain.
         var limit = batchLimit
@@ -48,7 +48,6 @@ struct TimerQueues: Sendable {
 
     /// The slots that claims under way may need.
     var reserved: Int { queues.values.reduce(0) { $0 + ($1.sent?.claim.limit ?? 0) } }
-    var isEmpty: Bool { queues.isEmpty }
 
     func claim(of job: UID) -> TimerClaim? { queues[job]?.sent?.claim }
 
@@ -71,9 +70,7 @@ struct TimerQueues: Sendable {
         _ assignment: TimerAssignment
     ) {
         let isFirst = !assignment.lanes.isEmpty
-        let limit = clock.advanced(
-            by: isFirst ? TimerClaim.horizon : .zero - Self.lanelessStealDelay
-        )
+        let limit = isFirst ? clock + TimerClaim.horizon : clock - Self.lanelessStealDelay
         guard oldest <= limit else { return }
         expect(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
@@ -91,7 +88,7 @@ struct TimerQueues: Sendable {
     mutating func release(_ job: UID) {
         guard let freed = queues[job]?.scope else { return }
         for (other, queue) in queues where queue.scope?.tenant == freed.tenant {
-            let blocker = queue.hold?.obstacle
+            let blocker = queue.hold?.blocker
             guard blocker == .quota || blocker == .pool && queue.scope == freed else { continue }
             queues[other]?.hold = nil
             queues[other]?.next = .epoch

@@ -73,7 +73,7 @@ package actor RunnerConnection: EventLoopActor {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Creates the link, which is idle until ``open()`` is called.
+    /// Creates the connection, which is idle until ``open()`` is called.
     ///
     /// `address` is this node's HTTP address. `timeout` is the timeout for a callback while
     /// connected; a delivery tolerates three times as much silence. `launch` is called on the loop
@@ -306,9 +306,7 @@ package actor RunnerConnection: EventLoopActor {
     }
 
     private func endWaiting() {
-        let waiters = readyWaiters
-        readyWaiters = []
-        for waiter in waiters { waiter.resume(returning: isReady) }
+        for waiter in exchange(&readyWaiters, with: []) { waiter.resume(returning: isReady) }
     }
 
     /// Ends every run, after `grace` at most, and the runner; returns when it has reported all.
@@ -474,11 +472,11 @@ package actor RunnerConnection: EventLoopActor {
             log.warning("runner.gone")
             connect()
         case .line(let line):
-            guard let news = RunnerEvent(line: line) else {
+            guard let decoded = RunnerEvent(line: line) else {
                 log.error("runner.unknown-news", ["bytes": "\(line.count)"])
                 return
             }
-            receive(news)
+            receive(decoded)
             if isReady { liveness.recordActivity() }
         }
     }
@@ -572,7 +570,6 @@ package actor RunnerConnection: EventLoopActor {
     }
 
     private func stopped() {
-        stopWaiter?.resume()
-        stopWaiter = nil
+        stopWaiter.take()?.resume()
     }
 }

@@ -134,18 +134,8 @@ package struct SessionMachine: Equatable, Sendable {
         case (_, .deadlineReached):
             return proceed(at: now)
 
-        case (.idle, .resumed), (.idle, .resumeFailed),
-            (.resuming, _), (_, .openFailed),
-            (.opening, .resume), (.opening, .resumed), (.opening, .resumeFailed),
-            (.waiting, .resume), (.waiting, .resumed), (.waiting, .resumeFailed),
-            (.live, .resume), (.live, .resumed), (.live, .resumeFailed),
-            (.idle, .opened), (.idle, .openRefused), (.idle, .renewed), (.idle, .renewFailed),
-            (.idle, .observed), (.idle, .renewNow),
-            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed),
-            (.opening, .renewNow),
-            (.waiting, .start), (.waiting, .opened), (.waiting, .openRefused),
-            (.waiting, .renewed), (.waiting, .renewFailed), (.waiting, .renewNow),
-            (.live, .start), (.live, .opened), (.live, .openRefused):
+        // Any other event is a response that is stale in this phase.
+        default:
             return []
         }
     }

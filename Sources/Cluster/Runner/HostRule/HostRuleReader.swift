@@ -99,10 +99,6 @@ package struct HostRuleReader {
         return reader.rule
     }
 
-    private init(path: String) {
-        self.path = path
-    }
-
     /// Rejects invisible characters, and ambiguous line breaks that could hide a rule in a comment.
     private func checkCharacters(of line: Substring) throws(HostRuleError) {
         let comment = line.unicodeScalars.firstIndex(of: "#") ?? line.endIndex

@@ -59,23 +59,13 @@ package struct CallbackAddress: Equatable, Sendable {
     /// The unguessable secret that a caller must present.
     package let token: String
 
-    package init(url: String, token: String) {
-        self.url = url
-        self.token = token
-    }
-
     /// Returns 256 random bits in hexadecimal.
     static func makeToken() -> String {
-        SecureRandom.bytes(32).map { byte in
-            let digits = String(byte, radix: 16)
-            return digits.count == 1 ? "0" + digits : digits
-        }.joined()
+        String(decoding: RowText.digits(of: SecureRandom.bytes(32)), as: UTF8.self)
     }
 
     /// Whether `text` is the token, compared in constant time if its length is right.
     func isToken(_ text: String) -> Bool {
-        let (mine, theirs) = (Array(token.utf8), Array(text.utf8))
-        guard mine.count == theirs.count, !mine.isEmpty else { return false }
-        return zip(mine, theirs).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0
+        !token.isEmpty && Hashing.areEqual(Array(token.utf8), Array(text.utf8))
     }
 }

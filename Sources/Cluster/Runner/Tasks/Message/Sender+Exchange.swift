@@ -35,9 +35,13 @@ extension Sender {
 
         private func send(_ followUp: FollowUp) async -> Attempt {
             switch followUp {
-            case .resend(let request, _): await sendUnlessLate(call(request))
+            case .resend(let request, _):
+                if let expired = delivery.expiredAttempt(at: SystemClock.monotonic) {
+                    return expired
+                }
+                return attempt(of: await perform(call(request)))
             // This request notifies no one, so the delivery deadline does not apply.
-            case .resolveTest(let request): attempt(of: await perform(call(request)))
+            case .resolveTest(let request): return attempt(of: await perform(call(request)))
             }
         }
 
@@ -91,11 +95,6 @@ extension Sender {
             return attempt(of: await perform(second)).prefixing(
                 "unencrypted, because STARTTLS failed"
             )
-        }
-
-        private func sendUnlessLate(_ call: HTTPCall) async -> Attempt {
-            if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
-            return attempt(of: await perform(call))
         }
 
         private func call(_ request: ChannelRequest) -> HTTPCall {

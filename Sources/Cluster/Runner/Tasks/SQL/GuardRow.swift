@@ -66,10 +66,6 @@ struct GuardRow: Equatable {
         case isStale(newer: Int64, by: String)
     }
 
-    func check(fence other: Int64, run otherRun: String) -> CheckResult {
-        other > fence ? .isStale(newer: other, by: otherRun) : .isDone(by: otherRun)
-    }
-
     /// Inserts the row; the database rejects a duplicate.
     func insert(on connection: Connection) throws(ODBCError) {
         // The fencing token is a trusted number; inlined, it needs no type from the driver.
@@ -100,6 +96,6 @@ struct GuardRow: Equatable {
         guard cells.count == 2, case .text(let number, _) = cells[0],
             let other = Int64(number), case .text(let name, _) = cells[1]
         else { return .isDone(by: "somebody") }
-        return check(fence: other, run: name)
+        return other > fence ? .isStale(newer: other, by: name) : .isDone(by: name)
     }
 }

@@ -16,9 +16,7 @@ enum RowText {
     }
 
     private static func join(_ texts: [[UInt8]]) -> [UInt8] {
-        var line = Array(texts.joined(separator: [0x09]))
-        line.append(0x0A)
-        return line
+        Array(texts.joined(separator: [0x09])) + [0x0A]
     }
 
     private static func text(of cell: Cell) -> [UInt8] {

@@ -80,7 +80,6 @@ final class SQLChildren: Sendable {
         var spares: [Spare] = []
         /// Spares that were sent KILL, until they have exited.
         var leaving: Set<Int32> = []
-        var started = 0
         var isClosed = false
     }
 
@@ -95,6 +94,7 @@ final class SQLChildren: Sendable {
 
     let loop: EventLoop
     private let program: String
+    private let started = Atomic(0)
     private let state = Mutex(State())
 
     /// Creates the pool; `program` must act as an ``SQLProcess`` when given
@@ -160,16 +160,8 @@ final class SQLChildren: Sendable {
 
     private func start(_ command: ChildCommand, at host: TenantHost) throws(SpawnError) -> SQLChild
     {
-        let number = state.withLock { state in
-            state.started += 1
-            return state.started
-        }
-        return try SQLChild(
-            command,
-            named: "sql-\(Machine.processID)-\(number)",
-            at: host,
-            on: loop
-        )
+        let name = "sql-\(Machine.processID)-\(started.add(1, ordering: .relaxed).newValue)"
+        return try SQLChild(command, named: name, at: host, on: loop)
     }
 
     private func addSpare(_ command: ChildCommand, at host: TenantHost) {
