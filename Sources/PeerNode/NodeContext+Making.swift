@@ -24,9 +24,8 @@ extension NodeContext {
         server: MemberServer,
         log: DaemonLog
     ) async throws -> NodeContext {
-        try await NodeBuilder(settings: settings, address: server.address, log: log).build(
-            for: server
-        )
+        let builder = NodeBuilder(settings: settings, address: server.address, log: log)
+        return try await builder.build(for: server)
     }
 }
 

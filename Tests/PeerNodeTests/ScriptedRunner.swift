@@ -37,7 +37,7 @@ final class ScriptedRunner: Sendable {
         try FileStore.makeFolder(RunnerFile.folder(in: folder))
         let listener = try Socket.listener(
             in: RunnerFile.folder(in: folder),
-            called: RunnerFile.socket.rawValue
+            called: RunnerFile.socketName
         )
         loop.watch(listener.descriptor) { [self] in
             guard let socket = listener.accept() else { return }

@@ -93,11 +93,9 @@ import Vocabulary
         #expect(MemoryLayout<JobRecord>.stride == 40)
         var table = JobTable()
         var worst = 0.0
-        let shard = VirtualShard(number: 0)
         for number in UInt64(1)...200_000 {
             let key = JobKey(high: number, low: SeededGenerator.mixed(number))
-            let record = JobRecord(key: key, shard: shard)
-            let inserted = table.insert(record, hash: key.hash)
+            let inserted = table.insert(key)
             let slot = try #require(inserted)
             table.setPlan(of: slot, to: 0)
             table.setRevision(of: slot, to: Revision(epoch: 1, sequence: number))

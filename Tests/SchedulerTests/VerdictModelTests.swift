@@ -1,7 +1,8 @@
-import Scheduler
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import Scheduler
 
 /// One random case, and its verdicts worked out naively, second by second.
 private struct VerdictCase {

@@ -62,10 +62,7 @@ package actor RunnerServer: EventLoopActor {
                 }
             }
         }
-        let listener = try Socket.listener(
-            in: settings.socketFolder,
-            called: RunnerFile.socket.rawValue
-        )
+        let listener = try Socket.listener(in: settings.socketFolder, called: RunnerFile.socketName)
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
         scheduleExitCheck()

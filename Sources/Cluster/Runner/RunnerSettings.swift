@@ -140,7 +140,6 @@ package struct RunnerHost: Equatable, Sendable {
 
 /// A file in the folder that a node shares with its runner.
 package enum RunnerFile: String {
-    case socket = "door"
     case lock
     /// The runner's pid, for operators and for tools that must stop it.
     case pid
@@ -158,6 +157,8 @@ package enum RunnerFile: String {
     case logStore = "log-store"
     /// The path of the node's `log-store-file`; empty if it has none.
     case logStoreSource = "log-store-source"
+
+    package static let socketName = "door"
 
     package static func folder(in dataFolder: String) -> String { dataFolder + "/runner" }
 

@@ -92,7 +92,7 @@ struct SpanCompiler {
                 let schedule = period.schedule.flatMap {
                     acquireSchedule($0, period, nil, &library)
                 }
-                spans.append(period.span(of: schedule))
+                append(schedule, period, through: period.through)
             }
             start = period.through
         }
@@ -113,7 +113,7 @@ struct SpanCompiler {
                 compileError =
                     compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
             }
-            return spans.append(period.span(of: nil))
+            return append(nil, period, through: period.through)
         }
         let named = use.names.compactMap { calendars[$0, in: tenant] }
         let pieces = use.spans(
@@ -135,7 +135,7 @@ struct SpanCompiler {
                 let rule = { use.rule(zip(named, indexes).map { $0.calendar[$1] }) }
                 schedule = acquireSchedule(text, period, (key, rule), &library)
             }
-            spans.append(period.span(of: schedule, through: piece.through))
+            append(schedule, period, through: piece.through)
         }
         if let cut = pieces.dropLast().last?.through { lastEraEnd = max(lastEraEnd ?? cut, cut) }
     }
@@ -159,11 +159,14 @@ struct SpanCompiler {
             return nil
         }
     }
-}
 
-extension JobPeriod {
-    fileprivate func span(of index: ScheduleLibrary.Index?, through: Instant? = nil) -> JobPlan.Span
-    {
-        JobPlan.Span(schedule: index, isPaused: isPaused, through: through ?? self.through)
+    private mutating func append(
+        _ schedule: ScheduleLibrary.Index?,
+        _ period: JobPeriod,
+        through: Instant
+    ) {
+        spans.append(
+            JobPlan.Span(schedule: schedule, isPaused: period.isPaused, through: through)
+        )
     }
 }

@@ -39,9 +39,9 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// The most claims in flight at once, excluding those in tenants' lanes; at least 1.
     package let requestLimit = 2
     /// Jobs in one read of cursors; at least 1.
-    package let readBatch = 500
+    package var readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
-    package let readLimit = 4_000
+    package var readLimit = 4_000
     /// The most scheduled times of one job in one claim; the rest follow in the next claim.
     package let timesPerItem = 10_000
     /// The most scheduled times examined in one call; the rest wait for the next call.
@@ -80,6 +80,11 @@ package struct SchedulerSettings: Equatable, Sendable {
         check(
             batchLimit >= firstBatch,
             "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
+        )
+        check(readBatch >= 1, "readBatch \(readBatch) is under 1")
+        check(
+            readLimit >= readBatch,
+            "readLimit \(readLimit) is less than readBatch \(readBatch)"
         )
         return errors
     }

@@ -68,15 +68,9 @@ struct NodeAPI: Sendable {
 
     private func readRoutes(at path: String, of logs: any LogReader) -> [Route] {
         [
-            Route("GET", path + "/{id}/log", .cluster) { call async throws(Problem) in
-                try await log(call, logs)
-            },
-            Route("GET", path + "/{id}/log:search", .cluster) { call async throws(Problem) in
-                try await search(call, logs)
-            },
-            Route("GET", path + "/{id}/facts", .cluster) { call async throws(Problem) in
-                try await facts(call, logs)
-            },
+            .readingLogs(at: path + "/{id}/log") { try await log($0, logs) },
+            .readingLogs(at: path + "/{id}/log:search") { try await search($0, logs) },
+            .readingLogs(at: path + "/{id}/facts") { try await facts($0, logs) },
         ]
     }
 
@@ -131,7 +125,7 @@ struct NodeAPI: Sendable {
     /// end.
     ///
     /// `packed` replaces `limit`, and requests the packed format, which release 0.1.0 lacks.
-    private func log(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
+    private func log(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))
         let limit = try call.number("limit", default: 65_536, in: 0...1_048_576)
@@ -141,21 +135,17 @@ struct NodeAPI: Sendable {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
         let packed = try call.number("packed", default: -1, in: 0...LogPage.copyingBytes)
-        do throws(LogError) {
-            let page = try await logs.read(run, from: offset, limit: packed < 0 ? limit : packed)
-            guard packed >= 0 else { return .json(page.value) }
-            return HTTPResponse(
-                status: 200,
-                headers: [("Content-Type", LogPage.packedType)],
-                body: .bytes(page.packed)
-            )
-        } catch {
-            throw Problem(error)
-        }
+        let page = try await logs.read(run, from: offset, limit: packed < 0 ? limit : packed)
+        guard packed >= 0 else { return .json(page.value) }
+        return HTTPResponse(
+            status: 200,
+            headers: [("Content-Type", LogPage.packedType)],
+            body: .bytes(page.packed)
+        )
     }
 
     /// Searches a log for a string; the calling master has already validated the query.
-    private func search(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
+    private func search(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
         let query = LogSearchOptions(
             text: call.request.parameter("q") ?? "",
             letters: call.request.parameter("letters") == "any" ? .anyCase : .exact,
@@ -163,12 +153,8 @@ struct NodeAPI: Sendable {
         )
         let run = RunID(call.capture("id"))
         let logs = await node.restoredLogs.reader(of: run) ?? logs
-        do throws(LogError) {
-            let hits = try await logs.search(run, for: query.needle, limit: query.limit)
-            return .json(hits.value)
-        } catch {
-            throw Problem(error)
-        }
+        let hits = try await logs.search(run, for: query.needle, limit: query.limit)
+        return .json(hits.value)
     }
 
     /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
@@ -200,13 +186,9 @@ struct NodeAPI: Sendable {
     }
 
     /// Returns the progress and results that a run has reported.
-    private func facts(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
+    private func facts(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let logs = await node.restoredLogs.reader(of: run) ?? logs
-        do throws(LogError) {
-            return .json(try await logs.facts(of: run).value)
-        } catch {
-            throw Problem(error)
-        }
+        return .json(try await logs.facts(of: run).value)
     }
 }

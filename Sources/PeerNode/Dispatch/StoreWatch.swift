@@ -3,7 +3,7 @@
 package import LockLease
 package import JobList
 package import Platform
-package import Vocabulary
+internal import Vocabulary
 
 /// Polls the store for changes several times a second, and fetches them.
 package struct StoreWatch: Sendable {

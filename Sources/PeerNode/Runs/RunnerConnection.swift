@@ -405,7 +405,7 @@ package actor RunnerConnection: EventLoopActor {
         guard channel == nil, !isClosed else { return }
         do throws(SystemError) {
             let folder = RunnerFile.folder(in: dataFolder)
-            let socket = try Socket.connected(to: RunnerFile.socket.rawValue, in: folder)
+            let socket = try Socket.connected(to: RunnerFile.socketName, in: folder)
             startHandshake(LineChannel(socket, on: loop))
         } catch {
             failures += 1

@@ -134,7 +134,7 @@ package struct SessionMachine: Equatable, Sendable {
         case (_, .deadlineReached):
             return proceed(at: now)
 
-        // Any other event is a response that is stale in this phase.
+        // Any other event is stale or has no effect in this phase.
         default:
             return []
         }

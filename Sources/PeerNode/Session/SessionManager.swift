@@ -1,14 +1,14 @@
 // The shell around `SessionMachine`: turns its actions into calls to the store.
 
-package import LockLease
-package import Platform
-package import Runner
-package import Vocabulary
+internal import LockLease
+internal import Platform
+internal import Runner
+internal import Vocabulary
 
 /// Maintains this node's session, and expires the sessions of dead nodes.
-package actor SessionManager: EventLoopActor {
+actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
-    package enum Update: Sendable {
+    enum Update: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         case renewal(Renewal)
         /// The runs of a dead node that this node has closed.
@@ -17,7 +17,7 @@ package actor SessionManager: EventLoopActor {
         case nameInUse(StoreError)
     }
 
-    package nonisolated let loop: EventLoop
+    nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let identity: NodeIdentity
     private let settings: SessionSettings
@@ -27,7 +27,7 @@ package actor SessionManager: EventLoopActor {
     private var session: SessionID?
     private let work = Mailbox<SessionMachine.Action>()
 
-    package init(
+    init(
         loop: EventLoop,
         store: any LeaseStore,
         identity: NodeIdentity,
@@ -44,13 +44,13 @@ package actor SessionManager: EventLoopActor {
         machine = SessionMachine(settings: settings)
     }
 
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+    nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
     }
 
     /// Opens the session, or goes on with `former`, and keeps it until the surrounding task is
     /// cancelled.
-    package func run(resuming former: SessionID? = nil) async {
+    func run(resuming former: SessionID? = nil) async {
         handle(former.map { .resume($0) } ?? .start)
         await withDiscardingTaskGroup { group in
             for await item in work {
@@ -60,15 +60,15 @@ package actor SessionManager: EventLoopActor {
     }
 
     /// The live session, as far as this node knows.
-    package var current: SessionID? { session }
+    var current: SessionID? { session }
 
     /// Renews the session early, because data that a renewal returns has changed.
-    package func renewNow() {
+    func renewNow() {
         handle(.renewNow)
     }
 
     /// Closes the session gracefully; no claim may be in flight.
-    package func close() async {
+    func close() async {
         work.close()
         guard let session else { return }
         do {
