@@ -39,16 +39,7 @@ private struct NodeBuilder {
 
     func build(for server: MemberServer) async throws -> NodeContext {
         let tenants = TenantWatch(settings.host)
-        let tags = settings.ownTags(offering: tenants.capabilities)
-        let plan = MemberServices.Plan(
-            settings.member,
-            role: .node,
-            httpAddress: address,
-            tags: tags
-        )
-        let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
-            eventQueue.post(.gossip($0))
-        }
+        let services = try await openServices(offering: tenants.capabilities)
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
         let logs = try openLogs()
@@ -99,6 +90,18 @@ private struct NodeBuilder {
             compat: CompatAPI(settings.member, services, operations, client: client),
             tenants: tenants
         )
+    }
+
+    private func openServices(offering offer: HostCapabilities) async throws -> MemberServices {
+        let plan = MemberServices.Plan(
+            settings.member,
+            role: .node,
+            httpAddress: address,
+            tags: settings.ownTags(offering: offer)
+        )
+        return try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
+            eventQueue.post(.gossip($0))
+        }
     }
 
     private func completions(
