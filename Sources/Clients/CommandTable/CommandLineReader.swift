@@ -6,6 +6,7 @@ internal import Vocabulary
 struct CommandLineReader {
     private enum Stop: Error {
         case at(Request)
+        case invalid(UsageError.Problem)
         case usage(UsageError)
     }
 
@@ -29,6 +30,7 @@ struct CommandLineReader {
         } catch {
             switch error {
             case .at(let request): return request
+            case .invalid(let problem): throw usageError(problem)
             case .usage(let error): throw error
             }
         }
@@ -65,15 +67,8 @@ struct CommandLineReader {
         } else if !table.isGroup(next) {
             try stopIfSuggestionExists(word)
             let known = table.subcommands(after: path).map(\.word)
-            throw .usage(
-                usageError(
-                    .unknownCommand(
-                        word,
-                        known: known,
-                        nearest: table.suggestion(for: word, after: path)
-                    )
-                )
-            )
+            let nearest = table.suggestion(for: word, after: path)
+            throw .invalid(.unknownCommand(word, known: known, nearest: nearest))
         }
         path = next
     }
@@ -87,13 +82,11 @@ struct CommandLineReader {
             let nearest =
                 table.canonicalName(of: name, among: known.map(\.name))
                 ?? name.nearest(among: known.map(\.name) + ["help", "version"])
-            throw .usage(
-                usageError(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" }))
-            )
+            throw .invalid(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" }))
         }
         if parts.count == 2 {
             guard option.takesValue else {
-                throw .usage(usageError(.valueUnexpected(option: name, value: String(parts[1]))))
+                throw .invalid(.valueUnexpected(option: name, value: String(parts[1])))
             }
             try set(option, to: String(parts[1]))
         } else {
@@ -106,7 +99,7 @@ struct CommandLineReader {
         while let letter = letters.popFirst() {
             guard let option = known.first(where: { $0.short == letter }) else {
                 try stopIfBuiltIn("-\(letter)")
-                throw .usage(usageError(.unknownOption("-\(letter)", nearest: nil)))
+                throw .invalid(.unknownOption("-\(letter)", nearest: nil))
             }
             guard option.takesValue else {
                 try set(option, to: "")
@@ -138,7 +131,7 @@ struct CommandLineReader {
 
     private mutating func value(of option: Option) throws(Stop) -> String {
         guard let value = rest.popFirst() else {
-            throw .usage(usageError(.valueMissing(option: option.name, value: option.valueName)))
+            throw .invalid(.valueMissing(option: option.name, value: option.valueName))
         }
         return value
     }
@@ -147,13 +140,11 @@ struct CommandLineReader {
         if option.takesValue, option.count == .once, options[option.name] != nil,
             !table.globalOptions.contains(where: { $0.name == option.name })
         {
-            throw .usage(usageError(.givenTwice(option: option.name)))
+            throw .invalid(.givenTwice(option: option.name))
         }
         for value in option.values(in: value) {
             if let expected = option.expectation(unmetBy: value) {
-                throw .usage(
-                    usageError(.badValue(of: "--\(option.name)", value: value, expected: expected))
-                )
+                throw .invalid(.badValue(of: "--\(option.name)", value: value, expected: expected))
             }
             options[option.name, default: []].append(value)
         }

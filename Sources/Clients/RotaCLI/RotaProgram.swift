@@ -71,7 +71,7 @@ package enum RotaProgram {
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
         do throws(Failure) {
             guard let action = Commands.all[path] else {
-                throw Failure(.failed, "rota \(path) is not implemented")
+                throw Failure("rota \(path) is not implemented")
             }
             if let conflict = RotaTable.table.command(at: invocation.path)?.optionConflict(
                 in: invocation

@@ -51,16 +51,8 @@ enum ForeignImport {
 
     /// Returns the session's tenant as an import target, without jobs; a new one has no defaults.
     static func target(_ session: Session) async throws(Failure) -> ImportTarget {
-        do throws(Failure) {
-            var name = session.settings.cluster.tenant
-            if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
-            guard let name, !name.isEmpty else { return ImportTarget(defaults: [:]) }
-            let tenant = try await session.api.get(Endpoints.tenant(name))
-            return ImportTarget(defaults: tenant.spec.read().defaults)
-        } catch {
-            guard error.code == .notFound else { throw error }
-            return ImportTarget(defaults: [:])
-        }
+        let tenant = try await ifFound { try await session.ownTenant() } ?? nil
+        return ImportTarget(defaults: tenant?.spec.read().defaults ?? [:])
     }
 
     private static func reconcileWithCluster(
@@ -158,11 +150,10 @@ enum ForeignImport {
             )
         } catch {
             let why = (error as? Problem)?.detail ?? "\(error)"
-            throw Failure(.failed, "\(shown) cannot be read", why: why.sanitized)
+            throw Failure("\(shown) cannot be read", why: why.sanitized)
         }
         guard !plan.jobs.isEmpty else {
             throw Failure(
-                .failed,
                 "\(shown) contains no \(kind.rawValue) jobs",
                 why: ImportReport.sentence(skipping: plan.skipped),
                 next: "rota help job import \(kind.rawValue)"
@@ -192,10 +183,7 @@ enum ForeignImport {
         let given = session.invocation
         var options = ImportKind.Options()
         options.prefix = given.text("prefix") ?? ""
-        options.zone = given.text("tz")
-        if let zone = options.zone, session.zones.offset(at: .epoch, in: zone) == nil {
-            throw .usage("there is no time zone \(zone.quoted). Write one like Asia/Shanghai")
-        }
+        options.zone = try session.zones.validated(given.text("tz"))
         if options.zone == nil {
             // systemd timers run on this machine; the other schedulers run on remote servers.
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil

@@ -34,9 +34,7 @@ struct BackupWriter {
     private var checksum = Checksum()
 
     init(path: String) throws(Failure) {
-        do throws(SystemError) { draft = try DraftFile(for: path) } catch {
-            throw Self.failure(error)
-        }
+        draft = try Self.writing { try DraftFile(for: path) }
         try write(BackupFile.firstLine)
     }
 
@@ -46,21 +44,17 @@ struct BackupWriter {
 
     mutating func finish() throws(Failure) {
         try write(checksum.lastLine)
-        do throws(SystemError) { try draft.publish() } catch { throw Self.failure(error) }
+        try Self.writing { try draft.publish() }
     }
 
     private mutating func write(_ line: [UInt8]) throws(Failure) {
         checksum.add(line)
-        do throws(SystemError) { try draft.append(line) } catch { throw Self.failure(error) }
+        try Self.writing { try draft.append(line) }
     }
 
-    private static func failure(_ error: SystemError) -> Failure {
-        Failure(
-            .failed,
-            "The backup cannot be written",
-            why: "\(error)".sanitized,
-            next: "choose a file in a writable directory with enough free space"
-        )
+    private static func writing<Result>(_ work: () throws -> Result) throws(Failure) -> Result {
+        let next = "choose a file in a writable directory with enough free space"
+        return try Failure.wrapping(as: "The backup cannot be written", next: next, work)
     }
 }
 
@@ -84,9 +78,7 @@ struct BackupReader {
     /// - Throws: If the file is not a backup, is from a newer release, or is truncated or corrupt.
     init(path: String) throws(Failure) {
         self.path = path.sanitized
-        do throws(SystemError) { file = try LineFile(path: path) } catch {
-            throw Self.failure(error)
-        }
+        file = try Self.reading { try LineFile(path: path) }
         try checkVersion()
         try checkPages()
     }
@@ -107,7 +99,6 @@ struct BackupReader {
         let version = Int(text.dropFirst(BackupFile.title.count))
         guard text.hasPrefix(BackupFile.title), let version else {
             throw Failure(
-                .failed,
                 "\(path) is not a cluster backup",
                 why: """
                     Backups are created by rota cluster backup. If the file is compressed, unpack \
@@ -117,7 +108,6 @@ struct BackupReader {
             )
         }
         throw Failure(
-            .failed,
             "\(path) is a backup of version \(version), which release \(rotaVersion) cannot read",
             next: "update rota and the cluster first"
         )
@@ -159,26 +149,15 @@ struct BackupReader {
     }
 
     private func line() throws(Failure) -> [UInt8] {
-        do throws(SystemError) { return try file.next(limit: BackupFile.lineLimit) } catch {
-            throw Self.failure(error)
-        }
+        try Self.reading { try file.next(limit: BackupFile.lineLimit) }
     }
 
     private func damaged(_ why: String) -> Failure {
-        Failure(
-            .failed,
-            "\(path) is damaged",
-            why: why,
-            next: "another copy of it, or an older backup"
-        )
+        Failure("\(path) is damaged", why: why, next: "another copy of it, or an older backup")
     }
 
-    private static func failure(_ error: SystemError) -> Failure {
-        Failure(
-            .failed,
-            "The backup cannot be read",
-            why: "\(error)".sanitized,
-            next: "use a file created by rota cluster backup"
-        )
+    private static func reading<Result>(_ work: () throws -> Result) throws(Failure) -> Result {
+        let next = "use a file created by rota cluster backup"
+        return try Failure.wrapping(as: "The backup cannot be read", next: next, work)
     }
 }

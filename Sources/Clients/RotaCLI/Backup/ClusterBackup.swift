@@ -48,7 +48,6 @@ enum ClusterBackup {
             }
             guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
-                    .failed,
                     "The master's response is not a backup page",
                     next: "rota context show"
                 )
@@ -102,16 +101,9 @@ enum ClusterBackup {
         var names: [String] = []
         var hint = ""
         for offset in file.largeOffsets {
-            let response: OversizeView
-            do throws(Failure) {
-                let page = try file.page(at: offset)
-                response = try await post(
-                    Endpoints.checkRestore(Nothing(), passingOn: page),
-                    session
-                )
-            } catch {
-                // A master of release 0.2.0 cannot check.
-                guard error.code == .notFound else { throw error }
+            let question = Endpoints.checkRestore(Nothing(), passingOn: try file.page(at: offset))
+            // A master of release 0.2.0 cannot check.
+            guard let response = try await ifFound({ try await post(question, session) }) else {
                 return
             }
             for piece in response.pieces {
@@ -122,7 +114,6 @@ enum ClusterBackup {
         guard !names.isEmpty else { return }
         let more = names.count > namedLimit ? ", and \(names.count - namedLimit) more" : ""
         throw Failure(
-            .failed,
             "Some items in the backup are too large for this store, so nothing was changed",
             why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".sanitized,
             next: "\(hint.sanitized), or restore into a cluster on SQLite or PostgreSQL"

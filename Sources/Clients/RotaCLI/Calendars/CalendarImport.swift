@@ -20,12 +20,7 @@ enum CalendarImport {
                 next: "rota calendar import cn.ics --name cn-workdays --workweek"
             )
         }
-        guard ObjectKey.isValid(name: name) else {
-            throw .usage(
-                "\(name.quoted) is not a valid name. Use up to 127 characters from a-z 0-9 . _ / "
-                    + "-, beginning with a letter or digit"
-            )
-        }
+        try ObjectNoun.validate(name: name)
         let file = given.argument("FILE") ?? ""
         let source = try read(file, session)
         let classifier = try classify(source, given, today: session.today)
@@ -34,12 +29,13 @@ enum CalendarImport {
         }
         guard !classifier.isEmpty else {
             throw Failure(
-                .failed,
                 "\(file.sanitized) has no all-day events",
                 why: "Events with a time of day are ignored (\(source.timedEventCount) found)."
             )
         }
-        let existing = try await current(name, session)
+        let existing =
+            try await ifFound { try await session.api.get(Endpoints.calendar(name)).spec }
+            ?? SpecTree()
         if !classifier.categoryCounts.isEmpty {
             session.printNote(
                 "note: these days are \(classifier.categoryCounts.joined(separator: ", "))"
@@ -90,33 +86,13 @@ enum CalendarImport {
 
     private static func read(_ file: String, _ session: Session) throws(Failure) -> ICalendar {
         let bytes = try session.world.input(file)
-        let source: ICalendar
-        do throws(ICalendarError) {
-            source = try ICalendar(parsing: bytes)
-        } catch {
-            throw Failure(
-                .failed,
-                "\(file.sanitized) cannot be read",
-                why: error.description.sanitized
-            )
+        let source = try Failure.wrapping(as: "\(file.sanitized) cannot be read") {
+            try ICalendar(parsing: bytes)
         }
         for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".sanitized) }
         let further = source.notes.count + source.furtherNoteCount - shownNotes
         if further > 0 { session.printNote("and \(further.counted("note")) more") }
         return source
-    }
-
-    /// Returns the calendar's current spec, or an empty spec if the calendar does not exist.
-    private static func current(
-        _ name: String,
-        _ session: Session
-    ) async throws(Failure) -> SpecTree<CalendarSpec> {
-        do throws(Failure) {
-            return try await session.api.get(Endpoints.calendar(name)).spec
-        } catch {
-            guard error.code == .notFound else { throw error }
-            return SpecTree()
-        }
     }
 }
 

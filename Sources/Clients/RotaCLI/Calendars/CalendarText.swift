@@ -22,7 +22,6 @@ extension SpecTree<CalendarSpec> {
             let known = Set(understood.entries(path))
             guard let text = entries(path).first(where: { !known.contains($0) }) else { continue }
             throw Failure(
-                .failed,
                 "The calendar contains \(text.quoted), which this version of rota cannot read",
                 why: "The master runs a newer release."
             )

@@ -44,10 +44,7 @@ enum Invitations {
         do {
             let invitation = try Invitation(text)
             let call = APICall(
-                method: "GET",
                 url: invitation.url + Endpoints.authority().path,
-                headers: [],
-                body: [],
                 timeout: .seconds(15),
                 trust: .anybody
             )
@@ -63,7 +60,6 @@ enum Invitations {
             )
         } catch {
             throw Failure(
-                .failed,
                 "The invitation is not valid",
                 why: "\(error)",
                 next: "rota cluster invite --role client"

@@ -74,7 +74,7 @@ enum CrontabImport {
                 on: host
             )
         } catch {
-            throw Failure(.failed, "\(path.sanitized) cannot be read", why: error.sentence)
+            throw Failure("\(path.sanitized) cannot be read", why: error.sentence)
         }
     }
 
@@ -126,10 +126,7 @@ enum CrontabImport {
     /// Returns the default time zone for the lines (`nil` for UTC), printing a note if inferred.
     private static func zone(for file: CrontabFile, _ session: Session) throws(Failure) -> String? {
         session.warnOfDisplayZone()
-        var zone = session.invocation.text("tz")
-        if let zone, session.zones.offset(at: .epoch, in: zone) == nil {
-            throw .usage("there is no time zone \(zone.quoted). Write one like Asia/Shanghai")
-        }
+        var zone = try session.zones.validated(session.invocation.text("tz"))
         let needsZone = file.lines.contains { line in
             if case .entry(let entry) = line.content { entry.settings.zone == nil } else { false }
         }

@@ -66,9 +66,7 @@ struct Dev: Sendable {
         let clusterTask = Task { () -> Failure? in
             do throws(Failure) {
                 try await dev.start(alertsAt: alerts.port)
-                try Failure.reading { () throws(SystemError) in
-                    try contextFile.publish(dev.plan.context)
-                }
+                try Failure.wrapping { try contextFile.publish(dev.plan.context) }
                 try await dev.printBanner()
             } catch { return Task.isCancelled ? nil : error }
             await dev.restartDeadMembers()
@@ -102,9 +100,7 @@ struct Dev: Sendable {
 
     private init(_ session: Session, in folder: String) throws(Failure) {
         let given = session.invocation
-        try Failure.reading { () throws(SystemError) in
-            try FileStore.makeFolder(folder, mode: 0o700)
-        }
+        try Failure.wrapping { try FileStore.makeFolder(folder, mode: 0o700) }
         let names = FileStore.names(in: folder) ?? []
         guard DevPlan.mayUseFolder(with: names) else {
             throw Failure(
@@ -123,7 +119,6 @@ struct Dev: Sendable {
             )
         else {
             throw Failure(
-                .failed,
                 "Not enough free ports starting at \(first)",
                 next: "rota dev --port 20000"
             )
@@ -145,7 +140,7 @@ struct Dev: Sendable {
                 printEvent("alert", DevAlert.line(of: Wire.value(request.body) ?? .null))
                 return HTTPResponse(status: 204)
             }
-        } catch { throw Failure(.failed, "No port is free for alerts: \(error)") }
+        } catch { throw Failure("No port is free for alerts: \(error)") }
     }
 
     /// Prints a labelled event while the cluster runs.

@@ -14,7 +14,7 @@ struct DevCluster {
 
     /// Creates the cluster's folder, key, store and admin token.
     func prepare() throws(Failure) {
-        try Failure.reading { () throws(SystemError) in
+        try Failure.wrapping {
             try FileStore.makePrivateFolder(plan.folder)
             try FileStore.replace(plan.markerFile, with: [])
             try FileStore.makeFolder(plan.secretsFolder)
@@ -32,17 +32,15 @@ struct DevCluster {
         let line = ([program] + arguments).map(\.shellQuoted).joined(separator: " ")
         let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         guard !printed.isEmpty else {
-            throw Failure(.failed, "\(path) cannot be created", next: line)
+            throw Failure("\(path) cannot be created", next: line)
         }
-        try Failure.reading { () throws(SystemError) in try FileStore.replace(path, with: printed) }
+        try Failure.wrapping { try FileStore.replace(path, with: printed) }
     }
 
     /// Records the alert URL, and clears the revision cached for a previous cluster at this
     /// address.
     func record(alertsAt url: String) throws(Failure) {
-        try Failure.reading { () throws(SystemError) in
-            try FileStore.replace(plan.alertsFile, with: Array(url.utf8))
-        }
+        try Failure.wrapping { try FileStore.replace(plan.alertsFile, with: Array(url.utf8)) }
         RevisionCache(settings: try Settings(reaching: plan.context, in: world), world: world)
             .forget(at: plan.master.url)
     }
@@ -72,9 +70,7 @@ struct DevCluster {
         for job in DevExamples.firstStarts {
             _ = try await api.change(Endpoints.startJob(job, body: .blank))
         }
-        try Failure.reading { () throws(SystemError) in
-            try FileStore.replace(plan.examplesFile, with: bytes)
-        }
+        try Failure.wrapping { try FileStore.replace(plan.examplesFile, with: bytes) }
     }
 
     /// Returns a sign-in link for the cluster's console.

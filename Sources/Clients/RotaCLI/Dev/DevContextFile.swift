@@ -32,7 +32,6 @@ final class DevContextFile: Sendable {
         guard let usable, let lock = ifSuccessful({ try FileLock(path: Self.lockFile(in: usable)) })
         else {
             throw Failure(
-                .failed,
                 "The folder \(candidateFolders[0]) cannot be written to",
                 next: "set HOME or XDG_STATE_HOME to a writable folder"
             )

@@ -36,7 +36,6 @@ actor DevMembers {
         let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
             throw Failure(
-                .failed,
                 "rota dev needs \(program), which is neither in its folder nor on the PATH",
                 next: "install the package \(program), or unpack Rota's tar file"
             )
@@ -104,7 +103,7 @@ actor DevMembers {
                 plan.processFile(of: member),
                 with: Array("\(child.processID)\n".utf8)
             )
-        } catch { throw Failure(.failed, "\(member.name) cannot be started: \(error)".sanitized) }
+        } catch { throw Failure("\(member.name) cannot be started: \(error)".sanitized) }
     }
 
     private func handleExit(_ exit: ChildExit, of member: DevPlan.Member) {
@@ -117,13 +116,7 @@ actor DevMembers {
     }
 
     private func isReady(_ member: DevPlan.Member) async -> Bool {
-        let call = APICall(
-            method: "GET",
-            url: member.url + "/readyz",
-            headers: [],
-            body: [],
-            timeout: .seconds(2)
-        )
+        let call = APICall(url: member.url + "/readyz", timeout: .seconds(2))
         return await ifSuccessful { try await world.transport.send(call) }?.status == 200
     }
 
@@ -133,7 +126,6 @@ actor DevMembers {
             separator: UInt8(ascii: "\n")
         )
         return Failure(
-            .failed,
             "\(member.name) has not become ready",
             why: String(decoding: lines.last ?? [], as: UTF8.self).sanitized,
             next: "tail \(path.shellQuoted)"

@@ -27,7 +27,6 @@ enum ApplySize {
         }
         let kinds = Manifest.Subject.allCases.map(\.kindName).joined(separator: ", ")
         return Failure(
-            .failed,
             "The manifests \(excess)",
             why: "Apply them in batches, each with its own rota apply -f and without --prune. Use "
                 + "the order \(kinds), and apply each job after the jobs it depends on.",

@@ -54,7 +54,6 @@ struct AttachedFiles {
     static func text(_ bytes: [UInt8], of path: String) throws(Failure) -> String {
         guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
             throw Failure(
-                .failed,
                 "\(path.sanitized) is not UTF-8 text",
                 why: """
                     Only UTF-8 text can be attached to a job. Convert the file, or install it on \
@@ -68,7 +67,7 @@ struct AttachedFiles {
     private func path(of reference: FileReference) throws(Failure) -> String {
         func refusal(_ why: String) -> Failure {
             let source = manifest == "-" ? "standard input" : manifest.sanitized
-            return Failure(.failed, "\(source) cannot attach \(reference.path.quoted)", why: why)
+            return Failure("\(source) cannot attach \(reference.path.quoted)", why: why)
         }
         guard manifest != "-", let folder = files.realFolder(ofRegular: manifest) else {
             throw refusal(
@@ -107,12 +106,9 @@ struct AttachedFiles {
     }
 
     private func read(_ path: String, limit: Int) throws(Failure) -> [UInt8] {
-        let bytes = try Failure.reading { () throws(SystemError) in
-            try files.readRegular(path, limit: limit)
-        }
+        let bytes = try Failure.wrapping { try files.readRegular(path, limit: limit) }
         guard let bytes else {
             throw Failure(
-                .failed,
                 "\(path.sanitized) is too large",
                 why: "A job's script and files may total at most \(TaskFile.Limits.bytes) bytes. "
                     + "Install larger files on the nodes."

@@ -12,13 +12,11 @@ internal import Vocabulary
 enum ManifestCommands {
     static func apply(_ session: Session) async throws(Failure) -> ExitCode {
         if session.invocation.flag("check") { return try ManifestCheckReport.run(session) }
-        guard session.invocation.flag("plan") else {
-            return try await apply(try ManifestFiles.read(session), session)
-        }
+        let isPlan = session.invocation.flag("plan")
         do throws(Failure) {
             return try await apply(try ManifestFiles.read(session), session)
         } catch {
-            throw error.withUsageExitCode
+            throw isPlan ? error.withUsageExitCode : error
         }
     }
 
@@ -95,7 +93,6 @@ enum ManifestCommands {
         // Release 0.1.0 ignores unknown parameters, and would prune the jobs of all sets.
         guard plan.content.applySet == query.marking.applySet else {
             throw Failure(
-                .failed,
                 "This master does not support apply sets",
                 next: "update it, or leave out --set"
             )

@@ -65,16 +65,14 @@ struct ManifestExport {
         guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
         else {
             throw Failure(
-                .failed,
                 "\(folder.sanitized) is not empty",
                 why: "Its existing files would be applied along with the export. Name a new folder."
             )
         }
         let width = String(batches.count).count
         for (number, batch) in zip(1..., batches) {
-            let zeros = String(repeating: "0", count: width - String(number).count)
             let text = OutputFormat.yaml.text(ofAll: batch, as: OutputFormat.title) ?? ""
-            try session.write(text, to: "\(folder)/part-\(zeros)\(number).yaml")
+            try session.write(text, to: "\(folder)/part-\(number.padded(to: width)).yaml")
         }
         session.printNote(
             "Wrote \(batches.count.counted("file")). To apply them in turn: for part in "
@@ -96,17 +94,8 @@ struct ManifestExport {
 
     /// Adds the tenant's settings except quotas, which are per cluster and only its admins may set.
     private mutating func addSettings() async throws(Failure) {
-        var name = session.settings.cluster.tenant
-        if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
-        guard let name, !name.isEmpty else { return }
-        let tenant: SpecTree<TenantSpec>
-        do throws(Failure) {
-            tenant = try await session.api.get(Endpoints.tenant(name)).spec
-        } catch {
-            // Treat a missing tenant as empty, as the list endpoints do.
-            guard error.code == .notFound else { throw error }
-            return
-        }
+        // Treat a missing tenant as empty, as the list endpoints do.
+        guard let (name, tenant) = try await session.ownTenant() else { return }
         settings = tenant.read()
         if !settings.quotas.isEmpty {
             session.printNote(

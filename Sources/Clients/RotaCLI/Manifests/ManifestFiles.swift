@@ -76,7 +76,6 @@ struct ManifestFiles {
         let pruneWarning =
             isPruning ? ", and --prune would delete every job without a manifest" : ""
         return Failure(
-            .failed,
             "\(source) has no manifest; nothing was sent",
             why: "It is empty or all comments\(pruneWarning).",
             next: "rota export, to see what manifests look like; rota job rm, to delete jobs"
@@ -102,7 +101,6 @@ struct ManifestFiles {
         let isNamed = manifest[.name]?.string != nil || Manifest.Subject(of: manifest) == .tenant
         guard manifest[.kind]?.string != nil, isNamed, manifest[.spec]?.object != nil else {
             throw Failure(
-                .failed,
                 "\(path), document \(document), is not a manifest",
                 why: Self.whatIsMissing(in: manifest),
                 next: "rota export, to see what manifests look like"
@@ -110,7 +108,7 @@ struct ManifestFiles {
         }
         let title = OutputFormat.title(of: manifest)
         if let earlier = sources[title] {
-            throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".sanitized)
+            throw Failure("\(title) is in \(earlier) and again in \(path)".sanitized)
         }
         sources[title] = path
         var beside = AttachedFiles(beside: path, in: session.world)
@@ -130,7 +128,6 @@ struct ManifestFiles {
     private mutating func refuseAttachedManifests() {
         for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
-                .failed,
                 "\(path.sanitized) is a manifest, but is also attached to a job",
                 why: "A file cannot be both. Attach a copy whose name ends in .txt."
             )
@@ -172,7 +169,6 @@ struct ManifestFiles {
         guard path != "-", files.isFolder(path) else { return [path] }
         guard let names = files.names(in: path) else {
             throw Failure(
-                .failed,
                 "The folder \(path.sanitized) cannot be read",
                 why: "Any manifests in it would be treated as missing.",
                 next: "ls -ld \(path.sanitized)"
@@ -180,7 +176,6 @@ struct ManifestFiles {
         }
         guard depth < 16 else {
             throw Failure(
-                .failed,
                 "\(path) is nested too deeply",
                 why: "Check for a symbolic link to a parent folder."
             )
@@ -199,7 +194,6 @@ struct ManifestFiles {
         }
         guard depth > 0 || !found.isEmpty else {
             throw Failure(
-                .failed,
                 "\(path) has no manifests",
                 why: "Manifest file names must end in .yaml, .yml or .json."
             )

@@ -28,8 +28,7 @@ struct ObjectDraft {
     ) throws(Failure) {
         self.init(kind, name, base: object.spec, session)
         // Remove the old draft first: with a new base, it would revert all changes in between.
-        try Failure.reading { [path] () throws(SystemError) in try session.world.files.remove(path)
-        }
+        try Failure.wrapping { [path] in try session.world.files.remove(path) }
         try writeBase()
         try session.write(header(object) + Wire.yaml(["spec": base]), to: path)
     }
@@ -84,7 +83,6 @@ struct ObjectDraft {
         guard manifests.count == 1, let manifest = manifests.first, let spec = manifest[.spec]
         else {
             throw Failure(
-                .failed,
                 "\(path) must contain exactly one mapping with a spec",
                 next: resumeCommand
             )

@@ -9,16 +9,21 @@ internal import Vocabulary
 extension ObjectNoun {
     func add(_ session: Session) async throws(Failure) -> ExitCode {
         let new = try draft(session) { () throws(Failure) in try specOfEdits(session) }
-        guard try await session.objectIfAny(kind, new.name) == nil else {
-            throw Failure(
-                .conflict,
-                "The \(word) \(new.name) already exists",
-                next: "rota \(word) edit \(new.name)"
-            )
-        }
+        try await requireUnused(new.name, suggesting: .edit, session)
         let change = try await ManifestWriter(kind: kind).add(new.spec, as: new.name, session)
         session.report(title(new.name), "added", change)
         return .done
+    }
+
+    /// Throws if the object `name` exists, and suggests changing it with `verb`.
+    func requireUnused(
+        _ name: String,
+        suggesting verb: CommonVerb,
+        _ session: Session
+    ) async throws(Failure) {
+        guard try await session.objectIfAny(kind, name) != nil else { return }
+        let next = "rota \(word) \(verb.rawValue) \(name)"
+        throw Failure(.conflict, "The \(word) \(name) already exists", next: next)
     }
 
     /// Returns the name and spec for `add`, from a manifest file or else from `typed`.
@@ -53,13 +58,17 @@ extension ObjectNoun {
         guard let name else {
             throw .usage("NAME is missing: the new \(word)'s name", next: exampleOf(.add))
         }
+        try Self.validate(name: name)
+        return (name, spec)
+    }
+
+    static func validate(name: String) throws(Failure) {
         guard ObjectKey.isValid(name: name) else {
             throw .usage(
                 "\(name.quoted) is not a valid name. Use up to 127 characters from a-z 0-9 . _ / "
                     + "-, beginning with a letter or digit"
             )
         }
-        return (name, spec)
     }
 
     func edit(_ session: Session) async throws(Failure) -> ExitCode {
@@ -177,14 +186,10 @@ extension ObjectNoun {
         let next = "rota apply -f \(path)"
         guard manifests.count == 1, let manifest = manifests.first else {
             let what = "\(path) contains \(manifests.count) manifests; \(word) add takes one"
-            throw Failure(.failed, what, next: next)
+            throw Failure(what, next: next)
         }
         if let other = manifest[.kind]?.string, other != word {
-            throw Failure(
-                .failed,
-                "\(path) describes a \(other.sanitized), not a \(word)",
-                next: next
-            )
+            throw Failure("\(path) describes a \(other.sanitized), not a \(word)", next: next)
         }
         try Wire.checkNames(in: manifest, from: path, next: "rota apply --check -f \(path)")
         return manifest
@@ -193,13 +198,12 @@ extension ObjectNoun {
     private func openEditor(on path: String, _ session: Session) throws(Failure) {
         let world = session.world
         let editor = world.variable("VISUAL") ?? world.variable("EDITOR") ?? "sensible-editor"
-        let code = try Failure.reading { () throws(SystemError) in
+        let code = try Failure.wrapping {
             // The variable may hold options: `code --wait`.
             try world.terminal.run("\(editor) \"$1\"", arguments: [path])
         }
         guard code == 0 else {
             throw Failure(
-                .failed,
                 "The editor exited with code \(code)",
                 why: "\(editor.sanitized) was started to edit \(path).",
                 next: "EDITOR=vi rota \(word) edit …"

@@ -59,13 +59,7 @@ extension SecretSpec: CommandCustomizingSpec {
         let new = try noun.draft(session) { () throws(Failure) in
             Value.null.patched(by: try SpecPatch(of: noun).make(edits))
         }
-        guard try await session.objectIfAny(.secret, new.name) == nil else {
-            throw Failure(
-                .conflict,
-                "The secret \(new.name) already exists",
-                next: "rota secret set \(new.name)"
-            )
-        }
+        try await noun.requireUnused(new.name, suggesting: .set, session)
         return try await store(new.spec, as: new.name, replacing: nil, session)
     }
 
@@ -140,7 +134,7 @@ extension SecretSpec: CommandCustomizingSpec {
         if isTyped {
             terminal.write(Array("Value of \(secret) (not shown): ".utf8), to: .errors)
             defer { terminal.write(Array("\n".utf8), to: .errors) }
-            bytes = try Failure.reading { () throws(SystemError) in try terminal.readHidden() }
+            bytes = try Failure.wrapping { try terminal.readHidden() }
         } else {
             bytes = try session.world.input("-")
         }
@@ -148,20 +142,18 @@ extension SecretSpec: CommandCustomizingSpec {
             bytes.count >= Terminal.lineBytes || bytes.dropLast().contains(UInt8(ascii: "\n"))
         {
             throw Failure(
-                .failed,
                 "A value typed in a terminal must be one short line; nothing was stored",
                 next: fromFile
             )
         }
-        let text: String
-        do throws(SecretFile.Refusal) { text = try SecretFile.text(in: bytes[...]) } catch {
+        guard let text = ifValid({ try SecretFile.text(in: bytes[...]) }) else {
             let validationError =
                 bytes.count > valueBytes
                 ? "has more than \(valueBytes) bytes" : "is not UTF-8, or has a NUL in it"
-            throw Failure(.failed, "The value \(validationError); nothing was stored")
+            throw Failure("The value \(validationError); nothing was stored")
         }
         guard !text.isEmpty else {
-            throw Failure(.failed, "The value is empty; nothing was stored", next: fromFile)
+            throw Failure("The value is empty; nothing was stored", next: fromFile)
         }
         return text
     }
@@ -178,10 +170,8 @@ extension Session {
                 !ManifestKind.channel.references(in: $0[.spec] ?? [:]).isEmpty
             })
         else { return }
-        do throws(Failure) { _ = try await api.objects(of: .secret, limit: 1) } catch {
-            guard error.code == .notFound else { throw error }
+        if try await ifFound({ try await api.objects(of: .secret, limit: 1) }) == nil {
             throw Failure(
-                .failed,
                 "This master does not support secrets",
                 next: "update it, or write file:PATH"
             )

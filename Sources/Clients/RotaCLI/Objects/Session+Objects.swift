@@ -1,6 +1,7 @@
 // Fetches objects of any kind, and reports changes to them.
 
 internal import API
+internal import ClusterAccess
 internal import Manifests
 internal import Platform
 internal import Vocabulary
@@ -23,12 +24,16 @@ extension Session {
         _ kind: ManifestKind,
         _ name: String
     ) async throws(Failure) -> ObjectNoun.Object? {
-        do throws(Failure) {
-            return try await object(kind, name)
-        } catch {
-            guard error.code == .notFound else { throw error }
-            return nil
-        }
+        try await ifFound { try await object(kind, name) }
+    }
+
+    /// Fetches the tenant that the command acts in, or returns `nil` if there is none yet.
+    func ownTenant() async throws(Failure) -> (name: String, spec: SpecTree<TenantSpec>)? {
+        var name = settings.cluster.tenant
+        if name == nil { name = try await api.get(Endpoints.whoami()).tenant }
+        guard let name, !name.isEmpty else { return nil }
+        let tenant = try await ifFound { try await api.get(Endpoints.tenant(name)) }
+        return tenant.map { (name, $0.spec) }
     }
 
     /// Reports a change to the object `title`, described by `done`.
@@ -42,9 +47,7 @@ extension Session {
     }
 
     func write(_ text: String, to path: String) throws(Failure) {
-        try Failure.reading { () throws(SystemError) in
-            try world.files.write(path, Array(text.utf8), mode: 0o600)
-        }
+        try Failure.wrapping { try world.files.write(path, Array(text.utf8), mode: 0o600) }
     }
 }
 

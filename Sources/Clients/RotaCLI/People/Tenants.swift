@@ -53,11 +53,9 @@ enum Tenants {
         if fields.contains(where: {
             SpecPatch.ofTenants.shortForm(of: $0) != nil && $1.object != nil
         }) {
-            do throws(Failure) {
-                let present = try await session.api.get(Endpoints.tenant(name)).defaults
-                defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present)
-            } catch {
-                guard error.code == .notFound else { throw error }
+            if let present = try await ifFound({ try await session.api.get(Endpoints.tenant(name)) }
+            ) {
+                defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present.defaults)
             }
         }
         spec["defaults"] = defaults

@@ -212,7 +212,7 @@ enum StartCommands {
     ) async throws(Failure) -> ClaimResult {
         if let id = start.run { return .run(id) }
         guard let time = start.scheduledTime else {
-            throw Failure(.failed, "The master's response does not identify the run")
+            throw Failure("The master's response does not identify the run")
         }
         let search = AttemptSearch(job: job, scheduledTime: time, attempt: start.attempt)
         var poller = RetryingPoller(session, deadline)
@@ -265,13 +265,9 @@ enum StartCommands {
         var poller = RetryingPoller(session, deadline)
         var hasPrinted = false
         while true {
-            let result: AttemptSearch.SearchResult
-            do throws(Failure) { result = try await search.searchRunsAndStarts(&poller) } catch {
-                // The job was deleted, or the master is too old to list starts.
-                guard error.code == .notFound else { throw error }
-                return nil
-            }
-            switch result {
+            // The search finds no endpoint if the job was deleted, or the master is too old.
+            let result = try await ifFound { try await search.searchRunsAndStarts(&poller) }
+            switch result ?? .notFound {
             case .run(let id): return id
             case .notFound: return nil
             case .start(let start) where !hasPrinted:

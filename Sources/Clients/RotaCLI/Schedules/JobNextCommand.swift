@@ -96,7 +96,7 @@ enum JobNextCommand {
         var batch = ScheduleBatch(zones: session.zones, now: session.world.clock.now)
         if path == "-" {
             while true {
-                let bytes = try Failure.reading { () throws(SystemError) in
+                let bytes = try Failure.wrapping {
                     try session.world.terminal.read(limit: chunkBytes)
                 }
                 if bytes.isEmpty { break }
@@ -136,7 +136,6 @@ enum JobNextCommand {
             let options =
                 ". On the command line, use --\(zoneOption.name) and --\(firstDayOption.name)"
             throw Failure(
-                .failed,
                 "\(text.quoted) is not a valid schedule",
                 why: error.reason.text.sanitized + (namesFields ? options : ""),
                 next: "rota help schedules"
@@ -155,9 +154,10 @@ enum JobNextCommand {
         bounds.last = try bound(lastDayOption, session)
         bounds.anchor = bounds.first == nil ? nil : .firstDay
         let cron = try cron(of: text, warn: session.warn)
-        do throws(ScheduleError) {
+        let problem = "\(text.quoted) is not a valid schedule"
+        return try Failure.wrapping(as: problem, next: "rota help schedules") {
             // A fixed seed makes `H` usable here; a real job has its own seed.
-            return try Schedule(
+            try Schedule(
                 parsing: cron,
                 zone: given.text(zoneOption) ?? "UTC",
                 in: session.zones,
@@ -165,13 +165,6 @@ enum JobNextCommand {
                 clockChanges: policy(given),
                 jitter: jitter
             ).within(bounds)
-        } catch {
-            throw Failure(
-                .failed,
-                "\(text.quoted) is not a valid schedule",
-                why: error.description.sanitized,
-                next: "rota help schedules"
-            )
         }
     }
 
@@ -184,7 +177,7 @@ enum JobNextCommand {
         let to = try session.time(end, in: zone, from: from)
         var found: [Instant] = []
         // A bound that is a date includes its first instant.
-        var last = from?.advanced(by: .milliseconds(-1)) ?? session.world.clock.now
+        var last = from.map { $0 - .milliseconds(1) } ?? session.world.clock.now
         while found.count < given.number(count) ?? 10, let next = schedule.next(after: last) {
             if let to, next > to { break }
             found.append(next)

@@ -7,6 +7,8 @@ internal import Vocabulary
 ///
 /// Parsed schedules are cached, so that a repeated expression costs only the search.
 struct ScheduleBatch {
+    private typealias ValidationError = ScheduleBatchQuery.ValidationError
+
     private struct CacheKey: Hashable {
         let expr: String
         let zone: String
@@ -58,33 +60,35 @@ struct ScheduleBatch {
 
     private mutating func evaluate(line: ArraySlice<UInt8>, into output: inout [UInt8]) {
         lineCount += 1
-        guard line.count <= Self.lineLimit else {
-            return Self.refuse("the line is longer than \(Self.lineLimit) bytes", into: &output)
-        }
-        let query: ScheduleBatchQuery
-        do throws(ScheduleBatchQuery.ValidationError) {
-            query = try ScheduleBatchQuery(line, isFirst: lineCount == 1)
+        do throws(ValidationError) {
+            try answer(line, into: &output)
         } catch {
-            return Self.refuse(error.sentence, into: &output)
+            Self.write(code: "invalidLine", field: nil, column: 1, error.sentence, into: &output)
         }
+    }
+
+    private mutating func answer(
+        _ line: ArraySlice<UInt8>,
+        into output: inout [UInt8]
+    ) throws(ValidationError) {
+        guard line.count <= Self.lineLimit else {
+            throw ValidationError("the line is longer than \(Self.lineLimit) bytes")
+        }
+        let query = try ScheduleBatchQuery(line, isFirst: lineCount == 1)
         ignoredFields.formUnion(query.ignoredFields)
         if query.after != nil, query.before != nil {
-            return Self.refuse("give after or before, not both", into: &output)
+            throw ValidationError("give after or before, not both")
         }
         guard let start = parseTime(query.after ?? query.before, ifAbsent: now),
             let anchor = parseTime(query.anchor, ifAbsent: .epoch)
         else {
-            return Self.refuse(
-                "after, before and anchor must be times such as 2026-11-21T03:00:00Z",
-                into: &output
+            throw ValidationError(
+                "after, before and anchor must be times such as 2026-11-21T03:00:00Z"
             )
         }
         let count = query.n ?? 1
         guard (1...Self.countLimit).contains(count) else {
-            return Self.refuse(
-                "n cannot be \(count); expected 1 to \(Self.countLimit)",
-                into: &output
-            )
+            throw ValidationError("n cannot be \(count); expected 1 to \(Self.countLimit)")
         }
         let key = CacheKey(
             expr: query.expr,
@@ -94,7 +98,9 @@ struct ScheduleBatch {
             rules: query.rules
         )
         switch schedule(key) {
-        case .failure(let error): Self.write(error, into: &output)
+        case .failure(let error):
+            let (code, field) = (error.code.rawValue, error.field?.rawValue)
+            Self.write(code: code, field: field, column: error.column, error.message, into: &output)
         case .success(let schedule):
             output += (query.before == nil ? "{\"next\":[" : "{\"previous\":[").utf8
             var last = start
@@ -118,9 +124,8 @@ struct ScheduleBatch {
 
     private mutating func schedule(_ key: CacheKey) -> Result<Schedule, ScheduleError> {
         if let known = cache[key] { return known }
-        let result: Result<Schedule, ScheduleError>
-        do throws(ScheduleError) {
-            let schedule = try Schedule(
+        let result = Result { [zones] () throws(ScheduleError) in
+            try Schedule(
                 parsing: key.expr,
                 zone: key.zone,
                 in: zones,
@@ -129,34 +134,17 @@ struct ScheduleBatch {
                 clockChanges: key.rules.clockChanges,
                 jitter: key.rules.jitter
             )
-            result = .success(schedule)
-        } catch {
-            result = .failure(error)
         }
         if cache.count >= Self.cacheLimit { cache.removeAll(keepingCapacity: true) }
         cache[key] = result
         return result
     }
 
-    private static func refuse(_ message: String, into output: inout [UInt8]) {
-        write(code: "invalidLine", field: nil, column: 1, message: message, into: &output)
-    }
-
-    private static func write(_ error: ScheduleError, into output: inout [UInt8]) {
-        write(
-            code: error.code.rawValue,
-            field: error.field?.rawValue,
-            column: error.column,
-            message: error.message,
-            into: &output
-        )
-    }
-
     private static func write(
         code: String,
         field: String?,
         column: Int,
-        message: String,
+        _ message: String,
         into output: inout [UInt8]
     ) {
         let error: Value = [

@@ -301,7 +301,6 @@ package final class APIClient: Sendable {
         guard let value, hasRotaHeader || Response.resembles(value) || mayBeEmpty && value == [:]
         else {
             throw Failure(
-                .failed,
                 value == nil
                     ? "The master's response is not JSON" : "The response did not come from Rota",
                 why: "Is \(settings.cluster.shownURLs.joined(separator: ", ")) a rota-master?",

@@ -45,10 +45,9 @@ extension ContextFile {
     package static func read(in world: World) throws(Failure) -> Self {
         let path = path(in: world)
         guard let mode = world.files.mode(of: path) else { return Self() }
-        let bytes = try Failure.reading { () throws(SystemError) in try world.files.read(path) }
+        let bytes = try Failure.wrapping { try world.files.read(path) }
         guard let file = Self(bytes) else {
             throw Failure(
-                .failed,
                 "\(path) cannot be read",
                 why: "It is not a valid JSON context file.",
                 next: "mv \(path) \(path).old and rota context add"
@@ -79,8 +78,6 @@ extension ContextFile {
     }
 
     package func write(in world: World) throws(Failure) {
-        try Failure.reading { () throws(SystemError) in
-            try world.files.write(Self.path(in: world), bytes, mode: 0o600)
-        }
+        try Failure.wrapping { try world.files.write(Self.path(in: world), bytes, mode: 0o600) }
     }
 }

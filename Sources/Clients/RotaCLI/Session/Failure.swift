@@ -58,9 +58,9 @@ package struct Failure: Error, Equatable, Sendable {
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
     package let requestID: String
     /// The validation errors in the request, each with its location.
-    package let errors: [Fault]
+    package let errors: [InvalidField]
     /// Whether the command line itself is at fault.
-    package let isUsage: Bool
+    package private(set) var isUsage = false
     /// The tenant that a refused change would have made.
     private(set) var newTenant: String?
 
@@ -68,7 +68,7 @@ package struct Failure: Error, Equatable, Sendable {
     private(set) var response: Value?
 
     /// A validation error in a request's body, as reported by the master.
-    package struct Fault: Equatable, Sendable {
+    package struct InvalidField: Equatable, Sendable {
         /// The path of the invalid field, as in `items/3/spec/owner`.
         package let path: String
         package let detail: String
@@ -84,9 +84,8 @@ package struct Failure: Error, Equatable, Sendable {
         why: String = "",
         next: String = "",
         requestID: String = "",
-        errors: [Fault] = []
+        errors: [InvalidField] = []
     ) {
-        isUsage = false
         self.errors = errors
         self.code = code
         self.what = what
@@ -95,19 +94,32 @@ package struct Failure: Error, Equatable, Sendable {
         self.requestID = requestID
     }
 
-    /// Returns a usage error for a mistake that the command table cannot detect.
-    package static func usage(_ what: String, next: String = "") -> Self {
-        Self(misused: what, example: next)
+    /// Creates a failure with the general exit code, 1.
+    init(_ what: String, why: String = "", next: String = "") {
+        self.init(.failed, what, why: why, next: next)
     }
 
-    private init(misused what: String, example: String) {
-        code = .usage
-        self.what = what
-        why = ""
-        next = example
-        requestID = ""
-        errors = []
-        isUsage = true
+    /// Returns a usage error for a mistake that the command table cannot detect.
+    package static func usage(_ what: String, next: String = "") -> Self {
+        var failure = Self(.usage, what, next: next)
+        failure.isUsage = true
+        return failure
+    }
+
+    /// Runs `work`, and turns its error into a failure with the same message.
+    static func wrapping<Result>(_ work: () throws -> Result) throws(Failure) -> Result {
+        do { return try work() } catch { throw Failure("\(error)".sanitized) }
+    }
+
+    /// Runs `work`, and turns its error into the cause of the failure `what`.
+    static func wrapping<Result>(
+        as what: String,
+        next: String = "",
+        _ work: () throws -> Result
+    ) throws(Failure) -> Result {
+        do { return try work() } catch {
+            throw Failure(what, why: "\(error)".sanitized, next: next)
+        }
     }
 
     /// Creates a failure from a non-2xx response, whether or not it is `application/problem+json`.
@@ -176,10 +188,10 @@ package struct Failure: Error, Equatable, Sendable {
             )
     }
 
-    private static func errors(in problem: ProblemView) -> [Fault] {
+    private static func errors(in problem: ProblemView) -> [InvalidField] {
         problem.errors.filter { !$0.detail.isEmpty }.map { fieldError in
             let path = fieldError.pointer.dropFirst(fieldError.pointer.hasPrefix("#/") ? 2 : 0)
-            return Fault(path: String(path), detail: fieldError.detail)
+            return InvalidField(path: String(path), detail: fieldError.detail)
         }
     }
 
@@ -238,6 +250,15 @@ package struct Failure: Error, Equatable, Sendable {
         var failure = Self(.usage, what, why: why, next: next, requestID: requestID)
         failure.response = response
         return failure
+    }
+}
+
+/// Returns the result of `request`, or `nil` if it fails with ``ExitCode/notFound``.
+func ifFound<Response>(_ request: () async throws -> Response) async throws(Failure) -> Response? {
+    do { return try await request() } catch {
+        let failure = error as? Failure ?? Failure("\(error)".sanitized)
+        guard failure.code == .notFound else { throw failure }
+        return nil
     }
 }
 

@@ -62,3 +62,11 @@ package enum MachineZone: Equatable, Sendable {
         return rest.joined(separator: "/")
     }
 }
+
+extension ZoneCatalog {
+    /// Returns the zone that the user named, if any, or throws if it does not exist.
+    func validated(_ name: String?) throws(Failure) -> String? {
+        guard let name, offset(at: .epoch, in: name) == nil else { return name }
+        throw .usage("there is no time zone \(name.quoted). Write one like Asia/Shanghai")
+    }
+}

@@ -43,15 +43,8 @@ package struct Session: Sendable {
         _ zones: ZoneCatalog
     ) throws(Failure) -> String {
         if invocation.has(GlobalOption.utc) { return "UTC" }
-        if let asked = invocation.text(GlobalOption.zone) {
-            guard zones.offset(at: .epoch, in: asked) != nil else {
-                throw .usage(
-                    "there is no time zone \(asked.quoted). Write one like Asia/Shanghai"
-                )
-            }
-            return asked
-        }
-        return MachineZone(of: world, zones).name ?? "UTC"
+        let asked = try zones.validated(invocation.text(GlobalOption.zone))
+        return asked ?? MachineZone(of: world, zones).name ?? "UTC"
     }
 
     /// Returns a copy of the session with a different invocation.
@@ -201,9 +194,7 @@ extension World {
         terminal.write(Array("\(effect.sanitized)? [y/N] ".utf8), to: .errors)
         var line: [UInt8] = []
         while line.last != 0x0A, line.count < 1_024 {
-            let part = try Failure.reading { () throws(SystemError) in
-                try terminal.read(limit: 1_024)
-            }
+            let part = try Failure.wrapping { try terminal.read(limit: 1_024) }
             if part.isEmpty { break }
             line += part
         }

@@ -136,7 +136,6 @@ package struct Settings: Sendable {
             !text.contains("PRIVATE KEY-")
         else {
             throw Failure(
-                .failed,
                 "\(path.sanitized) is not a PEM file containing only certificates",
                 next: "the file /etc/rota/authority.pem of any member"
             )
@@ -172,11 +171,10 @@ package struct Settings: Sendable {
         do throws(TextFileError) {
             token = try TextFileDecoder.oneLine(bytes)
         } catch {
-            throw Failure(.failed, "\(path) holds no token", why: error.sentence)
+            throw Failure("\(path) holds no token", why: error.sentence)
         }
         guard !token.isEmpty, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
             throw Failure(
-                .failed,
                 "\(path) holds no token",
                 why: "A token is one line of ASCII characters without spaces."
             )
@@ -197,17 +195,15 @@ extension World {
     /// The bytes of the file at `path`, or of standard input for `-`; at most 16 MiB.
     package func input(_ path: String) throws(Failure) -> [UInt8] {
         guard path == "-" else {
-            return try Failure.reading { () throws(SystemError) in try files.read(path) }
+            return try Failure.wrapping { try files.read(path) }
         }
         var bytes: [UInt8] = []
         while true {
-            let part = try Failure.reading { () throws(SystemError) in
-                try terminal.read(limit: 65_536)
-            }
+            let part = try Failure.wrapping { try terminal.read(limit: 65_536) }
             if part.isEmpty { return bytes }
             bytes += part
             guard bytes.count <= 16 << 20 else {
-                throw Failure(.failed, "standard input is longer than 16 MiB")
+                throw Failure("standard input is longer than 16 MiB")
             }
         }
     }

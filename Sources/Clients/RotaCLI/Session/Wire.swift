@@ -45,16 +45,13 @@ package enum Wire {
     /// A list, or a mapping with `items` and no `kind`, expands to the documents it contains.
     package static func manifests(_ bytes: [UInt8], from source: String) throws(Failure) -> [Value]
     {
-        let documents: [Value]
-        do {
+        let documents: [Value] = try Failure.wrapping(as: "\(source) cannot be read") {
             let text = Array(try TextFileDecoder.read(bytes).utf8)
             let first = text.first { !" \t\r\n".utf8.contains($0) }
             let isJSON = first == UInt8(ascii: "{") || first == UInt8(ascii: "[")
             do throws(DocumentError) {
-                documents = isJSON ? try parseJSONOrFlowYAML(text) : try yamlDocuments(text)
+                return isJSON ? try parseJSONOrFlowYAML(text) : try yamlDocuments(text)
             } catch { throw error.hidingSecrets(in: text) }
-        } catch {
-            throw Failure(.failed, "\(source) cannot be read", why: "\(error)".sanitized)
         }
         return documents.flatMap { document -> [Value] in
             if let items = document.array { return items }
@@ -68,7 +65,6 @@ package enum Wire {
         let names = (manifest.object ?? [:]).keys.filter { !Manifest.knownNames.contains($0) }
         guard let unknown = names.min() else { return }
         throw Failure(
-            .failed,
             "\(source) has the unknown top-level field \(unknown.quoted)",
             why: "The fields of a spec are indented under \"spec:\".",
             next: next

@@ -118,25 +118,13 @@ package protocol APITransport: Sendable {
 
 /// One request to one master.
 package struct APICall: Sendable {
-    package let method: String
+    package var method = "GET"
     package let url: String
-    package let headers: [(name: String, value: String)]
-    package let body: [UInt8]
+    package var headers: [(name: String, value: String)] = []
+    package var body: [UInt8] = []
     /// The timeout for the whole exchange, or `nil` for a stream without one.
     package let timeout: Duration?
-    package var trust: Trust
-
-    package init(
-        method: String,
-        url: String,
-        headers: [(name: String, value: String)],
-        body: [UInt8],
-        timeout: Duration?,
-        trust: Trust = .system
-    ) {
-        (self.method, self.url, self.headers, self.body) = (method, url, headers, body)
-        (self.timeout, self.trust) = (timeout, trust)
-    }
+    package var trust = Trust.system
 
     /// Which server certificates a TLS connection accepts.
     package enum Trust: Equatable, Sendable {
@@ -175,19 +163,6 @@ package enum APITransportError: Error, Equatable, Sendable {
     package var reason: String {
         switch self {
         case .unreachable(let reason), .cut(let reason): reason
-        }
-    }
-}
-
-extension Failure {
-    /// Runs `work`, converting a system error to a `Failure`.
-    package static func reading<Result>(
-        _ work: () throws(SystemError) -> Result
-    ) throws(Failure) -> Result {
-        do throws(SystemError) {
-            return try work()
-        } catch {
-            throw Failure(.failed, error.description.sanitized)
         }
     }
 }

@@ -100,7 +100,7 @@ extension Session {
             "Africa", "America", "Asia", "Atlantic", "Australia", "Europe", "Indian", "Pacific",
         ].map { "\($0)/\(name)" }
         guard let zone = candidates.first(where: { zones.rules(named: $0) != nil }) else { return }
-        throw Failure(.failed, "Unknown time zone \(city.quoted)", next: "--tz \(zone)")
+        throw Failure("Unknown time zone \(city.quoted)", next: "--tz \(zone)")
     }
 
     /// Warns about `--zone` without `--tz`, since it is easily mistaken for the schedule's zone.

@@ -107,7 +107,7 @@ package struct TimeReader: Sendable {
         else {
             return nil
         }
-        return max(.epoch, now.advanced(by: direction == .forward ? distance : .zero - distance))
+        return max(.epoch, direction == .forward ? now + distance : now - distance)
     }
 
     /// Parses a day with an optional time of day and UTC offset, as `rota` prints them.
