@@ -1,5 +1,5 @@
 import CommandTable
-import RotaCLI
+@testable import RotaCLI
 import TestSupport
 import Testing
 
@@ -33,7 +33,7 @@ import Testing
     @Test func `every command of the table is carried out`() async {
         let own = ["version", "help", "completion", "schema", "__complete"]
         let names = table.commands.map { $0.path.joined(separator: " ") }
-        #expect(Set(RotaProgram.commandNames).union(own) == Set(names))
+        #expect(Set(Commands.all.keys).union(own) == Set(names))
     }
 
     @Test func `help of every command is as reviewed`() throws {

@@ -115,7 +115,7 @@ extension CommandTable {
 }
 
 extension String {
-    fileprivate var withoutTrailingSpaces: String {
+    package var withoutTrailingSpaces: String {
         var text = self
         while text.last == " " { text.removeLast() }
         return text

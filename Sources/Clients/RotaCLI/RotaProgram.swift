@@ -8,9 +8,6 @@ internal import Vocabulary
 
 /// The `rota` program, which does its I/O through an injected `World`.
 package enum RotaProgram {
-    /// The names of the implemented commands, for the test that compares them with the table.
-    package static var commandNames: [String] { Array(Commands.all.keys) }
-
     /// Runs a command line and returns its exit code.
     ///
     /// - Parameters:
@@ -27,7 +24,7 @@ package enum RotaProgram {
         do throws(UsageError) {
             request = try RotaTable.table.parse(words)
         } catch {
-            world.terminal.write(Array("\(error)\n".utf8), to: .errors)
+            world.printError("\(error)\n")
             return .usage
         }
         switch request {
@@ -63,11 +60,8 @@ package enum RotaProgram {
         default:
             break
         }
-        let styler = Styler(
-            option: invocation.text(GlobalOption.color),
-            world: world,
-            stream: .errors
-        )
+        let color = invocation.text(GlobalOption.color)
+        let styler = Styler(option: color, world: world, stream: .errors)
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
         do throws(Failure) {
             guard let action = Commands.all[path] else {
@@ -95,7 +89,7 @@ package enum RotaProgram {
                 error.isUsage
                 ? usage(error, of: path) : error.text(styler: styler, verbosity: verbosity)
             let text = error.document(in: OutputFormat(invocation)) ?? words
-            world.terminal.write(Array(text.utf8), to: .errors)
+            world.printError(text)
             return error.code
         }
     }
@@ -136,7 +130,7 @@ package enum RotaProgram {
                 rota help: there is no command or topic \
                 \(words.joined(separator: " ").quoted)\(near)\n
                 """
-            world.terminal.write(Array(text.utf8), to: .errors)
+            world.printError(text)
             return .usage
         }
         world.print(table.help(for: words))
@@ -145,6 +139,8 @@ package enum RotaProgram {
 }
 
 extension World {
+    func printError(_ text: String) { terminal.write(Array(text.utf8), to: .errors) }
+
     func print(_ text: String) {
         terminal.write(Array(text.utf8), to: .output)
     }

@@ -29,10 +29,7 @@ enum ForeignImport {
             session.print(report.text(showsAllFields: true))
         } else {
             // Keep stdout to manifests that can be applied, but still report what they omit.
-            session.world.terminal.write(
-                Array(report.text(showsAllFields: false).utf8),
-                to: .errors
-            )
+            session.world.printError(report.text(showsAllFields: false))
         }
         var code = ExitCode.done
         if isPlan {

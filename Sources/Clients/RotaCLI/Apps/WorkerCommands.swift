@@ -64,7 +64,6 @@ enum WorkerCommands {
         let app = try await session.api.change(endpoint(name)).response
         session.report(
             "app/\(name) \(verb)d: \(app.jobs.count.counted("job"))",
-            revision: nil,
             object: app.value,
             as: app.jobs.map { "job/\($0)" }
         )
@@ -82,9 +81,8 @@ enum WorkerCommands {
             drains
                 ? "\(name) accepts no new runs; \(runs) still running"
                 : "\(name) accepts runs again",
-            revision: nil,
             object: host.value,
-            as: ["worker/\(name)"]
+            as: "worker/\(name)"
         )
         return .done
     }

@@ -20,9 +20,8 @@ enum ClusterBackup {
         let summary = try await fetch(into: path, session)
         session.report(
             "\(path) holds \(summary.countsText)",
-            revision: nil,
             object: .object(summary.members(file: path)),
-            as: ["backup/\(summary.id)"]
+            as: "backup/\(summary.id)"
         )
         if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning {

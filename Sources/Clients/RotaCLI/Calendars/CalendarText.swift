@@ -1,6 +1,7 @@
 // Converts a calendar's spec to a set of days, and renders a year of them.
 
 internal import API
+internal import CommandTable
 internal import CronEval
 internal import Fields
 internal import Manifests
@@ -60,7 +61,7 @@ struct YearPage {
                     let gap = String(repeating: " ", count: Self.monthWidth - cell.1)
                     return cell.0 + gap
                 }
-                text += parts.joined(separator: "   ").trimmedAtEnd + "\n"
+                text += parts.joined(separator: "   ").withoutTrailingSpaces + "\n"
             }
             if row < 10 { text += "\n" }
         }
@@ -91,13 +92,5 @@ struct YearPage {
         }
         if column > 0 { lines.append((line, column * 3)) }
         return lines
-    }
-}
-
-extension String {
-    fileprivate var trimmedAtEnd: String {
-        var text = self
-        while text.last == " " { text.removeLast() }
-        return text
     }
 }

@@ -18,10 +18,9 @@ enum Calendars {
         let shown = calendar.value.with([
             "year": .of(page.year), "days": .of(page.dates.map(\.description)),
         ])
-        session.print(
-            session.settings.format.text(of: shown, as: [calendar.head.title])
-                ?? head(calendar, page, session) + "\n" + page.text
-        )
+        session.print(shown, as: calendar.head.title) {
+            head(calendar, page, session) + "\n" + page.text
+        }
         return .done
     }
 
@@ -49,11 +48,7 @@ enum Calendars {
         {
             return range.lowerBound
         }
-        let reader = TimeReader(
-            now: session.times.now,
-            zone: session.times.zone,
-            zones: session.zones
-        )
+        let reader = session.timeReader()
         guard let time = reader.parse(text, looking: .forward) else {
             throw .usage("DATE cannot be \(text.quoted). Expected a day such as 2026-02-17")
         }

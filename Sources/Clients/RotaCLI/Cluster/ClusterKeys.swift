@@ -14,10 +14,7 @@ enum ClusterKeys {
         let ring = try await session.api.get(Endpoints.keys())
         let keys = ring.items.map(\.content)
         let titles = keys.map { "key/\($0.head.id)" }
-        if let text = session.settings.format.text(of: ring.value, as: titles) {
-            session.print(text)
-            return .done
-        }
+        if session.printDocument(ring.value, as: titles) { return .done }
         var table = TextTable([
             .fixed("KEY"), .fixed("FINGERPRINT"), .fixed("STATE"), .fixed("ADDED"), .optional("BY"),
             .fixed("HELD"), .elastic("LACKING"),
@@ -68,9 +65,8 @@ enum ClusterKeys {
         let outcome = key.isNew ? "created" : "is already waiting to be used"
         session.report(
             "key/\(id) \(outcome): \(key.head.fingerprint)",
-            revision: nil,
             object: key.value,
-            as: ["key/\(id)"]
+            as: "key/\(id)"
         )
         if lacking.isEmpty {
             session.printNote("Every member has it. Next: rota cluster key use \(id)")
@@ -99,7 +95,7 @@ enum ClusterKeys {
     static func use(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
         let key = try await session.api.change(Endpoints.useKey(id)).response
-        session.report("key/\(id) is in use", revision: nil, object: key.value, as: ["key/\(id)"])
+        session.report("key/\(id) is in use", object: key.value, as: "key/\(id)")
         if let next = nextStep(try await all(session)) { session.printNote("Next: \(next)") }
         return .done
     }
@@ -108,7 +104,7 @@ enum ClusterKeys {
         let id = try keyNumber(session)
         try session.confirm("Remove key \(id), making anything encrypted with it unreadable")
         let key = try await session.api.change(Endpoints.removeKey(id)).response
-        session.report("key/\(id) removed", revision: nil, object: key.value, as: ["key/\(id)"])
+        session.report("key/\(id) removed", object: key.value, as: "key/\(id)")
         session.printNote(
             "New hosts now need an up-to-date key file: copy the file `keys` from any member's "
                 + "data folder."

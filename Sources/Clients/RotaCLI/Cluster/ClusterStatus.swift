@@ -24,8 +24,8 @@ enum ClusterStatus {
             return code
         }
         session.print(headline(cluster.more, members, warnings.count, session) + "\n")
-        let detail: MemberTable.Detail = session.settings.format == .wide ? .full : .brief
-        session.print(MemberTable(detail, clocks: true).table(members))
+        let columns = format == .wide ? MemberTable.allColumns : MemberTable.statusColumns
+        session.print(TextTable(columns, of: members))
         if !warnings.isEmpty {
             session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let width = warnings.map { $0.name.displayWidth }.max() ?? 0

@@ -43,12 +43,7 @@ enum Contexts {
         let name = try existingName(session, in: file)
         file.current = name
         try file.write(in: session.world)
-        session.report(
-            "switched to context \(name)",
-            revision: nil,
-            object: .null,
-            as: ["context/\(name)"]
-        )
+        session.report("switched to context \(name)", as: "context/\(name)")
         return .done
     }
 
@@ -84,12 +79,7 @@ enum Contexts {
         )
         if file.current == nil { file.current = name }
         try file.write(in: session.world)
-        session.report(
-            "context \(name) added",
-            revision: nil,
-            object: .null,
-            as: ["context/\(name)"]
-        )
+        session.report("context \(name) added", as: "context/\(name)")
         if file.current != name { session.printNote("  Use it: rota context use \(name)") }
         return .done
     }
@@ -100,12 +90,7 @@ enum Contexts {
         file.contexts[name] = nil
         if file.current == name { file.current = nil }
         try file.write(in: session.world)
-        session.report(
-            "context \(name) removed",
-            revision: nil,
-            object: .null,
-            as: ["context/\(name)"]
-        )
+        session.report("context \(name) removed", as: "context/\(name)")
         return .done
     }
 

@@ -12,10 +12,7 @@ enum Invitations {
         body.role = session.invocation.text("role").map(OpenEnum.init(text:))
         body.lifetime = session.invocation.duration("ttl")
         let invitation = try await session.api.change(Endpoints.invite(body: body)).response
-        if let text = session.settings.format.text(of: invitation.value, as: [invitation.text]) {
-            session.print(text)
-            return .done
-        }
+        if session.printDocument(invitation.value, as: [invitation.text]) { return .done }
         if let end = invitation.expires {
             if invitation.isForOneHost {
                 session.printNote(

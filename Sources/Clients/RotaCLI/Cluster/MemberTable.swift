@@ -5,31 +5,15 @@ internal import Gossip
 internal import Vocabulary
 
 /// The columns of a table of cluster members.
-struct MemberTable {
-    /// How much of a member is shown.
-    enum Detail {
-        case brief, full
-    }
-
+enum MemberTable {
     private typealias Field = ListColumn<MemberView>
 
-    let columns: [ListColumn<MemberView>]
-
-    /// Selects the columns; `clocks` adds the clock columns to a brief table, for cluster status.
-    init(_ detail: Detail, clocks: Bool) {
-        var fields = Self.baseColumns
-        if detail == .full || clocks { fields += Self.clockColumns }
-        if detail == .full { fields += Self.wideColumns }
-        columns = fields
-    }
-
-    func table(_ members: [MemberView]) -> TextTable {
-        TextTable(columns, of: members)
-    }
+    static let statusColumns: [ListColumn<MemberView>] = baseColumns + clockColumns
+    static let allColumns: [ListColumn<MemberView>] = statusColumns + wideColumns
 
     private static let states = MemberState.exposedCases.map(\.word) + ["stale", "draining"]
 
-    private static let baseColumns = [
+    static let baseColumns: [ListColumn<MemberView>] = [
         Field(.elastic("NAME")) { Cell($0.name.text, .bold) },
         Field(.fixed("ROLE").of(MemberRole.exposedCases.map(\.word))) { Cell($0.role.text) },
         Field(.fixed("STATE").of(states)) { StateSign.cell(stateWord($0)) },
@@ -45,11 +29,11 @@ struct MemberTable {
     ]
 
     private static let wideColumns = [
-        Field(.optional("ZONES")) { Cell(orDash($0.zoneData)) },
-        Field(.fixed("VERSION")) { Cell(orDash($0.release)) },
-        Field(.fixed("ADDRESS")) { Cell(orDash($0.address)) },
-        Field(.optional("GOSSIP")) { Cell(orDash($0.gossipAddress)) },
-        Field(.elastic("TAGS")) { Cell(tags($0)) },
+        Field(.optional("ZONES")) { $0.zoneData },
+        Field(.fixed("VERSION")) { $0.release },
+        Field(.fixed("ADDRESS")) { $0.address },
+        Field(.optional("GOSSIP")) { $0.gossipAddress },
+        Field(.elastic("TAGS")) { Cell($0.tags.sortedAssignments.joined(separator: ",")) },
     ]
 
     /// Returns the member's most significant state, as one word.
@@ -88,12 +72,4 @@ struct MemberTable {
         return time == 0 || time >= 10
             ? "\(Int(time.rounded()))ms" : "\(tenths / 10).\(tenths % 10)ms"
     }
-
-    private static func tags(_ member: MemberView) -> String {
-        member.tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(
-            separator: ","
-        )
-    }
-
-    private static func orDash(_ text: String) -> String { text.isEmpty ? "-" : text }
 }

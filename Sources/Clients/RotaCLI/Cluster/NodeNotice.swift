@@ -34,7 +34,7 @@ enum NodeNotice {
         let tags = selector.tags
         let isMet = nodes.contains { node in tags.allSatisfy { node.tags[$0.key] == $0.value } }
         if !tags.isEmpty, !isMet {
-            let pairs = tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+            let pairs = tags.sortedAssignments
             session.printNote(
                 "note: no node is currently tagged \(pairs.joined(separator: " and ").sanitized)"
             )

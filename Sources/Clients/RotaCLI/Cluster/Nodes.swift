@@ -16,12 +16,12 @@ enum Nodes {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let format = session.settings.format
         // Machine-readable output prints no columns, so it can filter by all of them.
-        let detail: MemberTable.Detail = format == .wide || !format.isForPeople ? .full : .brief
+        let isWide = format == .wide || !format.isForPeople
         try session.list(
             try await session.api.list(Endpoints.nodes()),
             as: \.title,
             ifEmpty: "There are no nodes.",
-            columns: MemberTable(detail, clocks: false).columns
+            columns: isWide ? MemberTable.allColumns : MemberTable.baseColumns
         )
         return .done
     }
@@ -32,7 +32,7 @@ enum Nodes {
         guard let node = nodes.first(where: { $0.name == name }) else {
             throw Noun.node.missing(name.text)
         }
-        var facts = FactSheet(MemberTable(.full, clocks: true).columns, of: node.content)
+        var facts = FactSheet(MemberTable.allColumns, of: node.content)
         facts.add("deadline", node.deadline.map(session.times.inFull))
         for warning in node.incidents { facts.add("warning", warning) }
         session.print(node.value, as: node.title, facts: facts)
@@ -59,23 +59,16 @@ enum Nodes {
         let body = DrainRequest {
             $0.deadline = end.map(session.times.now.duration(to:))
         }
-        let question = Endpoints.drainNode(name, body: body)
-        return try await sendAndReport(
-            question,
-            of: name,
-            done: "is draining: it starts no new runs",
-            session
-        )
+        let change = try await session.api.change(Endpoints.drainNode(name, body: body))
+        session.report("node/\(name)", "is draining: it starts no new runs", change)
+        return .done
     }
 
     static func undrain(_ session: Session) async throws(Failure) -> ExitCode {
         let name = name(session)
-        return try await sendAndReport(
-            Endpoints.undrainNode(name),
-            of: name,
-            done: "runs jobs again",
-            session
-        )
+        let change = try await session.api.change(Endpoints.undrainNode(name))
+        session.report("node/\(name)", "runs jobs again", change)
+        return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
@@ -87,9 +80,8 @@ enum Nodes {
         let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
         session.report(
             "node/\(name) removed\(runs); key \(node.key) is in use",
-            revision: nil,
             object: node.value,
-            as: ["node/\(name)"]
+            as: "node/\(name)"
         )
         if lost > 0 {
             session.printNote(
@@ -120,22 +112,6 @@ enum Nodes {
 
     private static func name(_ session: Session) -> NodeName {
         NodeName(session.invocation.value(node))
-    }
-
-    private static func sendAndReport(
-        _ question: EndpointRequest<DrainView>,
-        of name: NodeName,
-        done: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        let change = try await session.api.change(question)
-        session.report(
-            "node/\(name) \(done)",
-            revision: change.revision,
-            object: change.response.value,
-            as: ["node/\(name)"]
-        )
-        return .done
     }
 }
 

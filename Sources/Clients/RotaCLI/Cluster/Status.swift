@@ -12,10 +12,7 @@ enum Status {
         let context =
             session.settings.contextName ?? session.settings.cluster.shownURLs.first
         let title = "cluster/\(context ?? "")"
-        if let text = session.settings.format.text(of: cluster.value, as: [title]) {
-            session.print(text)
-            return .done
-        }
+        if session.printDocument(cluster.value, as: [title]) { return .done }
         session.printWrapped(headline(cluster.content, session), indent: 2)
         if !cluster.attention.isEmpty {
             session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")

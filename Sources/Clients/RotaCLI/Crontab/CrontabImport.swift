@@ -174,7 +174,7 @@ enum CrontabImport {
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
     private static func printPlan(_ plan: CrontabPlan, _ session: Session) {
         guard session.settings.format.isForPeople, session.settings.verbosity != .quiet else {
-            return session.world.terminal.write(Array(plan.refusals.utf8), to: .errors)
+            return session.world.printError(plan.refusals)
         }
         session.print(plan.text(styler: session.settings.styler) + plan.remarks)
     }

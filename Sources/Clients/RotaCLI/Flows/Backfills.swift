@@ -62,12 +62,7 @@ enum Backfills {
         let running = after.content.count(of: .running)
         let rest = running == 0 ? "" : "; still running: \(running.counted("scheduled time"))"
         let outcome = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
-        session.report(
-            "\(after.title) \(outcome)\(rest)",
-            revision: nil,
-            object: after.value,
-            as: [after.title]
-        )
+        session.report("\(after.title) \(outcome)\(rest)", object: after.value, as: after.title)
         return .done
     }
 

@@ -55,7 +55,6 @@ enum Chains {
         session.report(
             jobs.isEmpty
                 ? "there is nothing to \(verb)" : "\(done): \(jobs.joined(separator: ", "))",
-            revision: nil,
             object: answer.value,
             as: jobs.map { "job/\($0)" }
         )
@@ -123,7 +122,7 @@ enum Chains {
         let id = session.invocation.run
         let body = ApprovalRequest { $0.reason = session.invocation.text(reason) }
         let run = try await session.api.change(endpoint(RunID(id), body: body)).response
-        session.report("run \(id) is \(done)", revision: nil, object: run.value, as: ["run/\(id)"])
+        session.report("run \(id) is \(done)", object: run.value, as: "run/\(id)")
         return .done
     }
 

@@ -1,6 +1,7 @@
 // Renders a graph of jobs as text, Graphviz DOT or SVG; pure.
 
 internal import API
+internal import CommandTable
 internal import Vocabulary
 
 /// Draws a ``GraphView``.
@@ -51,9 +52,7 @@ struct GraphRenderer {
                 title + String(repeating: " ", count: width - title.count),
                 job.state + String(repeating: " ", count: max(0, 9 - job.state.count)),
             ]
-            return String(
-                (cells + job.notes).joined(separator: "  ").reversed().drop { $0 == " " }.reversed()
-            )
+            return (cells + job.notes).joined(separator: "  ").withoutTrailingSpaces
         }
         return ([scheduledTime].filter { !$0.isEmpty } + lines).joined(separator: "\n") + "\n"
     }

@@ -77,9 +77,8 @@ enum Repairs {
         let scheduledTime = session.times.withWeekday(mark.scheduledTime)
         session.report(
             "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",
-            revision: nil,
             object: mark.value,
-            as: [mark.title]
+            as: mark.title
         )
         return .done
     }

@@ -100,7 +100,7 @@ enum Windows {
             session.print(text ?? "The window would pause \(effect.sanitized)\n")
         } else {
             let message = "\(window.title) pauses \(effect)"
-            session.report(message, revision: nil, object: window.value, as: [window.title])
+            session.report(message, object: window.value, as: window.title)
         }
         for warning in window.warnings { session.warn(warning.text.sanitized) }
         if body.catchesUp {

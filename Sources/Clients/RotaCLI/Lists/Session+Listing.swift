@@ -23,7 +23,7 @@ extension Session {
         } else if let text = settings.format.text(ofAll: items.map(value), as: { _ in "" }) {
             print(text)
         } else if items.isEmpty {
-            printNote(all.isEmpty ? none : Self.noMatch)
+            printNote(all.isEmpty ? none : "Nothing matches.")
         } else {
             print(table(items))
         }
@@ -41,9 +41,6 @@ extension Session {
             TextTable(columns, of: items.map(\.content))
         }
     }
-
-    /// The message printed when a filter matches nothing.
-    private static let noMatch = "Nothing matches."
 
     /// Returns a predicate that applies `--filter` to an item's row; `nil` if there is no filter.
     func filter<Item>(

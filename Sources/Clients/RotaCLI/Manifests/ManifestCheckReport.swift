@@ -103,12 +103,10 @@ struct ManifestCheckReport {
             "valid": .bool(errors.isEmpty), "manifests": .of(titles.count),
             "faults": .array(errors.map(\.value)), "unchecked": .of(unchecked),
         ]
-        if let text = session.settings.format.text(of: value, as: titles) {
-            return session.print(text)
-        }
+        if session.printDocument(value, as: titles) { return }
         let count = titles.count.counted("manifest")
         if errors.isEmpty {
-            session.report("\(count) checked, no errors", revision: nil, object: value, as: titles)
+            session.report("\(count) checked, no errors", object: value, as: titles)
         } else {
             let sign = session.settings.styler.apply(.bad, "✕")
             session.print(errors.map { "\(sign) \($0.line)\n" }.joined())

@@ -38,7 +38,7 @@ enum ManifestCommands {
         let count = plan.content.changed.count
         guard count > 0 else {
             let response = plan.value.with(more).with([AppliedView.name(of: \.isDryRun): false])
-            session.report("nothing to change", revision: nil, object: response, as: [])
+            session.report("nothing to change", object: response, as: [])
             return .done
         }
         let deleted = plan.content.count(of: .delete)

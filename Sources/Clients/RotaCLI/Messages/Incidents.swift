@@ -80,7 +80,6 @@ enum Incidents {
             let end = session.times.inFull(silence.until)
             report.add(
                 "incident/\(id)\(about) is acknowledged until \(end)",
-                revision: nil,
                 object: silence.value,
                 as: silence.title
             )

@@ -148,10 +148,7 @@ enum MessageCommands {
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.value(Self.id)
         let message = try await session.api.get(Endpoints.message(id))
-        session.print(
-            session.settings.format.text(of: message.value, as: ["message/\(id)"])
-                ?? text(of: message.content, session)
-        )
+        session.print(message.value, as: "message/\(id)") { text(of: message.content, session) }
         return .done
     }
 

@@ -62,9 +62,8 @@ enum Silences {
         let start = silence.start.map { "from \(session.times.inFull($0)) " } ?? ""
         session.report(
             "\(silence.title) of \(body.subject) lasts \(start)until \(end)",
-            revision: nil,
             object: silence.value,
-            as: [silence.title]
+            as: silence.title
         )
         if !matchesAnything {
             session.warn("No job or node currently matches \(body.subject.quoted).")

@@ -28,10 +28,7 @@ extension TemplateSpec: CommandCustomizingSpec {
         query.run = RunID(given.run)
         query.language = given.text(RotaTable.language) ?? MessageLanguage.english.rawValue
         let filled = try await session.api.get(Endpoints.previewTemplate(name, query: query))
-        session.print(
-            session.settings.format.text(of: filled.value, as: ["template/\(name)"])
-                ?? filled.text.lines(prefixedBy: "")
-        )
+        session.print(filled.value, as: "template/\(name)") { filled.text.lines(prefixedBy: "") }
         return .done
     }
 }

@@ -25,9 +25,7 @@ enum Tenants {
         var name = session.invocation.argument("TENANT")
         if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
         let tenant = try await session.api.get(Endpoints.tenant(name ?? ""))
-        if let text = session.settings.format.text(of: tenant.value, as: [tenant.title]) {
-            session.print(text)
-        } else {
+        if !session.printDocument(tenant.value, as: [tenant.title]) {
             session.print(TextTable(columns(for: [tenant]), of: [tenant.content]))
             if let defaults = tenant.defaults, defaults != [:] {
                 session.print("\n" + Wire.yaml([TenantSpec.name(of: \.defaults): defaults]))
@@ -62,7 +60,7 @@ enum Tenants {
         let body = TenantPatchRequest { $0.spec = SpecTree(.object(spec)) }
         let tenant = try await session.api.change(Endpoints.patchTenant(name, body: body)).response
         let title = "tenant/\(name)"
-        session.report("\(title) set", revision: nil, object: tenant.value, as: [title])
+        session.report("\(title) set", object: tenant.value, as: title)
         return .done
     }
 

@@ -14,9 +14,7 @@ enum Users {
         ]
         let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
         let title = "\(me.kind.text)/\(me.name)"
-        session.print(
-            session.settings.format.text(of: me.value, as: [title]) ?? summary.sanitized + "\n"
-        )
+        session.print(me.value, as: title) { summary.sanitized + "\n" }
         return .done
     }
 
@@ -98,7 +96,7 @@ enum Users {
             return .done
         }
         let change = "\(title) is \(user.rights.summary)"
-        session.report(change, revision: nil, object: user.value, as: [title])
+        session.report(change, object: user.value, as: title)
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
         session.printNote(
@@ -125,12 +123,7 @@ enum Users {
 
     static func signOut(_ session: Session) async throws(Failure) -> ExitCode {
         _ = try await session.api.change(Endpoints.signUserOut(name(session)))
-        session.report(
-            "\(title(session)) is signed out everywhere",
-            revision: nil,
-            object: .null,
-            as: [title(session)]
-        )
+        session.report("\(title(session)) is signed out everywhere", as: title(session))
         return .done
     }
 

@@ -41,12 +41,11 @@ enum BackfillCommand {
         // Mark these options as read, so they are not reported as unused when nothing is due.
         if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(StartCommands.timeout) }
         if given.flag("plan") || plan.starts == 0 {
-            let text = session.settings.format.text(of: plan.value, as: ["job/\(name)"])
-            session.print(text ?? table(plan.content, session))
+            session.print(plan.value, as: "job/\(name)") { table(plan.content, session) }
             return .done
         }
         if !given.has(RotaTable.confirmed) {
-            session.printNote(table(plan.content, session).trimmed)
+            session.printNote(String(table(plan.content, session).dropLast()))
         }
         try session.confirm(
             "Run job/\(name) for \(plan.starts.counted("scheduled time")) in the past"
@@ -74,9 +73,7 @@ enum BackfillCommand {
             } catch {
                 if let sum {
                     session.printNote("\(sum.starts.counted("run")) had already been requested")
-                    if let text = session.settings.format.text(of: sum.value, as: ["job/\(name)"]) {
-                        session.print(text)
-                    }
+                    session.printDocument(sum.value, as: ["job/\(name)"])
                 }
                 throw error
             }
@@ -98,7 +95,7 @@ enum BackfillCommand {
                 session.printNote("\(message): backfill/\(id)".sanitized)
                 return try await Backfills.follow(id, session)
             }
-            session.report(message, revision: nil, object: total.value, as: ["job/\(name)"])
+            session.report(message, object: total.value, as: "job/\(name)")
             if let id = total.id, session.settings.format.isForPeople {
                 session.printNote("To follow it: rota backfill show \(id.sanitized) --wait")
             }
@@ -163,9 +160,4 @@ extension BackfillView.Outcome {
         case .unknown: "left out: no record of them is kept, so they may have run; see --again"
         }
     }
-}
-
-extension String {
-    /// The string without its trailing newline.
-    fileprivate var trimmed: String { hasSuffix("\n") ? String(dropLast()) : self }
 }

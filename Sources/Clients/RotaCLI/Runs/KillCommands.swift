@@ -25,7 +25,7 @@ enum KillCommands {
             if UnconfirmedEndWarning(run.content) == nil {
                 session.printNote("run \(id) has ended already: \(run.state.text.sanitized)")
             }
-            print(run, session)
+            session.printDocument(run.value, as: [run.title])
             try warnIfUnconfirmed(of: run, session)
             return .done
         }
@@ -38,12 +38,7 @@ enum KillCommands {
             )
         }
         guard given.flag("wait") else {
-            session.report(
-                "kill requested for run \(id)",
-                revision: nil,
-                object: ordered.value,
-                as: ["run/\(id)"]
-            )
+            session.report("kill requested for run \(id)", object: ordered.value, as: "run/\(id)")
             try warnIfUnconfirmed(of: ordered, session)
             return .done
         }
@@ -53,14 +48,13 @@ enum KillCommands {
             ended = try await StartCommands.waitForEnd(of: next, deadline, session)
         }
         if let unconfirmed = UnconfirmedEndWarning(ended.content) {
-            print(ended, session)
+            session.printDocument(ended.value, as: [ended.title])
             throw unconfirmed.failure()
         }
         session.report(
             "run \(id) has ended: \(ended.state.text), \(ended.exitText)",
-            revision: nil,
             object: ended.value,
-            as: ["run/\(id)"]
+            as: "run/\(id)"
         )
         return .done
     }
@@ -83,13 +77,6 @@ enum KillCommands {
             Endpoints.killRun(RunID(id), body: body),
             key: session.world.clock.uniqueKey()
         ).response
-    }
-
-    /// Prints `run` if the output format is machine-readable.
-    private static func print(_ run: Encoded<RunView>, _ session: Session) {
-        if let text = session.settings.format.text(of: run.value, as: [run.title]) {
-            session.print(text)
-        }
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
@@ -143,9 +130,8 @@ enum KillCommands {
         let start = try await session.api.change(Endpoints.cancelTrigger(id)).response.items.first
         session.report(
             "start \(id) of job/\(start?.job ?? "") is cancelled",
-            revision: nil,
             object: start?.value ?? .null,
-            as: ["start/\(id)"]
+            as: "start/\(id)"
         )
         return .done
     }
@@ -157,7 +143,7 @@ enum KillCommands {
         for name in names {
             let response = try await cancelStarts(of: name, session)
             let change = "job/\(name): \(response.items.count.counted("start")) cancelled"
-            report.add(change, revision: nil, object: response.value, as: "job/\(name)")
+            report.add(change, object: response.value, as: "job/\(name)")
         }
         return .done
     }

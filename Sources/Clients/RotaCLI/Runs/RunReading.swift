@@ -108,10 +108,7 @@ enum RunReading {
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.run
         let run = try await session.api.get(Endpoints.run(RunID(id)))
-        session.print(
-            session.settings.format.text(of: run.value, as: ["run/\(id)"])
-                ?? render(run.content, session)
-        )
+        session.print(run.value, as: "run/\(id)") { render(run.content, session) }
         return .done
     }
 

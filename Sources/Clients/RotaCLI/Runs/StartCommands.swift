@@ -119,7 +119,6 @@ enum StartCommands {
                 for (accepted, order) in zip(starts, orders) {
                     report.add(
                         order.message,
-                        revision: nil,
                         object: accepted.start.value,
                         as: "job/\(accepted.job)"
                     )
@@ -137,7 +136,7 @@ enum StartCommands {
                 starts.append((start.content, job))
             } else {
                 let title = start.run.map { "run/\($0)" } ?? "job/\(job)"
-                report.add(order.message, revision: nil, object: start.value, as: title)
+                report.add(order.message, object: start.value, as: title)
             }
         }
         guard isWaiting else { return .done }

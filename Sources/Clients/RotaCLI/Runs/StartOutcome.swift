@@ -27,12 +27,12 @@ enum StartOutcome {
         case .run(let run) where isForPeople:
             let prefix = report.isSingle ? "" : "job/\(job.sanitized) "
             Self.printResult(run.content, prefix: prefix, session)
-        case .run(let run): report.add("", revision: nil, object: run.value, as: run.title)
+        case .run(let run): report.add("", object: run.value, as: run.title)
         case .chain(let tree, _) where isForPeople || report.isSingle: Chains.show(tree, session)
         case .chain(let tree, _):
-            report.add("", revision: nil, object: tree.value, as: "job/\(job)")
+            report.add("", object: tree.value, as: "job/\(job)")
         case .nothingToRun(let step, let message):
-            report.add(message, revision: nil, object: step, as: "job/\(job)")
+            report.add(message, object: step, as: "job/\(job)")
         }
     }
 

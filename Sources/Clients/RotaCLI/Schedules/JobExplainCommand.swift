@@ -99,9 +99,7 @@ enum JobExplainCommand {
     }
 
     private static func print(_ explanation: Explanation, of title: String, _ session: Session) {
-        if let text = session.settings.format.text(of: explanation.value, as: [title]) {
-            return session.print(text)
-        }
+        if session.printDocument(explanation.value, as: [title]) { return }
         let schedule = explanation.schedule
         session.print(schedule.sentence.sanitized + "\n")
         if let use = explanation.calendar {

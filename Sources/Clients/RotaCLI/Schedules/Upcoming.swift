@@ -69,9 +69,7 @@ enum Upcoming {
         var query = WhyQuery()
         query.at = try session.time(dueTime)
         let verdict = try await session.api.get(Endpoints.why(name, query: query))
-        if let text = session.settings.format.text(of: verdict.value, as: ["job/\(name)"]) {
-            session.print(text)
-        } else {
+        if !session.printDocument(verdict.value, as: ["job/\(name)"]) {
             let lines = verdict.lines.map { session.times.localized($0.sanitized) + "\n" }
             session.printWrapped(lines.joined(), indent: 10)
         }
@@ -175,10 +173,7 @@ enum Upcoming {
         query.to = try session.time(end)
         let job = try await session.job(name)
         let due = try await session.api.get(Endpoints.scheduledTimesOfJob(name, query: query))
-        if let text = session.settings.format.text(of: due.value, as: ["job/\(name)"]) {
-            session.print(text)
-            return .done
-        }
+        if session.printDocument(due.value, as: ["job/\(name)"]) { return .done }
         guard !due.items.isEmpty else {
             session.printNote("Nothing is due.")
             return .done

@@ -103,10 +103,7 @@ package final class APIClient: Sendable {
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
             let isDryRun = question.query.contains { $0.name == TrialQuery.name }
             let verb = isDryRun ? "This would create" : "Created"
-            world.terminal.write(
-                Array("\(verb) the new tenant \(tenant.sanitized).\n".utf8),
-                to: .errors
-            )
+            world.printError("\(verb) the new tenant \(tenant.sanitized).\n")
         }
         let revision = response.header("Rota-Revision")
         if let revision, Revision(revision) != nil {

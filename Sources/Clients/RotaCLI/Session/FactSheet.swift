@@ -33,3 +33,8 @@ struct FactSheet {
         }.joined()
     }
 }
+
+extension [String: String] {
+    /// The entries as `KEY=VALUE`, sorted by key.
+    var sortedAssignments: [String] { sorted { $0.key < $1.key }.map { "\($0)=\($1)" } }
+}

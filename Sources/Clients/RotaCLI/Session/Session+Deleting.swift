@@ -22,7 +22,6 @@ extension Session {
     ///   - title: The object's kind and name, such as `user/ada`.
     ///   - belongings: A description of what is deleted with the object.
     ///   - question: The delete request.
-    ///   - version: The version that the object must still have.
     ///   - client: A client to use instead of the session's.
     /// - Returns: The master's response.
     /// - Throws: If the user does not confirm, or the master rejects the request.
@@ -31,17 +30,11 @@ extension Session {
         _ title: String,
         with belongings: String? = nil,
         by question: EndpointRequest<Answer>,
-        ifVersion version: Int64? = nil,
         at client: APIClient? = nil
     ) async throws(Failure) -> Answer {
         try confirm("Delete \(title)" + (belongings.map { " with \($0)" } ?? ""))
-        let change = try await (client ?? api).change(question, ifVersion: version)
-        report(
-            "\(title) deleted",
-            revision: change.revision,
-            object: change.response.value,
-            as: [title]
-        )
+        let change = try await (client ?? api).change(question)
+        report(title, "deleted", change)
         return change.response.content
     }
 }

@@ -7,6 +7,6 @@ extension Session {
     func showProgress(_ text: String) {
         guard world.terminal.isTerminal(.errors), settings.verbosity != .quiet else { return }
         let line = text.prefix(max(20, world.terminal.width ?? 80) - 1)
-        world.terminal.write(Array("\r\u{1B}[K\(line)".utf8), to: .errors)
+        world.printError("\r\u{1B}[K\(line)")
     }
 }

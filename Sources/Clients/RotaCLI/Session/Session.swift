@@ -67,25 +67,26 @@ package struct Session: Sendable {
     /// Writes an informational line to standard error, unless `--quiet` is set.
     package func printNote(_ text: String) {
         guard settings.verbosity != .quiet else { return }
-        world.terminal.write(Array((text + "\n").utf8), to: .errors)
+        world.printError(text + "\n")
     }
 
     /// Writes a warning to standard error, even with `--quiet`.
     func warn(_ text: String) {
         let line = settings.styler.apply(.warning, "!") + " \(text)\n"
-        world.terminal.write(Array(line.utf8), to: .errors)
+        world.printError(line)
     }
 
     /// Reports a change: as one line with its revision for humans, as `titles` for `-o name`, and
     /// otherwise as `object`.
-    package func report(_ change: String, revision: String?, object: Value, as titles: [String]) {
+    func report(_ change: String, revision: String? = nil, object: Value, as titles: [String]) {
         let object = object == .null ? Self.stubObject(titles.first ?? "") : object
-        if let text = settings.format.text(of: object, as: titles) {
-            print(text)
-        } else {
-            printSuccess(change, revision: revision)
-        }
+        if !printDocument(object, as: titles) { printSuccess(change, revision: revision) }
         printWarnings(in: object, about: titles.first ?? "")
+    }
+
+    /// Reports a change to the one object `title`, which has no revision.
+    func report(_ change: String, object: Value = .null, as title: String) {
+        report(change, object: object, as: [title])
     }
 
     /// Prints the schedule preview and the warnings in the status of `object`, named `title`.
@@ -120,6 +121,14 @@ package struct Session: Sendable {
 
     package func print(_ table: TextTable) {
         print(table.text(styler: settings.styler, width: outputWidth))
+    }
+
+    /// Prints `object` and returns `true` if the format is machine-readable.
+    @discardableResult
+    func printDocument(_ object: Value, as titles: [String]) -> Bool {
+        guard let text = settings.format.text(of: object, as: titles) else { return false }
+        print(text)
+        return true
     }
 
     /// Prints `items` in the machine-readable format, or as a table built by `row`.
@@ -163,7 +172,7 @@ package struct Session: Sendable {
 
     /// Prints only `part` of `object` to stdout, for scripts to capture, and `note` to stderr.
     func print(alone part: String, of object: Value, as title: String, message note: String) {
-        if let text = settings.format.text(of: object, as: [title]) { return print(text) }
+        if printDocument(object, as: [title]) { return }
         printNote(note.sanitized)
         print(part.sanitized + "\n")
     }
@@ -221,8 +230,7 @@ package struct ChangeReport {
 
     var isSingle: Bool { count == 1 }
 
-    package mutating func add(_ change: String, revision: String?, object: Value, as title: String)
-    {
+    mutating func add(_ change: String, revision: String? = nil, object: Value, as title: String) {
         if session.settings.format.isForPeople { session.printSuccess(change, revision: revision) }
         done.append((object == .null ? Session.stubObject(title) : object, title))
     }

@@ -37,12 +37,9 @@ package struct Settings: Sendable {
         verbosity =
             invocation.has(GlobalOption.quiet)
             ? .quiet : invocation.has(GlobalOption.verbose) ? .verbose : .normal
-        styler = Styler(option: invocation.text(GlobalOption.color), world: world, stream: .output)
-        stderrStyler = Styler(
-            option: invocation.text(GlobalOption.color),
-            world: world,
-            stream: .errors
-        )
+        let color = invocation.text(GlobalOption.color)
+        styler = Styler(option: color, world: world, stream: .output)
+        stderrStyler = Styler(option: color, world: world, stream: .errors)
         let file = try ContextFile.usable(in: world)
         let world = Self.world(world, for: invocation)
         (contextName, cluster) = try Self.cluster(invocation, file, world)

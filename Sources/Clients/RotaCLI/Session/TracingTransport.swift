@@ -46,6 +46,6 @@ struct TracingTransport: APITransport {
     }
 
     private func write(_ line: String) {
-        world.terminal.write(Array((line.sanitized + "\n").utf8), to: .errors)
+        world.printError(line.sanitized + "\n")
     }
 }

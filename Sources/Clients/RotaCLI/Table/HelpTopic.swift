@@ -21,13 +21,8 @@ package enum HelpTopic: String, CaseIterable {
     }
 
     private static var exitCodesText: String {
-        var text = "Exit codes of rota:\n\n"
-        for code in ExitCode.allCases {
-            let number = "\(code.rawValue)"
-            let gap = String(repeating: " ", count: 5 - number.count)
-            text += "  \(number)\(gap)\(code.meaning)\n"
-        }
-        return text
+        let lines = ExitCode.allCases.map { "  \($0.rawValue)".rightPadded(to: 7) + $0.meaning }
+        return "Exit codes of rota:\n\n" + lines.joined(separator: "\n") + "\n"
     }
 
     private static let environmentText = """

@@ -88,12 +88,7 @@ enum Timers {
             view.result.known == .kept
             ? "already exists and is still \(view.state?.text ?? ""); use --replace to replace it"
             : "is due \(due)"
-        session.report(
-            "timer \(view.key.sanitized) \(summary)",
-            revision: nil,
-            object: view.value,
-            as: [view.key]
-        )
+        session.report("timer \(view.key.sanitized) \(summary)", object: view.value, as: view.key)
         return .done
     }
 
@@ -112,7 +107,7 @@ enum Timers {
         facts.add("not after", timer.latest.map(times.withWeekday))
         let written = timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self) }
         facts.add("payload", (timer.payloadText ?? written)?.sanitized.truncated(to: 400))
-        let parameters = timer.parameters.sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
+        let parameters = timer.parameters.sortedAssignments
         facts.add("parameters", parameters.isEmpty ? nil : parameters.joined(separator: " "))
         facts.add("verdict", times.localized(timer.verdict))
         if [.failed, .expired].contains(timer.state.known) {
@@ -212,12 +207,7 @@ enum Timers {
                 let summary =
                     operation == .cancel
                     ? "is cancelled, and will never start" : "will be tried again"
-                report.add(
-                    "timer \(key.sanitized) \(summary)",
-                    revision: nil,
-                    object: view.value,
-                    as: key
-                )
+                report.add("timer \(key.sanitized) \(summary)", object: view.value, as: key)
             } catch  where error.code == .conflict {
                 if let refusal { session.warn(refusal.why.sanitized) }
                 refusal = error
@@ -266,12 +256,7 @@ enum Timers {
         }
         let done = operation == .cancel ? "cancelled" : "will be tried again"
         let summary = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
-        session.report(
-            summary,
-            revision: nil,
-            object: ["counts": .object(results.mapValues(Value.of))],
-            as: []
-        )
+        session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
         return .done
     }
 

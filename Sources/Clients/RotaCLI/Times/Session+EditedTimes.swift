@@ -21,7 +21,7 @@ extension Session {
         ] {
             resolved[field] = patch[field]?.string.map { .string(day($0, in: zone)) }
         }
-        let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
+        let reader = timeReader(in: zone)
         if let text = patch[JobSpec.scheduleField]?.string, text.hasPrefix(Self.oneOffPrefix),
             !SpecDocument.isSchedule(text, self),
             let time = reader.parse(

@@ -49,6 +49,11 @@ struct PeriodOptions: Sendable {
 }
 
 extension Session {
+    /// Returns a parser for times in `zone`, or else in the user's zone.
+    func timeReader(in zone: String? = nil) -> TimeReader {
+        TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
+    }
+
     /// Parses the time given for `option`, or returns `nil` if it was omitted.
     ///
     /// `zone` overrides the user's zone. If the option ends a range, `start` is the range's start.
@@ -58,7 +63,7 @@ extension Session {
         from start: Instant? = nil
     ) throws(Failure) -> Instant? {
         guard let text = invocation.text(option.option) else { return nil }
-        let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
+        let reader = timeReader(in: zone)
         if let instant = reader.parse(text, looking: option.direction, from: start) {
             if zone == nil, let setting = invalidZoneSetting, TimeReader.dependsOnZone(text) {
                 warn(
@@ -81,7 +86,7 @@ extension Session {
 
     /// Replaces a word such as `monday` with its date; `zone` overrides the user's zone.
     func day(_ text: String, in zone: String?) -> String {
-        let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
+        let reader = timeReader(in: zone)
         guard ScheduleBounds.Bound(text) == nil,
             let instant = reader.parse(text, looking: .forward)
         else { return text }
