@@ -71,7 +71,7 @@ package struct Example: Equatable, Sendable {
     package let line: String
     package let purpose: String
 
-    package init(_ line: String, _ purpose: String) {
+    package init(_ line: String, _ purpose: String = "") {
         self.line = line
         self.purpose = purpose
     }
@@ -155,32 +155,14 @@ package struct Option: Equatable, Sendable {
     package let name: String
     package let short: Character?
     package let kind: Kind
-    package let count: Count
+    package private(set) var count = Count.once
     /// The value's placeholder in help, in capitals; empty for a flag.
     package let valueName: String
     package let summary: String
-    package let source: ValueSource
+    package private(set) var source = ValueSource.anything
     /// If not empty, at least one of these options must be given with this one.
     private(set) var requiredOptions: [String] = []
     private(set) var excluded: [String] = []
-
-    private init(
-        name: String,
-        short: Character?,
-        kind: Kind,
-        count: Count = .once,
-        valueName: String,
-        summary: String,
-        source: ValueSource = .anything
-    ) {
-        self.name = name
-        self.short = short
-        self.kind = kind
-        self.count = count
-        self.valueName = valueName
-        self.summary = summary
-        self.source = source
-    }
 
     package static func flag(_ name: String, short: Character? = nil, _ summary: String) -> Self {
         Self(name: name, short: short, kind: .flag, valueName: "", summary: summary)
@@ -210,15 +192,9 @@ package struct Option: Equatable, Sendable {
         _ summary: String,
         from source: ValueSource = .anything
     ) -> Self {
-        Self(
-            name: name,
-            short: short,
-            kind: .text,
-            count: .repeated,
-            valueName: valueName,
-            summary: summary,
-            source: source
-        )
+        var option = text(name, short: short, valueName, summary, from: source)
+        option.count = .repeated
+        return option
     }
 
     package static func number(
@@ -256,7 +232,7 @@ package struct Option: Equatable, Sendable {
     /// Returns a copy of the option that cannot be combined with any of `others`.
     package func excluding(_ others: String...) -> Self {
         var option = self
-        option.excluded = others
+        option.excluded += others
         return option
     }
 

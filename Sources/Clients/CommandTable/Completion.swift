@@ -116,8 +116,6 @@ private struct CompletionState {
     private var command: Command?
     private var argumentCount = 0
     private var pendingOption: Option?
-    /// Whether the shell split `--option=value` at the equals sign, as bash does.
-    private var isSplit = false
     private var mayBeOption = true
 
     init(table: CommandTable) {
@@ -128,11 +126,9 @@ private struct CompletionState {
     private var options: [Option] { (command?.options ?? []) + table.globalOptions }
 
     mutating func consume(_ word: String) {
-        if word == "=", pendingOption != nil {
-            isSplit = true
-        } else if pendingOption != nil {
-            pendingOption = nil
-            isSplit = false
+        if pendingOption != nil {
+            // Bash splits `--option=value` at the equals sign.
+            if word != "=" { pendingOption = nil }
         } else if mayBeOption, word == "--" {
             mayBeOption = false
         } else if mayBeOption, word.hasPrefix("-"), word != "-" {

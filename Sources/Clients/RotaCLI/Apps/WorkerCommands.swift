@@ -6,11 +6,7 @@ internal import Vocabulary
 
 /// The commands under `rota worker`.
 enum WorkerCommands {
-    static let worker = Argument(
-        "WORKER",
-        "The worker's name, as shown by worker list",
-        from: Noun.worker.source
-    )
+    static let worker = Noun.worker.argument("The worker's name, as shown by worker list")
 
     private static let columns: [ListColumn<WorkerView>] = [
         ListColumn(.fixed("APP")) { $0.app }, ListColumn(.fixed("WORKER")) { $0.name },

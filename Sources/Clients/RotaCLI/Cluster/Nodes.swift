@@ -11,7 +11,7 @@ enum Nodes {
         looking: .forward,
         "Kill any runs still running at this time, such as 30m"
     )
-    static let node = Argument("NODE", "The node's name", from: Noun.node.source)
+    static let node = Noun.node.argument("The node's name")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let format = session.settings.format

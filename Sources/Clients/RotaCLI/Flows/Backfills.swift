@@ -6,17 +6,8 @@ internal import Vocabulary
 
 /// The commands under `backfill`.
 enum Backfills {
-    static let id = Argument(
-        "BACKFILL",
-        "The backfill's id, as shown by backfill list",
-        from: Noun.backfill.source
-    )
-    static let job = Option.text(
-        "job",
-        "JOB",
-        "List only this job's backfills",
-        from: Noun.job.source
-    )
+    static let id = Noun.backfill.argument("The backfill's id, as shown by backfill list")
+    static let job = Noun.job.option("List only this job's backfills")
     static let wait = Option.flag(
         "wait",
         "Wait until the backfill finishes; exit 6 if it does not succeed"

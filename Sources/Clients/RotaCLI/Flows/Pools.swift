@@ -22,7 +22,7 @@ extension PoolSpec: CommandCustomizingSpec {
             more: "A bare number sets the limit, and creates the pool if it does not exist.",
             examples: [
                 Example("rota pool set db 3", "Allow 3 runs at a time for jobs with pool: db."),
-                Example("rota pool set db description='The warehouse'", ""),
+                Example("rota pool set db description='The warehouse'"),
             ]
         )
         noun.ownVerbs = [Verb(command, action: set)]

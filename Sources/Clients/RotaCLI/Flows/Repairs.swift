@@ -16,12 +16,7 @@ enum Repairs {
         "The outcome to record",
         from: .choices(MarkRequest.End.exposedCases.map(\.word))
     )
-    static let job = Option.text(
-        "job",
-        "JOB",
-        "Mark another job in the run's chain, one that has no run",
-        from: Noun.job.source
-    )
+    static let job = Noun.job.option("Mark another job in the run's chain, one that has no run")
     static let result = Option.repeated("set", "NAME=VALUE", "A result to pass to downstream jobs")
     static let force = Option.flag(
         "force",

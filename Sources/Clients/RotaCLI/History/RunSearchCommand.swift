@@ -8,13 +8,13 @@ internal import Vocabulary
 /// The command `run search`.
 enum RunSearchCommand {
     static let text = Argument("TEXT", "The text to search for")
-    static let job = Option.text("job", "JOB", "Only this job's runs", from: Noun.job.source)
+    static let job = Noun.job.option("Only this job's runs")
     static let terms = Option.text(
         "filter",
         "TERMS",
         "Only jobs that match this filter, as in job list"
     )
-    static let node = Option.text("node", "NODE", "Only runs on this node", from: Noun.node.source)
+    static let node = Noun.node.option("Only runs on this node")
     static let states = Option.repeated(
         "state",
         "STATE",

@@ -79,7 +79,6 @@ enum SpecDocument {
 
     static let cooldownOption = Option.duration(
         "cooldown",
-        "DURATION",
         "The minimum delay between the end of one run and the next start"
     )
 

@@ -7,16 +7,10 @@ internal import Vocabulary
 
 /// The commands under `rota window`.
 enum Windows {
-    private static let id = Argument(
-        "WINDOW",
-        "The window's id, as shown by window list",
-        from: Noun.window.source
-    )
-    private static let jobs = Argument(
-        "JOB",
+    private static let id = Noun.window.argument("The window's id, as shown by window list")
+    private static let jobs = Noun.job.argument(
         "A job name; a trailing * matches any suffix",
-        count: .several,
-        from: Noun.job.source
+        count: .several
     )
     private static let term = PeriodOptions(allowsLaterStart: true)
     private static let reason = Option.text("reason", "TEXT", "Why")
@@ -37,21 +31,21 @@ enum Windows {
             "window show",
             "Show one window",
             arguments: [id],
-            examples: [Example("rota window show 5be0c1d2a7", "")]
+            examples: [Example("rota window show 5be0c1d2a7")]
         ),
         Command(
             "window add",
             "Pause jobs for a period, and skip or catch up their runs",
             arguments: [jobs],
             options: term.options + [reason, catchUp, noAlerts, plan],
-            examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up", "")]
+            examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up")]
         ),
         Command(
             "window rm",
             "Cancel a planned window, or end an open one now",
             arguments: [id],
             options: [giveUp, RotaTable.confirmed],
-            examples: [Example("rota window rm 5be0c1d2a7", "")]
+            examples: [Example("rota window rm 5be0c1d2a7")]
         ),
     ]
 

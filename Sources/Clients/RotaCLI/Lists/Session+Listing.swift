@@ -67,7 +67,7 @@ extension Command {
             details: RowFilter.help,
             arguments: arguments,
             options: options + [RowFilter.option, RotaTable.limit],
-            examples: examples.isEmpty ? [Example("rota \(noun) list", "")] : examples
+            examples: examples.isEmpty ? [Example("rota \(noun) list")] : examples
         )
     }
 }

@@ -19,7 +19,7 @@ extension ChannelSpec: CommandCustomizingSpec {
             "Send a test message, and show the request and the response",
             arguments: [noun.name],
             options: [RotaTable.recipients, RotaTable.timeout],
-            examples: [Example("rota channel test ops", "")]
+            examples: [Example("rota channel test ops")]
         )
         noun.afterList = { _, session in await Channels.warnOfFailures(session) }
         noun.afterObject = { await Channels.warnIfUnused($0.head.name, $0.spec, $1) }
@@ -67,7 +67,7 @@ enum Channels {
             arguments: [noun.newName, noun.edits],
             options: fieldOptions + [noun.file, RotaTable.confirmed],
             examples: [
-                Example("rota channel add ops --type slack --url https://chat.example/T1 --yes", "")
+                Example("rota channel add ops --type slack --url https://chat.example/T1 --yes")
             ]
         )
     }

@@ -8,10 +8,8 @@ internal import Vocabulary
 
 /// Commands about incidents.
 enum Incidents {
-    static let incident = Argument(
-        "INCIDENT",
-        "The incident's id, or the name of a job or node for all of its incidents",
-        from: Noun.incident.source
+    static let incident = Noun.incident.argument(
+        "The incident's id, or the name of a job or node for all of its incidents"
     )
     static let start = TimeOption.since("Only incidents that began since this time, such as 2h")
     static let term = PeriodOptions(defaultValue: "1d")

@@ -28,19 +28,9 @@ enum MessageCommands {
         "Only this channel's messages",
         from: Noun.object(.channel).source
     )
-    static let jobFilter = Option.text(
-        "job",
-        "JOB",
-        "Only this job's messages",
-        from: Noun.job.source
-    )
-    static let stateFilter = Option.text(
-        "state",
-        "STATE",
-        "Only messages in this state",
-        from: .choices(Message.State.words)
-    )
-    static let id = Argument("MESSAGE", "The message's id", from: Noun.message.source)
+    static let jobFilter = Noun.job.option("Only this job's messages")
+    static let stateFilter = Option.state("Only messages in this state", among: Message.State.words)
+    static let id = Noun.message.argument("The message's id")
     static let start = TimeOption.since("Only messages created since this time, such as 2h")
 
     static func send(_ session: Session) async throws(Failure) -> ExitCode {

@@ -19,7 +19,7 @@ extension PolicySpec: CommandCustomizingSpec {
             "policy simulate",
             "Count the messages that the policies would have sent",
             options: [start.option],
-            examples: [Example("rota policy simulate --since 7d", "")]
+            examples: [Example("rota policy simulate --since 7d")]
         )
         noun.afterList = { PolicyOffer.suggestUpdate(among: $0, $1) }
         noun.ownVerbs = [Verb(command, action: simulate)]

@@ -8,16 +8,8 @@ internal import Vocabulary
 
 /// Commands for silences, including acknowledgements.
 enum Silences {
-    static let id = Argument(
-        "SILENCE",
-        "The silence's id, as shown by silence list",
-        from: Noun.silence.source
-    )
-    static let subject = Argument(
-        "JOB",
-        "A job or node name; a trailing * matches any suffix",
-        from: Noun.job.source
-    )
+    static let id = Noun.silence.argument("The silence's id, as shown by silence list")
+    static let subject = Noun.job.argument("A job or node name; a trailing * matches any suffix")
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
     static let reason = Option.text("reason", "TEXT", "Why")
 

@@ -16,7 +16,7 @@ extension TemplateSpec: CommandCustomizingSpec {
             "Render a template with data from a past run",
             arguments: [noun.name, RotaTable.runID],
             options: [RotaTable.language],
-            examples: [Example("rota template preview alert 01JD8ZQ4V0000000000000000A", "")]
+            examples: [Example("rota template preview alert 01JD8ZQ4V0000000000000000A")]
         )
         noun.ownVerbs = [Verb(command, action: preview)]
     }

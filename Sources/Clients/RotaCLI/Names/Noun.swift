@@ -48,6 +48,20 @@ package enum Noun: Hashable, Sendable {
         return .names(of: "\(choice) \(word)")
     }
 
+    /// Returns an argument such as `JOB`, which takes names of this kind.
+    func argument(_ summary: String, count: Argument.Count = .one) -> Argument {
+        Argument(word.uppercased(), summary, count: count, from: source)
+    }
+
+    /// Returns an option such as `--job JOB`, which takes a name of this kind.
+    func option(_ summary: String) -> Option {
+        .text(word, word.uppercased(), summary, from: source)
+    }
+
+    func repeatedOption(_ summary: String) -> Option {
+        .repeated(word, word.uppercased(), summary, from: source)
+    }
+
     /// The prefixes that `-o name` may print before such a name.
     var prefixes: [String] {
         switch self {

@@ -79,7 +79,7 @@ extension ObjectNoun {
             arguments: [newName, edits],
             options: [file],
             examples: [
-                Example(exampleLine(.add, exampleEdits), ""),
+                Example(exampleLine(.add, exampleEdits)),
                 Example("rota \(word) add -f \(word).yaml", "From a manifest."),
             ]
         )
@@ -96,12 +96,12 @@ extension ObjectNoun {
                 """,
             arguments: [name],
             options: [Self.fromSaved],
-            examples: [Example(exampleLine(.edit), "")]
+            examples: [Example(exampleLine(.edit))]
         )
     }
 
     private var setCommand: Command {
-        setCommand(examples: [Example(exampleLine(.set, exampleEdits.suffix(2)), "")])
+        setCommand(examples: [Example(exampleLine(.set, exampleEdits.suffix(2)))])
     }
 
     /// Returns the definition of `set`, with `more` appended to its details.
@@ -128,7 +128,7 @@ extension ObjectNoun {
             "Delete \(kind.plural)",
             arguments: [names],
             options: selectors.map(\.option) + [RotaTable.confirmed],
-            examples: [Example(exampleLine(.remove, ["--yes"]), "")]
+            examples: [Example(exampleLine(.remove, ["--yes"]))]
         )
     }
 }

@@ -30,7 +30,7 @@ extension SecretSpec: CommandCustomizingSpec {
             details: "Like secret set, but never replaces an existing secret.",
             arguments: [noun.newName, noun.edits],
             options: [noun.file],
-            examples: [Example("rota secret add db description='Of the shop' < db.txt", "")]
+            examples: [Example("rota secret add db description='Of the shop' < db.txt")]
         )
     }
 

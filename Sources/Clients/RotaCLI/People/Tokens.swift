@@ -24,14 +24,10 @@ enum Tokens {
     )
     static let lifetime = Option.duration(
         "ttl",
-        "DURATION",
         "How long the token is valid; by default as long as your own"
     )
-    static let app = Option.text(
-        "app",
-        "APP",
-        "The app of a worker token; with other roles, limits access to the jobs APP/…",
-        from: Noun.app.source
+    static let app = Noun.app.option(
+        "The app of a worker token; with other roles, limits access to the jobs APP/…"
     )
     static let isForCluster = Option.flag("cluster", "Grant access to all tenants and to the hosts")
     static let id = Argument(

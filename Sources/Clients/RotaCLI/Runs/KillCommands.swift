@@ -9,7 +9,6 @@ internal import Vocabulary
 enum KillCommands {
     static let grace = Option.duration(
         "grace",
-        "DURATION",
         "The time between TERM and KILL; overrides the job's setting"
     )
 

@@ -9,7 +9,7 @@ enum RunReading {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption("from", looking: .back, "The same as --since")
     static let end = TimeOption("to", looking: .back, "Only runs due up to this time")
-    static let jobs = Option.repeated("job", "JOB", "Only this job's runs", from: Noun.job.source)
+    static let jobs = Noun.job.repeatedOption("Only this job's runs")
     static let states = Option.repeated(
         "state",
         "STATE",
@@ -17,12 +17,7 @@ enum RunReading {
         from: .choices(RunState.words + [TriggerView.waiting, RunView.approvalWord])
     )
     static let failed = Option.flag("failed", "The same as --state failed,timed-out,lost")
-    static let nodes = Option.repeated(
-        "node",
-        "NODE",
-        "Only runs on this node",
-        from: Noun.node.source
-    )
+    static let nodes = Noun.node.repeatedOption("Only runs on this node")
     static let eachShard = Option.flag(
         "parts",
         "Show one line per shard instead of one per scheduled time"

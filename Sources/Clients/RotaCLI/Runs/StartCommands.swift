@@ -12,11 +12,7 @@ enum StartCommands {
         "wait",
         "Wait for the run and any retries; exit 6 if it does not succeed"
     )
-    static let timeout = Option.duration(
-        "timeout",
-        "DURATION",
-        "Stop waiting after this long, and exit 7"
-    )
+    static let timeout = Option.duration("timeout", "Stop waiting after this long, and exit 7")
     static let parameter = Option.repeated(
         "parameter",
         short: "p",

@@ -32,10 +32,9 @@ enum JobNextCommand {
         "Evaluate a file of JSON queries, one per line; - for standard input",
         from: .files
     )
-    static let jobName = Argument("JOB", "The job's name", count: .optional, from: Noun.job.source)
+    static let jobName = Noun.job.argument("The job's name", count: .optional)
     static let jitterOption = Option.duration(
         "jitter",
-        "DURATION",
         "Delay every run by a fixed per-job offset, less than this"
     )
     static let firstDayOption = Option.text(

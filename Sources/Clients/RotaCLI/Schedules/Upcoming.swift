@@ -23,12 +23,7 @@ enum Upcoming {
         "Only jobs whose name contains this text"
     )
     static let labelled = Option.repeated("label", "TEXT", "Only jobs with this label")
-    static let onNode = Option.repeated(
-        "node",
-        "NODE",
-        "Only starts expected on this node",
-        from: Noun.node.source
-    )
+    static let onNode = Noun.node.repeatedOption("Only starts expected on this node")
     static let isEach = Option.flag("each", "List every start of each job, not only the next one")
 
     private typealias Start = UpcomingView.Start

@@ -59,3 +59,14 @@ enum GlobalOption {
         verbose,
     ]
 }
+
+extension Option {
+    static func duration(_ name: String, _ summary: String) -> Self {
+        .duration(name, "DURATION", summary)
+    }
+
+    /// Returns the option `--state`, which takes one of `states`.
+    static func state(_ summary: String, among states: [String]) -> Self {
+        .text("state", "STATE", summary, from: .choices(states))
+    }
+}

@@ -4,7 +4,7 @@ internal import API
 internal import CommandTable
 
 extension RotaTable {
-    private static let keyID = Argument("KEY", "The key's number", from: Noun.key.source)
+    private static let keyID = Noun.key.argument("The key's number")
 
     static let clusters = [
         Command(
@@ -38,7 +38,7 @@ extension RotaTable {
                     "The new host's role; node by default",
                     from: .choices(InvitedRole.allCases.map(\.word))
                 ),
-                .duration("ttl", "DURATION", "How long the invitation is valid, at most 24h (15m)"),
+                .duration("ttl", "How long the invitation is valid, at most 24h (15m)"),
             ],
             examples: [
                 Example("rota cluster invite", "Run the printed command on the new host."),

@@ -10,7 +10,7 @@ extension RotaTable {
             details:
                 "Shows each job's state for the chain's latest scheduled time. Besides the usual "
                 + "formats, -o takes text, dot and svg.",
-            arguments: [Argument("JOB", "Any job of the graph", from: Noun.job.source)],
+            arguments: [Noun.job.argument("Any job of the graph")],
             options: [Chains.scheduledTime.option],
             examples: [Example("rota job graph extract -o svg", "Draw the graph as an SVG image.")]
         ),
@@ -18,7 +18,7 @@ extension RotaTable {
             "run tree",
             "Show the state of a run's whole chain, for the same scheduled time",
             arguments: [runID],
-            examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A", "")]
+            examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A")]
         ),
         Command(
             "run mark",
@@ -27,7 +27,7 @@ extension RotaTable {
                 "Downstream jobs then continue. The audit log and the run record who marked it.",
             arguments: [runID, Repairs.outcome],
             options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
-            examples: [Example("rota run mark etl/load succeeded --set rows=1200", "")]
+            examples: [Example("rota run mark etl/load succeeded --set rows=1200")]
         ),
         .list("backfill", "List the backfills of the last 30 days", options: [Backfills.job]),
         Command(
@@ -35,7 +35,7 @@ extension RotaTable {
             "Show a backfill's progress for each scheduled time",
             arguments: [Backfills.id],
             options: [Backfills.wait, StartCommands.timeout],
-            examples: [Example("rota backfill show 5f0c9a41d2 --wait", "")]
+            examples: [Example("rota backfill show 5f0c9a41d2 --wait")]
         ),
         Command(
             "backfill cancel",
@@ -43,7 +43,7 @@ extension RotaTable {
             details: "Scheduled times that have already started run through their whole chain.",
             arguments: [Backfills.id],
             options: [confirmed],
-            examples: [Example("rota backfill cancel 5f0c9a41d2", "")]
+            examples: [Example("rota backfill cancel 5f0c9a41d2")]
         ),
         approvalCommand(
             "approve",
@@ -57,14 +57,12 @@ extension RotaTable {
             "run \(verb)",
             summary,
             arguments: [
-                Argument(
-                    runID.name,
-                    "The run's id, or a job's name for its run awaiting approval",
-                    from: Noun.runOrJob(.waiting).source
+                Noun.runOrJob(.waiting).argument(
+                    "The run's id, or a job's name for its run awaiting approval"
                 )
             ],
             options: [Chains.reason],
-            examples: [Example("rota run \(verb) release/sign-off", "")]
+            examples: [Example("rota run \(verb) release/sign-off")]
         )
     }
 }

@@ -66,38 +66,21 @@ extension RotaTable {
 
     private static let httpOptions: [Option] = [
         .text("http", "URL", "Send an HTTP request to this URL instead of running a command")
-            .excluding(
-                "shell",
-                "argv",
-                "script",
-                "image"
-            ),
-        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).only(with: "http"),
-        .repeated("header", "KEY=VALUE", "A header of the request").only(with: "http"),
-        .text("body", "TEXT", "The body of the request").only(with: "http"),
-        .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given").only(
-            with: "http"
-        ),
+            .insteadOfProcess,
+        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).ofHTTP,
+        .repeated("header", "KEY=VALUE", "A header of the request").ofHTTP,
+        .text("body", "TEXT", "The body of the request").ofHTTP,
+        .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given")
+            .ofHTTP,
     ]
 
     private static let sqlOptions: [Option] = [
-        .text("sql", "STATEMENT", "Run this SQL statement instead of a command").excluding(
-            "shell",
-            "argv",
-            "script",
-            "image",
-            "http"
-        ),
-        .text("connection", "TEXT", "An ODBC connection string or data source name").only(
-            with: "sql"
-        ),
-        .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").only(
-            with: "sql"
-        ),
-        .repeated("parameter", "TEXT", "A value for the next ? of the statement").only(with: "sql"),
-        .flag("once", "Apply the statement exactly once, using a guard row in the database").only(
-            with: "sql"
-        ),
+        .text("sql", "STATEMENT", "Run this SQL statement instead of a command")
+            .insteadOfProcess.excluding("http"),
+        .text("connection", "TEXT", "An ODBC connection string or data source name").ofSQL,
+        .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").ofSQL,
+        .repeated("parameter", "TEXT", "A value for the next ? of the statement").ofSQL,
+        .flag("once", "Apply the statement exactly once, using a guard row in the database").ofSQL,
         .repeated("secret", "NAME=PLACE", "Give the job a secret: DB=secret:db, or DB=file:PATH"),
     ]
 
@@ -124,14 +107,13 @@ extension RotaTable {
     )
 
     private static let policyOptions: [Option] = [
-        .duration("timeout", "DURATION", "Kill a run that takes longer than this"),
+        .duration("timeout", "Kill a run that takes longer than this"),
         .duration(
             "kill-grace",
-            "DURATION",
             "The time between TERM and KILL; \(JobSpec.ifNotGiven(\.killGrace))"
         ),
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
-        .duration("backoff", "DURATION", "The wait before the first retry; doubles each time"),
+        .duration("backoff", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
         .text(
             "node-loss",
@@ -144,8 +126,8 @@ extension RotaTable {
             "What to do with runs that are due while the store is unavailable",
             from: .choices(JobSpec.allowedValues(of: \.storeLoss))
         ),
-        .duration("start-deadline", "DURATION", "A start later than this counts as missed"),
-        .duration("catch-up", "DURATION", "Do not catch up missed runs older than this"),
+        .duration("start-deadline", "A start later than this counts as missed"),
+        .duration("catch-up", "Do not catch up missed runs older than this"),
         onTag, onNode,
         .text(
             "route",
@@ -167,6 +149,9 @@ extension RotaTable {
 }
 
 extension Option {
+    fileprivate var ofHTTP: Self { only(with: "http") }
+    fileprivate var ofSQL: Self { only(with: "sql") }
+    fileprivate var insteadOfProcess: Self { excluding("shell", "argv", "script", "image") }
     fileprivate var ofProcess: Self { only(with: "shell", "argv", "script", "image") }
     fileprivate var ofHostProcess: Self { only(with: "shell", "argv", "script").excluding("image") }
 }

@@ -24,7 +24,7 @@ extension RotaTable {
             "Rename a job",
             details: "The job keeps its runs, logs and timers. Jobs that depend on it are updated.",
             arguments: [jobName, JobRenaming.newName],
-            examples: [Example("rota job rename orders etl/orders", "")]
+            examples: [Example("rota job rename orders etl/orders")]
         ),
         Command(
             "job rollback",
@@ -34,7 +34,7 @@ extension RotaTable {
             arguments: [
                 jobName, Argument("VERSION", "The version number, as shown by job history"),
             ],
-            examples: [Example("rota job rollback etl/orders 3", "")]
+            examples: [Example("rota job rollback etl/orders 3")]
         ),
         Command(
             "job run",
@@ -127,7 +127,7 @@ extension RotaTable {
             arguments: [someJobs],
             options: jobSelectors + [PauseCommands.reason] + PauseCommands.term.options,
             examples: [
-                Example("rota job pause etl/orders --reason 'schema change'", ""),
+                Example("rota job pause etl/orders --reason 'schema change'"),
                 Example("rota job pause '*' --reason maintenance", "All jobs."),
                 Example(
                     "rota job pause --filter state:failed --until 06:00",
@@ -145,7 +145,7 @@ extension RotaTable {
                 PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned,
             ],
             examples: [
-                Example("rota job resume etl/orders", ""),
+                Example("rota job resume etl/orders"),
                 Example(
                     "rota job resume '*' --reason maintenance",
                     "Jobs paused for another reason stay paused."
@@ -160,7 +160,7 @@ extension RotaTable {
                 + "and manual starts. rota run kill cancels a single start.",
             arguments: [someJobs],
             options: jobSelectors,
-            examples: [Example("rota job cancel etl/orders", "")]
+            examples: [Example("rota job cancel etl/orders")]
         ),
         importCrontab,
     ]
@@ -204,7 +204,7 @@ extension RotaTable {
                 "crontab -l | rota job import crontab --prefix web1/ --on-node web1",
                 "Run the jobs on the machine that has their scripts."
             ),
-            Example("rota job import crontab --user-field /etc/crontab --prefix web1/", ""),
+            Example("rota job import crontab --user-field /etc/crontab --prefix web1/"),
         ]
     )
 
@@ -233,7 +233,7 @@ extension RotaTable {
             "run show",
             "Show one run",
             arguments: [runID],
-            examples: [Example("rota run show 01JD8ZQ4V0000000000000000A", "")]
+            examples: [Example("rota run show 01JD8ZQ4V0000000000000000A")]
         ),
         Command(
             "run logs",
@@ -275,8 +275,8 @@ extension RotaTable {
                 RunReading.end.option, RunSearchCommand.ignoreCase, limit,
             ],
             examples: [
-                Example("rota run search 'disk full' --since 7d", ""),
-                Example("rota run search timeout -i --filter label:etl --failed", ""),
+                Example("rota run search 'disk full' --since 7d"),
+                Example("rota run search timeout -i --filter label:etl --failed"),
             ]
         ),
         Command(
@@ -295,11 +295,9 @@ extension RotaTable {
                 "The attempt has the same scheduled time and parameters, and downstream jobs wait "
                 + "for it. For a sharded job, only the shards that did not succeed run again.",
             arguments: [
-                Argument(
-                    runID.name,
+                Noun.runOrJob(.retried).argument(
                     "The runs' ids, or jobs' names for their newest runs",
-                    count: .several,
-                    from: Noun.runOrJob(.retried).source
+                    count: .several
                 )
             ],
             options: waitOptions + [
@@ -310,7 +308,7 @@ extension RotaTable {
                 Repairs.again, Repairs.plan,
             ],
             examples: [
-                Example("rota run retry 01JD8ZQ4V0000000000000000A", ""),
+                Example("rota run retry 01JD8ZQ4V0000000000000000A"),
                 Example(
                     "rota run retry etl/load --again --plan",
                     "Preview a rerun, for example after bad input data."
@@ -332,10 +330,8 @@ extension RotaTable {
                 "If the node is unreachable, the cluster stores the request and applies it later. "
                 + "If you name a waiting start, the command cancels it.",
             arguments: [
-                Argument(
-                    runID.name,
-                    "The id of a run or a pending start, or a job's name for its newest active run",
-                    from: Noun.runOrJob(.underWay).source
+                Noun.runOrJob(.underWay).argument(
+                    "The id of a run or a pending start, or a job's name for its newest active run"
                 )
             ],
             options: [
@@ -347,7 +343,7 @@ extension RotaTable {
                 .flag("wait", "Wait until the run ends; exit 10 if that cannot be confirmed"),
                 StartCommands.timeout, confirmed,
             ],
-            examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes", "")]
+            examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes")]
         )
     }
 }

@@ -9,7 +9,7 @@ extension RotaTable {
         "A recipient: an address, a phone number or a chat"
     )
     static let language = Option.text("language", "CODE", "The language of messages: en or zh")
-    static let timeout = Option.duration("timeout", "DURATION", "Wait no longer than this (90s)")
+    static let timeout = Option.duration("timeout", "Wait no longer than this (90s)")
 
     static let messages: [Command] =
         [
@@ -21,7 +21,7 @@ extension RotaTable {
                     MessageCommands.title, recipients, MessageCommands.key, MessageCommands.wait,
                     timeout,
                 ],
-                examples: [Example("rota message send ops 'The shop is open' --wait", "")]
+                examples: [Example("rota message send ops 'The shop is open' --wait")]
             ),
             .list(
                 "message",
@@ -31,27 +31,27 @@ extension RotaTable {
                     MessageCommands.jobFilter, MessageCommands.stateFilter,
                     MessageCommands.start.option,
                 ],
-                examples: [Example("rota message list --state refused", "")]
+                examples: [Example("rota message list --state refused")]
             ),
             Command(
                 "message show",
                 "Show a message and its delivery attempts",
                 arguments: [MessageCommands.id],
-                examples: [Example("rota message show 3f9c0a7be1d24c5580aa", "")]
+                examples: [Example("rota message show 3f9c0a7be1d24c5580aa")]
             ),
             Command(
                 "message resend",
                 "Send a message's text again, as a new message",
                 arguments: [MessageCommands.id],
                 options: [MessageCommands.wait, timeout],
-                examples: [Example("rota message resend 3f9c0a7be1d24c5580aa --wait", "")]
+                examples: [Example("rota message resend 3f9c0a7be1d24c5580aa --wait")]
             ),
             .list("incident", "List open incidents", options: [Incidents.start.option]),
             Command(
                 "incident show",
                 "Show an incident, and who was notified",
                 arguments: [Incidents.incident],
-                examples: [Example("rota incident show etl/orders", "")]
+                examples: [Example("rota incident show etl/orders")]
             ),
             Command(
                 "incident ack",
@@ -59,7 +59,7 @@ extension RotaTable {
                 arguments: [Incidents.incident],
                 options: Incidents.term.options + [Silences.reason],
                 examples: [
-                    Example("rota incident ack 3f9c0a7be1d24c", ""),
+                    Example("rota incident ack 3f9c0a7be1d24c"),
                     Example(
                         "rota incident ack etl/orders --until 09:00",
                         "Acknowledge all of a job's incidents."
@@ -71,7 +71,7 @@ extension RotaTable {
                 "silence show",
                 "Show one silence",
                 arguments: [Silences.id],
-                examples: [Example("rota silence show adfedd18d0", "")]
+                examples: [Example("rota silence show adfedd18d0")]
             ),
             Command(
                 "silence add",
@@ -79,7 +79,7 @@ extension RotaTable {
                 arguments: [Silences.subject],
                 options: Silences.term.options + [Silences.reason],
                 examples: [
-                    Example("rota silence add 'etl/*' --for 2h", ""),
+                    Example("rota silence add 'etl/*' --for 2h"),
                     Example("rota silence add 'db/*' --from 22:00 --until 23:30", "Planned."),
                 ]
             ),
@@ -88,14 +88,14 @@ extension RotaTable {
                 "Delete a silence",
                 arguments: [Silences.id],
                 options: [confirmed],
-                examples: [Example("rota silence rm adfedd18d0", "")]
+                examples: [Example("rota silence rm adfedd18d0")]
             ),
             Command(
                 "watchdog",
                 "Ping an external monitor for as long as jobs can run",
                 arguments: [Argument("URL", "The monitor's ping URL")],
-                options: [.duration("every", "DURATION", "The interval between pings (1m)")],
-                examples: [Example("rota watchdog https://watcher.example/ping/rota", "")]
+                options: [.duration("every", "The interval between pings (1m)")],
+                examples: [Example("rota watchdog https://watcher.example/ping/rota")]
             ),
         ]
 }

@@ -19,7 +19,7 @@ extension RotaTable {
             Command(
                 "whoami",
                 "Show who you are signed in as, and your roles",
-                examples: [Example("rota whoami", "")]
+                examples: [Example("rota whoami")]
             ),
             Command(
                 "audit list",
@@ -41,8 +41,8 @@ extension RotaTable {
         ]
 
     static let roles = Role.allCases.map(\.word)
-    private static let tenant = Argument("TENANT", "The tenant's name", from: Noun.tenant.source)
-    private static let user = Argument("USER", "The user's name", from: Noun.user.source)
+    private static let tenant = Noun.tenant.argument("The tenant's name")
+    private static let user = Noun.user.argument("The user's name")
     private static let userOptions: [Option] = [
         .text("role", "ROLE", "The role in this tenant", from: .choices(roles + ["none"])),
         .text(
@@ -66,14 +66,9 @@ extension RotaTable {
             "tenant show",
             "Show a tenant's quotas and defaults",
             arguments: [
-                Argument(
-                    "TENANT",
-                    "The tenant's name; your own by default",
-                    count: .optional,
-                    from: Noun.tenant.source
-                )
+                Noun.tenant.argument("The tenant's name; your own by default", count: .optional)
             ],
-            examples: [Example("rota tenant show shop", "")]
+            examples: [Example("rota tenant show shop")]
         ),
         Command(
             "tenant set",
@@ -111,7 +106,7 @@ extension RotaTable {
                 """,
             arguments: [tenant],
             options: [confirmed],
-            examples: [Example("rota tenant rm shop --yes", "")]
+            examples: [Example("rota tenant rm shop --yes")]
         ),
     ]
 
@@ -121,7 +116,7 @@ extension RotaTable {
             "user show",
             "Show a user's roles and preferences",
             arguments: [user],
-            examples: [Example("rota user show ada", "")]
+            examples: [Example("rota user show ada")]
         ),
         Command(
             "user add",
@@ -157,7 +152,7 @@ extension RotaTable {
             "user sessions",
             "List where a user is signed in",
             arguments: [user],
-            examples: [Example("rota user sessions ada", "")]
+            examples: [Example("rota user sessions ada")]
         ),
         Command(
             "user sign-out",
@@ -188,7 +183,7 @@ extension RotaTable {
             "token show",
             "Show what a token may do; never the token itself",
             arguments: [Tokens.id],
-            examples: [Example("rota token show 5f0c0f1e9a3b", "")]
+            examples: [Example("rota token show 5f0c0f1e9a3b")]
         ),
         tokenCreateCommand("create", "Create a token, and print it only once"),
         tokenCreateCommand("add", "The same as token create"),
@@ -197,7 +192,7 @@ extension RotaTable {
             "Revoke a token",
             arguments: [Tokens.id],
             options: [confirmed],
-            examples: [Example("rota token rm 5f0c0f1e9a3b --yes", "")]
+            examples: [Example("rota token rm 5f0c0f1e9a3b --yes")]
         ),
     ]
 

@@ -16,20 +16,20 @@ extension RotaTable {
                 Timers.replace,
                 Timers.latest.option,
             ],
-            examples: [Example("rota timer set cancel-order 4711 --in 30m", "")]
+            examples: [Example("rota timer set cancel-order 4711 --in 30m")]
         ),
         Command(
             "timer show",
             "Show a timer's state and runs",
             arguments: [Timers.job, Timers.key],
-            examples: [Example("rota timer show cancel-order 4711", "")]
+            examples: [Example("rota timer show cancel-order 4711")]
         ),
         Command(
             "timer list",
             "List a job's timers, the failed ones first",
             arguments: [Timers.job],
             options: [Timers.state, limit],
-            examples: [Example("rota timer list cancel-order --state waiting", "")]
+            examples: [Example("rota timer list cancel-order --state waiting")]
         ),
         Command(
             "timer cancel",
@@ -51,7 +51,7 @@ extension RotaTable {
             "Retry timers that have failed or expired",
             arguments: [Timers.job, Timers.keys],
             options: [Timers.retryState],
-            examples: [Example("rota timer retry cancel-order --state failed", "")]
+            examples: [Example("rota timer retry cancel-order --state failed")]
         ),
     ]
 }

@@ -3,31 +3,20 @@
 internal import CommandTable
 
 extension RotaTable {
-    private static let app = Argument("APP", "The application's name", from: Noun.app.source)
-    private static let workerHost = Argument(
-        "HOST",
-        "A host, or the full name of one worker",
-        from: Noun.host.source
-    )
+    private static let app = Noun.app.argument("The application's name")
+    private static let workerHost = Noun.host.argument("A host, or the full name of one worker")
 
     static let workers: [Command] = [
         .list(
             "worker",
             "List workers and executors, by app",
-            arguments: [
-                Argument(
-                    "APP",
-                    "List only this app's workers",
-                    count: .optional,
-                    from: Noun.app.source
-                )
-            ]
+            arguments: [Noun.app.argument("List only this app's workers", count: .optional)]
         ),
         Command(
             "worker show",
             "Show one worker with its runs",
             arguments: [WorkerCommands.worker],
-            examples: [Example("rota worker show web3/2117/8f3c", "")]
+            examples: [Example("rota worker show web3/2117/8f3c")]
         ),
         Command(
             "worker pause",
@@ -53,7 +42,7 @@ extension RotaTable {
             "worker undrain",
             "Offer runs to a drained host's workers again",
             arguments: [workerHost],
-            examples: [Example("rota worker undrain web3", "")]
+            examples: [Example("rota worker undrain web3")]
         ),
     ]
 }

@@ -66,14 +66,10 @@ package enum RotaTable {
         return parts.flatMap(\.self)
     }
 
-    static let jobName = Argument("JOB", "The job's name", from: Noun.job.source)
+    static let jobName = Noun.job.argument("The job's name")
     static let someJobs = ObjectNoun(.job).names
     static let jobSelectors = ObjectNoun(.job).selectors.map(\.option)
-    static let runID = Argument(
-        "RUN",
-        "The run's id, or a job's name for its newest run",
-        from: Noun.run.source
-    )
+    static let runID = Noun.run.argument("The run's id, or a job's name for its newest run")
     static let confirmed = Option.flag("yes", short: "y", "Do not ask for confirmation")
     static let manifest = Option.repeated(
         "file",
@@ -125,9 +121,7 @@ package enum RotaTable {
         Command(
             "next",
             "Show what starts next, and on which node",
-            arguments: [
-                Argument("JOB", "Only this job", count: .optional, from: Noun.job.source)
-            ],
+            arguments: [Noun.job.argument("Only this job", count: .optional)],
             options: [
                 limit, Upcoming.matching, Upcoming.labelled, Upcoming.onNode, Upcoming.end.option,
                 Upcoming.isEach,
@@ -163,7 +157,7 @@ package enum RotaTable {
             "node show",
             "Show one node",
             arguments: [Nodes.node],
-            examples: [Example("rota node show n2", "")]
+            examples: [Example("rota node show n2")]
         ),
         Command(
             "node drain",
@@ -187,7 +181,7 @@ package enum RotaTable {
                 Closes the member's open runs as lost, rotates the keys that it held, and removes \
                 it from all lists. Stop it first. Its host needs a new invitation to rejoin.
                 """,
-            arguments: [Argument("NODE", "The member's name", from: Noun.node.source)],
+            arguments: [Noun.node.argument("The member's name")],
             options: [confirmed],
             examples: [Example("rota node rm n2 --yes", "Remove a decommissioned machine.")]
         ),
@@ -323,10 +317,7 @@ package enum RotaTable {
                 Argument("SHELL", "Your shell", from: .choices(Shell.allCases.map(\.rawValue)))
             ],
             examples: [
-                Example(
-                    "rota completion bash > ~/.local/share/bash-completion/completions/rota",
-                    ""
-                )
+                Example("rota completion bash > ~/.local/share/bash-completion/completions/rota")
             ]
         ),
         Command(
@@ -345,7 +336,7 @@ package enum RotaTable {
                 )
             ]
         ),
-        Command("version", "Print the version", examples: [Example("rota version", "")]),
+        Command("version", "Print the version", examples: [Example("rota version")]),
         Command(
             "help",
             "Explain a command or a topic",

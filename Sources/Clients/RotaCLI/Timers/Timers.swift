@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// Sets, shows, cancels and retries the timers of a job.
 enum Timers {
-    static let job = Argument("JOB", "The job that the timer starts", from: Noun.job.source)
+    static let job = Noun.job.argument("The job that the timer starts")
     static let key = Argument("KEY", "Your name for the timer, such as an order's number")
     static let keys = Argument(
         "KEY",
@@ -16,11 +16,7 @@ enum Timers {
         count: .any
     )
     static let time = TimeOption("at", looking: .forward, "When the timer is due, such as 18:00")
-    static let delay = Option.duration(
-        "in",
-        "DURATION",
-        "The delay until the timer is due, instead of --at"
-    )
+    static let delay = Option.duration("in", "The delay until the timer is due, instead of --at")
     static let payload = Option.text("payload", "JSON", "JSON data to pass to the task")
     static let replace = Option.flag("replace", "Replace an existing timer with this key")
     static let latest = TimeOption(
@@ -28,23 +24,14 @@ enum Timers {
         looking: .forward,
         "With --replace: the latest due time, which later replacements cannot extend"
     )
-    static let state = Option.text(
-        "state",
-        "STATE",
-        "Only timers in this state",
-        from: .choices(TimerState.words)
-    )
-    static let cancelState = Option.text(
-        "state",
-        "STATE",
+    static let state = Option.state("Only timers in this state", among: TimerState.words)
+    static let cancelState = Option.state(
         "Cancel all timers in this state",
-        from: .choices([TimerState.waiting, .failed, .expired].map(\.word))
+        among: [TimerState.waiting, .failed, .expired].map(\.word)
     )
-    static let retryState = Option.text(
-        "state",
-        "STATE",
+    static let retryState = Option.state(
         "Retry all timers in this state",
-        from: .choices([TimerState.failed, .expired].map(\.word))
+        among: [TimerState.failed, .expired].map(\.word)
     )
     static let whyOption = Option.text("timer", "KEY", "Explain what happened to this timer")
         .excluding(

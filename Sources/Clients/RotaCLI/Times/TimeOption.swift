@@ -35,11 +35,7 @@ struct PeriodOptions: Sendable {
         start =
             allowsLaterStart
             ? TimeOption("from", looking: .forward, "Start at a later time, such as 22:00") : nil
-        length = .duration(
-            "for",
-            "DURATION",
-            "The duration" + (defaultValue.map { " (\($0))" } ?? "")
-        )
+        length = .duration("for", "The duration" + (defaultValue.map { " (\($0))" } ?? ""))
         end = TimeOption("until", looking: .forward, "The end time, such as 06:00")
     }
 
