@@ -65,7 +65,7 @@ struct CrontabReader {
             if let value = settingVariables[name],
                 own.variableCount <= CrontabSettings.maxVariables
             {
-                try own.export(name, value)
+                try own.setVariable(name, to: value)
             }
         }
         return own.forOneLine

@@ -84,15 +84,9 @@ package struct CrontabSettings: Equatable, Sendable {
         }
     }
 
-    /// Adds one of cron's own setting variables to the environment, for a command that reads it.
-    mutating func export(_ name: String, _ value: String) throws(CrontabError) {
-        _ = try setVariable(name, to: value)
-    }
-
-    private mutating func setVariable(
-        _ name: String,
-        to value: String
-    ) throws(CrontabError) -> String {
+    /// Adds a variable to the environment, and returns a description of its effect.
+    @discardableResult
+    mutating func setVariable(_ name: String, to value: String) throws(CrontabError) -> String {
         if let validationError = ShellTask.validationError(ofVariable: name) {
             throw CrontabError(validationError)
         }

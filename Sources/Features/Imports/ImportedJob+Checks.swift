@@ -60,7 +60,7 @@ extension ImportedJob {
     }
 
     private mutating func drop(_ names: Set<String>, because reason: String) {
-        remove(names)
+        spec = .object((spec.object ?? [:]).filter { !names.contains($0.key) })
         dropped.formUnion(names)
         for case (let path, .imported(let target)) in fields where names.contains(target) {
             fields[path] = .ignored(reason)

@@ -96,10 +96,6 @@ package struct ImportedJob: Equatable, Sendable {
         ]
     }
 
-    mutating func remove(_ names: Set<String>) {
-        spec = .object((spec.object ?? [:]).filter { !names.contains($0.key) })
-    }
-
     private func sentence(of text: (FieldOutcome) -> String?) -> String? {
         let parts = fields.compactMap { path, outcome in text(outcome).map { "\(path): \($0)" } }
         return parts.isEmpty ? nil : parts.sorted().joined(separator: "; ")

@@ -11,6 +11,11 @@ enum KubernetesCronJob {
     static let container = pod + "containers.0."
 
     private static let byteLimit = 1 << 20
+    private static let podOnlyKeys = [
+        "dnsPolicy", "schedulerName", "tolerations", "priorityClassName", "hostNetwork", "hostPID",
+        "ports", "enableServiceLinks", "automountServiceAccountToken", "terminationMessagePath",
+        "terminationMessagePolicy",
+    ]
 
     /// Translates the CronJobs in `objects`; other kinds are skipped unless they contain a CronJob.
     static func plan(of objects: [Value], as form: ImportKind.CronJobForm) -> ImportKind.Plan {
@@ -147,22 +152,7 @@ enum KubernetesCronJob {
             .nodes,
             "it can run on any node; see --on-node and --on-tag"
         )
-        it.ignore(
-            paths(
-                "dnsPolicy",
-                "schedulerName",
-                "tolerations",
-                "priorityClassName",
-                "hostNetwork",
-                "hostPID",
-                "ports",
-                "enableServiceLinks",
-                "automountServiceAccountToken",
-                "terminationMessagePath",
-                "terminationMessagePolicy"
-            ),
-            "only a Pod needs it"
-        )
+        it.ignore(podOnlyKeys.flatMap { paths($0) }, "only a Pod needs it")
     }
 
     private static func readContainer(_ it: inout Translation, keepingImage: Bool) {

@@ -64,8 +64,8 @@ struct ImportReport {
     }
 
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
-        let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
-            switch fate {
+        let fields = job.fields.compactMap { path, outcome -> (Int, String, String)? in
+            switch outcome {
             case .refused(let why):
                 (0, path.sanitized, styler.apply(.bad, "refused: ") + why.sanitized)
             case .changed(let kind, let how):

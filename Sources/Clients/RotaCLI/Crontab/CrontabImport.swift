@@ -56,7 +56,7 @@ enum CrontabImport {
         return plan.refusedCount > 0 ? .failed : .done
     }
 
-    // MARK: What is asked for
+    // MARK: Input
 
     private static func read(_ session: Session) throws(Failure) -> CrontabFile {
         let given = session.invocation
@@ -156,7 +156,7 @@ enum CrontabImport {
         return zone == "UTC" || zone == "Etc/UTC" ? nil : zone
     }
 
-    // MARK: What is said
+    // MARK: Output
 
     private static func printDryRun(_ plan: CrontabPlan, _ session: Session) {
         guard session.settings.format.isForPeople else {

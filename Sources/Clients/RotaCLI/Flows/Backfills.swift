@@ -59,10 +59,7 @@ enum Backfills {
 
     /// Polls a backfill until it finishes, then prints it.
     static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
-        let deadline = Deadline(
-            session.invocation.duration(StartCommands.timeout),
-            session.world.clock
-        )
+        let deadline = session.deadline()
         var poller = RetryingPoller(session, deadline)
         defer { session.showProgress("") }
         while true {

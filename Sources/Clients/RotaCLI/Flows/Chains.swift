@@ -46,7 +46,7 @@ enum Chains {
         let given = session.invocation
         let answer = try await session.api.change(question).response
         guard !given.flag("wait") else {
-            let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
+            let deadline = session.deadline()
             let end = try await waitForOutcome(of: RunID(given.run), deadline, session)
             if case .chain(let tree, _) = end { show(tree, session) }
             return end.wentWell ? .done : .runFailed

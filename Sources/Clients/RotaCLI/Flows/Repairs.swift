@@ -67,8 +67,7 @@ enum Repairs {
         body.isForced = given.has(force)
         body.results = try given.assignments(result)
         let question = Endpoints.markRun(RunID(given.run), body: body)
-        let mark = try await session.api.change(question, key: session.world.clock.uniqueKey())
-            .response
+        let mark = try await session.api.changeOnce(question).response
         let scheduledTime = session.times.withWeekday(mark.scheduledTime)
         session.report(
             "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",

@@ -134,9 +134,7 @@ extension JobView {
         }
         return session.times.schedule(status.scheduleText, in: zone)
     }
-}
 
-extension JobView {
     /// One word: paused, running, or how the last run ended.
     fileprivate var state: String {
         if status.pause != nil { return "paused" }

@@ -26,7 +26,8 @@ enum LogReading {
         if let lines {
             try await tail(of: id, lines, writer, session)
         } else if !given.flag("follow") {
-            try await printAll(id, writer, session)
+            try await read(id, from: 0, writer, session)
+            writer.release()
         }
         if given.flag("follow") {
             let deadline = Deadline(nil, session.world.clock)
@@ -100,16 +101,6 @@ enum LogReading {
             writer.restart()
             size *= 16
         }
-        writer.release()
-    }
-
-    /// Prints the log up to its current end.
-    private static func printAll(
-        _ id: String,
-        _ writer: LogWriter,
-        _ session: Session
-    ) async throws(Failure) {
-        try await read(id, from: 0, writer, session)
         writer.release()
     }
 

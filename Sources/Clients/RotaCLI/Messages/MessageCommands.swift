@@ -50,10 +50,7 @@ enum MessageCommands {
 
     static func resend(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let sending = try await session.api.change(
-            Endpoints.resendMessage(given.value(id)),
-            key: session.world.clock.uniqueKey()
-        )
+        let sending = try await session.api.changeOnce(Endpoints.resendMessage(given.value(id)))
         return try await report(sending.response.items, isWaiting: given.has(wait), session)
     }
 
@@ -71,13 +68,7 @@ enum MessageCommands {
         isWaiting: Bool,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        var poller = RetryingPoller(
-            session,
-            Deadline(
-                session.invocation.duration(RotaTable.timeout) ?? .seconds(90),
-                session.world.clock
-            )
-        )
+        var poller = RetryingPoller(session, session.deadline(default: .seconds(90)))
         var messages = sent
         for index in messages.indices where isWaiting {
             let id = messages[index].id

@@ -73,7 +73,7 @@ enum CompletionResponder {
 }
 
 extension String {
-    /// The string sanitized by ``plain``, keeping the tab between a candidate and its summary.
+    /// The sanitized string, keeping the tab between a candidate and its summary.
     fileprivate var plainButTabs: String {
         split(separator: "\t", maxSplits: 1).map { String($0).sanitized }.joined(separator: "\t")
     }

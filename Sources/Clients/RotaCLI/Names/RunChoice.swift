@@ -9,7 +9,7 @@ package enum RunChoice: CaseIterable, Sendable {
     /// The newest run or, if that succeeded, an unresolved failure for a later scheduled time.
     case retried
     /// The newest open run if there is one, because newer runs may have been skipped.
-    case underWay
+    case running
     /// The only open run; several are an error, so that nobody approves the wrong run.
     case waiting
 
@@ -25,7 +25,7 @@ package enum RunChoice: CaseIterable, Sendable {
         if isID(rest), !given.hasPrefix(Noun.job.word + "/") { return rest }
         let word = try await session.bareName(given, of: .job)
         var runs = try await candidates(of: word, session)
-        if runs.isEmpty, self == .underWay {
+        if runs.isEmpty, self == .running {
             runs = try await Self.newest.candidates(of: word, session)
         }
         if self == .retried, let newest = runs.first,
@@ -104,7 +104,7 @@ package enum RunChoice: CaseIterable, Sendable {
 
     private func isID(_ word: String) -> Bool {
         // A kill also accepts the id of a pending start.
-        if self == .underWay, WaitingStarts.isID(word) { return true }
+        if self == .running, WaitingStarts.isID(word) { return true }
         // An id may be typed in lowercase. It begins with a timestamp, and so with a digit.
         let isShapedLikeOne =
             word.utf8.count == 26 && word.first?.isNumber == true

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension Session {
-    /// Returns the session with names normalized by ``plain(_:of:)``, and runs resolved to ids.
+    /// Returns the session with names normalized by ``bareName(_:of:)``, and runs resolved to ids.
     func resolvingNames() async throws(Failure) -> Self {
         var resolved: [NameArgument: String] = [:]
         for (given, noun) in nameArguments {

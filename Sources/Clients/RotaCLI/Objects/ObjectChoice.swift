@@ -70,7 +70,7 @@ extension ObjectNoun {
         return chosen
     }
 
-    /// Fetches the objects that `words` and the ``selectors`` select, and throws if any is missing.
+    /// Fetches the objects that `arguments` and the ``selectors`` select, and throws if any is missing.
     func objects(
         calledBy arguments: [String],
         _ session: Session
@@ -90,7 +90,7 @@ extension ObjectNoun {
         Failure(.notFound, what, next: "rota \(word) list")
     }
 
-    /// Returns the selected names without duplicates, in the order of `words`.
+    /// Returns the selected names without duplicates, in the order of `arguments`.
     ///
     /// - Throws: If nothing is named, or a pattern or selector matches no object.
     func chosenNames(

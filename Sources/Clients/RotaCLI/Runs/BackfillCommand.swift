@@ -36,7 +36,8 @@ enum BackfillCommand {
         options.isRerun = given.flag("again")
         options.isParallel = given.has(parallel)
         options.isDryRun = true
-        let plan = try await send(options, for: name, session)
+        let plan = try await session.api.changeOnce(Endpoints.backfillJob(name, body: options))
+            .response
         session.printWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         // Mark these options as read, so they are not reported as unused when nothing is due.
         if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(StartCommands.timeout) }
@@ -69,7 +70,8 @@ enum BackfillCommand {
             options.limit = min(batchSize, all - done)
             var total: Encoded<BackfillView>
             do throws(Failure) {
-                total = try await send(options, for: name, session)
+                total = try await session.api.changeOnce(Endpoints.backfillJob(name, body: options))
+                    .response
             } catch {
                 if let sum {
                     session.printNote("\(sum.starts.counted("run")) had already been requested")
@@ -101,17 +103,6 @@ enum BackfillCommand {
             }
             return .done
         }
-    }
-
-    private static func send(
-        _ options: BackfillRequest,
-        for name: String,
-        _ session: Session
-    ) async throws(Failure) -> Encoded<BackfillView> {
-        try await session.api.change(
-            Endpoints.backfillJob(name, body: options),
-            key: session.world.clock.uniqueKey()
-        ).response
     }
 
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.

@@ -41,7 +41,7 @@ enum KillCommands {
             try warnIfUnconfirmed(of: ordered, session)
             return .done
         }
-        let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
+        let deadline = session.deadline()
         var ended = try await StartCommands.waitForEnd(of: RunID(id), deadline, session)
         while let next = ended.successor {
             ended = try await StartCommands.waitForEnd(of: next, deadline, session)
@@ -72,10 +72,7 @@ enum KillCommands {
         let age = TimeText.short(run.claimed.duration(to: session.world.clock.now))
         try session.confirm("Kill run \(id) of job/\(run.job) on \(run.node), running for \(age)")
         let body = KillRequest { $0.grace = session.invocation.duration(grace) }
-        return try await session.api.change(
-            Endpoints.killRun(RunID(id), body: body),
-            key: session.world.clock.uniqueKey()
-        ).response
+        return try await session.api.changeOnce(Endpoints.killRun(RunID(id), body: body)).response
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
@@ -99,7 +96,7 @@ enum KillCommands {
             throw .usage("--grace cannot be used with --graph: each job uses its own grace period")
         }
         try session.confirm("Kill the whole chain of run \(id)")
-        let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
+        let deadline = session.deadline()
         _ = try await Chains.kill(session)
         guard given.flag("wait") else { return .done }
         // The tree shows one run of each job, and any part or earlier attempt may be in doubt.

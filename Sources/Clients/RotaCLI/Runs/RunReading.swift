@@ -192,8 +192,8 @@ enum RunReading {
         if let pod = run.pod { lines.append(("pod", pod)) }
         if let trace = run.traceID { lines.append(("trace id", trace)) }
         if let kill = run.kill { lines.append(("kill", "requested by \(kill.author)")) }
-        if let doubt = UnconfirmedEndWarning(run) {
-            lines += [("warning", doubt.detail), ("try", doubt.hint)]
+        if let unconfirmed = UnconfirmedEndWarning(run) {
+            lines += [("warning", unconfirmed.detail), ("try", unconfirmed.hint)]
         }
         var facts = FactSheet()
         for (label, value) in lines where value != "-" { facts.add(label, value) }

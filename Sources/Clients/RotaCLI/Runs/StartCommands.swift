@@ -106,10 +106,9 @@ enum StartCommands {
         defer { report.finish() }
         var starts: [(start: StartView, job: String)] = []
         for order in orders {
-            let key = session.world.clock.uniqueKey()
             let start: Encoded<StartView>
             do throws(Failure) {
-                start = try await session.api.change(order.question, key: key).response
+                start = try await session.api.changeOnce(order.question).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
                 for (accepted, order) in zip(starts, orders) {
@@ -136,7 +135,7 @@ enum StartCommands {
             }
         }
         guard isWaiting else { return .done }
-        let deadline = Deadline(session.invocation.duration(timeout), session.world.clock)
+        let deadline = session.deadline()
         var code = ExitCode.done
         for (start, job) in starts {
             do throws(Failure) {

@@ -46,6 +46,6 @@ enum StartOutcome {
             line += ": \(reason.text.sanitized)"
         }
         session.printNote(line)
-        if let doubt = UnconfirmedEndWarning(run) { session.printNote(doubt.warning) }
+        if let unconfirmed = UnconfirmedEndWarning(run) { session.printNote(unconfirmed.warning) }
     }
 }

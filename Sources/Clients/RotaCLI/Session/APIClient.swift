@@ -86,6 +86,13 @@ package final class APIClient: Sendable {
         return try await change(question, headers: headers)
     }
 
+    /// Sends a write request with a new idempotency key.
+    func changeOnce<Response>(
+        _ question: EndpointRequest<Response>
+    ) async throws(Failure) -> Changed<Response> {
+        try await change(question, key: world.clock.uniqueKey())
+    }
+
     /// Sends a replace request on the condition that the object does not exist yet.
     func create<Response>(
         _ question: EndpointRequest<Response>

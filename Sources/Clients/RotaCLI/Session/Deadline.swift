@@ -1,5 +1,6 @@
 // The deadline for commands that wait.
 
+internal import CommandTable
 internal import Vocabulary
 
 /// How long a command may wait.
@@ -24,5 +25,12 @@ package struct Deadline: Sendable {
     package func pause(_ duration: Duration, while why: String) async throws(Failure) {
         if isOver { throw Failure(.timedOut, "Timed out while waiting", why: why) }
         await clock.wait(min(duration, remaining ?? duration))
+    }
+}
+
+extension Session {
+    /// Returns the deadline that `--timeout` sets, counted from now.
+    func deadline(default limit: Duration? = nil) -> Deadline {
+        Deadline(invocation.duration(StartCommands.timeout) ?? limit, world.clock)
     }
 }

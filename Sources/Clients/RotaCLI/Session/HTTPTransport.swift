@@ -31,39 +31,27 @@ package final class HTTPTransport: APITransport {
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(APITransportError) -> ClientResponse {
-        let refusal = Mutex(ResponseCollector())
+        let response = Mutex(ClientResponse(status: 0))
         var request = Self.translated(call)
         request.maximumResponse = .max
         do throws(HTTPClientError) {
             try await client.stream(request) { event in
                 switch event {
                 case .head(let status, let headers):
-                    refusal.withLock { $0 = ResponseCollector(status: status, headers: headers) }
+                    response.withLock { $0 = ClientResponse(status: status, headers: headers) }
                 case .chunk(let bytes):
-                    if refusal.withLock({ $0.append(bytes) }) == .stream { receive(bytes) }
+                    if (200..<300).contains(response.withLock { $0.status }) {
+                        return receive(bytes)
+                    }
+                    response.withLock {
+                        $0.body += bytes.prefix(Self.errorBodyLimit - $0.body.count)
+                    }
                 }
             }
         } catch {
             throw Self.translated(error)
         }
-        return refusal.withLock { refusal in
-            ClientResponse(status: refusal.status, headers: refusal.headers, body: refusal.body)
-        }
-    }
-
-    /// Collects a streaming response's status and headers, and its body if it is an error.
-    private struct ResponseCollector {
-        enum ChunkKind { case stream, errorBody }
-
-        var status = 0
-        var headers: [(name: String, value: String)] = []
-        var body: [UInt8] = []
-
-        mutating func append(_ bytes: [UInt8]) -> ChunkKind {
-            if (200..<300).contains(status) { return .stream }
-            body += bytes.prefix(errorBodyLimit - body.count)
-            return .errorBody
-        }
+        return response.withLock { $0 }
     }
 
     private static func translated(_ call: APICall) -> HTTPCall {

@@ -21,9 +21,9 @@ package struct TextTable {
     package struct Column: Sendable {
         package let heading: String
         /// Whether cells may be truncated in the middle to fit the terminal.
-        let isElastic: Bool
+        private(set) var isElastic = false
         /// Whether the column may be dropped if the table is still too wide after truncation.
-        let isOptional: Bool
+        private(set) var isOptional = false
         /// The possible values of the column, or `nil` if any value is possible.
         private(set) var allowedValues: [String]?
 
@@ -34,16 +34,14 @@ package struct TextTable {
             return column
         }
 
-        package static func fixed(_ heading: String) -> Self {
-            Self(heading: heading, isElastic: false, isOptional: false)
-        }
+        package static func fixed(_ heading: String) -> Self { Self(heading: heading) }
 
         package static func elastic(_ heading: String) -> Self {
-            Self(heading: heading, isElastic: true, isOptional: false)
+            Self(heading: heading, isElastic: true)
         }
 
         package static func optional(_ heading: String) -> Self {
-            Self(heading: heading, isElastic: false, isOptional: true)
+            Self(heading: heading, isOptional: true)
         }
     }
 
@@ -117,12 +115,7 @@ extension BinaryInteger {
 extension String {
     /// The width in terminal columns, where East Asian wide characters count as two.
     package var displayWidth: Int {
-        var width = 0
-        for character in self {
-            guard let scalar = character.unicodeScalars.first else { continue }
-            width += scalar.isWide ? 2 : 1
-        }
-        return width
+        reduce(0) { $0 + ($1.unicodeScalars.first?.isWide == true ? 2 : 1) }
     }
 
     /// Truncates the string in the middle to `width` columns, since names differ at both ends.

@@ -140,7 +140,7 @@ package struct APICall: Sendable {
 package struct ClientResponse: Sendable {
     package let status: Int
     package let headers: [(name: String, value: String)]
-    package let body: [UInt8]
+    package var body: [UInt8]
 
     package init(status: Int, headers: [(name: String, value: String)] = [], body: [UInt8] = []) {
         self.status = status

@@ -330,7 +330,7 @@ extension RotaTable {
                 "If the node is unreachable, the cluster stores the request and applies it later. "
                 + "If you name a waiting start, the command cancels it.",
             arguments: [
-                Noun.runOrJob(.underWay).argument(
+                Noun.runOrJob(.running).argument(
                     "The id of a run or a pending start, or a job's name for its newest active run"
                 )
             ],

@@ -67,8 +67,7 @@ enum Timers {
             try path(given.value(key), of: given.value(job)),
             body: body
         )
-        let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
-            .response
+        let view = try await session.api.changeOnce(question).response
         for warning in view.warnings { session.warn(warning.text.sanitized) }
         let due = view.due.map(session.times.withWeekday) ?? ""
         let summary =
