@@ -76,7 +76,7 @@ package enum RotaProgram {
             // A missing tenant explains both an empty list and a failure, so report it either way.
             defer { session.api.missingTenantNote.map(session.printNote) }
             do throws(Failure) {
-                let code = try await action(session.resolvingNames())
+                let code = try await action.run(session.resolvingNames())
                 if code == .done { warnOfUnusedOptions(session) }
                 return code
             } catch {

@@ -10,7 +10,7 @@ internal import Imports
 internal import Vocabulary
 
 /// The `job import KIND` commands, except the one for crontabs.
-enum ForeignImport {
+struct ForeignImport: CommandHandler {
     static let acceptOption = Option.repeated(
         "accept",
         "CHANGE",
@@ -18,13 +18,14 @@ enum ForeignImport {
         from: .choices(Difference.allCases.map(\.rawValue) + ["all"])
     )
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let isPlan = session.invocation.flag("plan")
-        var plan = try read(session)
-        if !isPlan { try await reconcileWithCluster(&plan.jobs, session) }
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
+        let isPlan = given.flag("plan")
+        var plan = try read()
+        if !isPlan { try await reconcileWithCluster(&plan.jobs) }
         let manifests = plan.jobs.filter { $0.refusal == nil }.map(\.manifest)
-        let format = session.settings.format
-        let report = ImportReport(plan: plan, isPlan: isPlan, styler: session.settings.styler)
+        let report = ImportReport(plan: plan, isPlan: isPlan, styler: styler)
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
             session.print(report.text(showsAllFields: true))
         } else {
@@ -40,28 +41,27 @@ enum ForeignImport {
             if manifests.isEmpty {
                 session.print(format.text(of: .object(account), as: []) ?? "")
             } else {
-                code = try await ManifestCommands.apply(manifests, adding: account, session)
+                code = try await ManifestCommands(session: session).apply(
+                    manifests,
+                    adding: account
+                )
             }
         }
         return manifests.count < plan.jobs.count ? .failed : code
     }
 
     /// Returns the session's tenant as an import target, without jobs; a new one has no defaults.
-    static func target(_ session: Session) async throws(Failure) -> ImportTarget {
+    func target() async throws(Failure) -> ImportTarget {
         let tenant = try await ifFound { try await session.ownTenant() } ?? nil
         return ImportTarget(defaults: tenant?.spec.read().defaults ?? [:])
     }
 
-    private static func reconcileWithCluster(
-        _ jobs: inout [ImportedJob],
-        _ session: Session
-    ) async throws(Failure) {
-        let given = session.invocation
-        let kind = kind(session)
-        var target = try await target(session)
+    private func reconcileWithCluster(_ jobs: inout [ImportedJob]) async throws(Failure) {
+        let kind = kind()
+        var target = try await target()
         // XXL-JOB ids must be checked against all jobs, whatever their prefix.
         let query = JobsQuery(containing: kind == .xxlJob ? "" : given.text("prefix") ?? "")
-        for job in try await session.api.list(Endpoints.jobs(query: query)) {
+        for job in try await api.list(Endpoints.jobs(query: query)) {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
         for index in jobs.indices {
@@ -72,23 +72,20 @@ enum ForeignImport {
             )
         }
         jobs.refuseOrphans()
-        try await checkByDryRun(about: &jobs, session)
+        try await checkByDryRun(about: &jobs)
         for index in jobs.indices { target.checkPause(of: &jobs[index]) }
         await NodeNotice.warnIfUnknown(try SpecDocument.selector(given), session)
     }
 
-    private static func kind(_ session: Session) -> ImportKind {
-        ImportKind(rawValue: session.invocation.path[2]) ?? .systemd
+    private func kind() -> ImportKind {
+        ImportKind(rawValue: given.path[2]) ?? .systemd
     }
 
     /// Marks jobs that the cluster would reject, say over a quota, so that the rest can be applied.
     ///
     /// Also omits the pause from each job that already exists with the same task on the same nodes.
     /// Such a job is either still paused or was resumed by a user, and must keep that state.
-    private static func checkByDryRun(
-        about jobs: inout [ImportedJob],
-        _ session: Session
-    ) async throws(Failure) {
+    private func checkByDryRun(about jobs: inout [ImportedJob]) async throws(Failure) {
         var unpaused = jobs
         for index in unpaused.indices { unpaused[index].accepted = Set(Difference.allCases) }
         var acceptedItems: [Value] = []
@@ -100,7 +97,7 @@ enum ForeignImport {
         while let batch = batches.popLast(), let first = batch.first {
             let items = acceptedItems + batch.map { unpaused[$0].manifest }
             do throws(Failure) {
-                let plan = try await ManifestCommands.dryRun(items, session)
+                let plan = try await ManifestCommands(session: session).dryRun(items)
                 known = Set(plan.results.filter(\.keepsTask).map(\.name))
                 acceptedItems = items
             } catch {
@@ -119,12 +116,12 @@ enum ForeignImport {
         }
     }
 
-    private static func read(_ session: Session) throws(Failure) -> ImportKind.Plan {
-        let path = session.invocation.argument("FILE") ?? "-"
+    private func read() throws(Failure) -> ImportKind.Plan {
+        let path = given.argument("FILE") ?? "-"
         let shown = path == "-" ? "standard input" : path.sanitized
         let disk = session.world.files
-        let kind = kind(session)
-        let options = try options(kind, session)
+        let kind = kind()
+        let options = try options(kind)
         var files = UnitFiles()
         if path != "-" {
             files.text = { path in ifSuccessful { try TextFileDecoder.read(disk.read(path)) } }
@@ -160,7 +157,7 @@ enum ForeignImport {
     }
 
     /// Makes `path` absolute so systemd's folders can be recognized; unit symlinks stay unresolved.
-    private static func absolutePath(_ path: String) -> String {
+    private func absolutePath(_ path: String) -> String {
         let name = path.hasSuffix(".timer") ? path.split(separator: "/").last ?? "" : ""
         let folder = String(path.dropLast(name.count))
         // A user's unit folder is often a symlink whose target does not identify the user.
@@ -173,11 +170,7 @@ enum ForeignImport {
         return FileStore.realPath(folder.isEmpty ? "." : folder).map { "\($0)/\(name)" } ?? path
     }
 
-    private static func options(
-        _ kind: ImportKind,
-        _ session: Session
-    ) throws(Failure) -> ImportKind.Options {
-        let given = session.invocation
+    private func options(_ kind: ImportKind) throws(Failure) -> ImportKind.Options {
         var options = ImportKind.Options()
         options.prefix = given.text("prefix") ?? ""
         options.zone = try session.zones.validated(given.text("tz"))
@@ -193,7 +186,7 @@ enum ForeignImport {
                 """
             )
         }
-        for word in given.texts(acceptOption.name) {
+        for word in given.texts(Self.acceptOption.name) {
             options.accepted.formUnion(
                 Difference.allCases.filter { [$0.rawValue, "all"].contains(word) }
             )

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands under `rota worker`.
-enum WorkerCommands {
+struct WorkerCommands: CommandHandler {
     static let worker = Noun.worker.argument("The worker's name, as shown by worker list")
 
     private static let columns: [ListColumn<WorkerView>] = [
@@ -17,9 +17,11 @@ enum WorkerCommands {
         ListColumn(.elastic("HANDLERS")) { $0.handlers?.joined(separator: ", ") },
     ]
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let query = WorkersQuery { $0.app = session.invocation.argument("APP") }
-        let workers = try await session.api.list(Endpoints.workers(query: query))
+    let session: Session
+
+    func list() async throws(Failure) {
+        let query = WorkersQuery { $0.app = given.argument("APP") }
+        let workers = try await api.list(Endpoints.workers(query: query))
         try session.list(
             workers,
             as: { "worker/\($0.name)" },
@@ -27,51 +29,48 @@ enum WorkerCommands {
                 No workers are connected. Create a token for one: rota token create --role worker \
                 --app APP
                 """,
-            columns: columns
+            columns: Self.columns
         )
         for app in Set(workers.filter(\.isAppPaused).map(\.app.sanitized)).sorted() {
             session.printNote("The app \(app) is paused. To resume it: rota worker resume \(app)")
         }
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.value(worker)
-        let workers = try await session.api.list(Endpoints.workers())
+    func show() async throws(Failure) {
+        let name = given.value(Self.worker)
+        let workers = try await api.list(Endpoints.workers())
         guard let found = workers.first(where: { $0.name == name }) else {
             throw Noun.worker.missing(name)
         }
-        var facts = FactSheet(columns, of: found.content)
+        var facts = FactSheet(Self.columns, of: found.content)
         facts.add("slots", found.slots?.description)
         if found.isAppPaused {
             facts.add("paused", "with its app; to resume: rota worker resume \(found.app)")
         }
-        facts.add("seen", found.lastSeen.map(session.times.inFull))
+        facts.add("seen", found.lastSeen.map(times.inFull))
         for run in found.runs ?? [] { facts.add("run", run.text) }
         session.print(found.value, as: "worker/\(name)", facts: facts)
-        return .done
     }
 
     /// Runs `worker pause` or `worker resume`.
-    static func setPause(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("APP") ?? ""
-        let verb = session.invocation.path[1]
+    func setPause() async throws(Failure) {
+        let name = given.argument("APP") ?? ""
+        let verb = given.path[1]
         let endpoint = verb == "pause" ? Endpoints.pauseApp : Endpoints.resumeApp
-        let app = try await session.api.change(endpoint(name)).response
+        let app = try await api.change(endpoint(name)).response
         session.report(
             "app/\(name) \(verb)d: \(app.jobs.count.counted("job"))",
             object: app.value,
             as: app.jobs.map { "job/\($0)" }
         )
-        return .done
     }
 
     /// Runs `worker drain` or `worker undrain`.
-    static func setDrain(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("HOST") ?? ""
-        let drains = session.invocation.path[1] == "drain"
+    func setDrain() async throws(Failure) {
+        let name = given.argument("HOST") ?? ""
+        let drains = given.path[1] == "drain"
         let endpoint = drains ? Endpoints.drainWorkers : Endpoints.undrainWorkers
-        let host = try await session.api.change(endpoint(name)).response
+        let host = try await api.change(endpoint(name)).response
         let runs = host.workers.flatMap { $0.runs ?? [] }.count
         session.report(
             drains
@@ -80,6 +79,5 @@ enum WorkerCommands {
             object: host.value,
             as: "worker/\(name)"
         )
-        return .done
     }
 }

@@ -6,18 +6,20 @@ internal import Platform
 internal import Vocabulary
 
 /// Commands that back up and restore a whole cell; only masters interpret the pages.
-enum ClusterBackup {
+struct ClusterBackup: CommandHandler {
     /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4
     private static let retryDelay = Duration.seconds(1)
     /// The maximum number of oversized objects that an error lists.
     private static let namedLimit = 20
 
-    static func backUp(_ session: Session) async throws(Failure) -> ExitCode {
-        let path = try path(session)
+    let session: Session
+
+    func backUp() async throws(Failure) {
+        let path = try path()
         // A user who meant to type `restore` would overwrite the backup.
         if FileStore.exists(path) { try session.confirm("Overwrite \(path) with a new backup") }
-        let summary = try await fetch(into: path, session)
+        let summary = try await fetch(into: path)
         session.report(
             "\(path) holds \(summary.countsText)",
             object: .object(summary.members(file: path)),
@@ -29,21 +31,17 @@ enum ClusterBackup {
                 warning + "\n  Try: rota node list, and back up again when all nodes are alive"
             )
         }
-        return .done
     }
 
-    private static func fetch(
-        into path: String,
-        _ session: Session
-    ) async throws(Failure) -> BackupSummary {
+    private func fetch(into path: String) async throws(Failure) -> BackupSummary {
         defer { session.showProgress("") }
         var file = try BackupWriter(path: path)
         var summary = BackupSummary()
         var cursor: String?
         repeat {
             let question = Endpoints.backup(query: BackupQuery { $0.cursor = cursor ?? "" })
-            let response = try await retrying(session) { () async throws(Failure) in
-                try await session.api.get(question).content
+            let response = try await retrying() { () async throws(Failure) in
+                try await api.get(question).content
             }
             guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
@@ -60,16 +58,16 @@ enum ClusterBackup {
         return summary
     }
 
-    static func restore(_ session: Session) async throws(Failure) -> ExitCode {
-        let path = try path(session)
+    func restore() async throws(Failure) {
+        let path = try path()
         defer { session.showProgress("") }
         session.showProgress("Checking \(path.sanitized)")
         let file = try BackupReader(path: path)
         let summary = file.summary
-        try await checkSizes(in: file, session)
-        _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head), session)
-        let (taken, revision) = try await send(file, at: path, session)
-        session.api.forgetMissingTenant()
+        try await checkSizes(in: file)
+        _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
+        let (taken, revision) = try await send(file, at: path)
+        api.forgetMissingTenant()
         session.showProgress("")
         var members = summary.members(file: path)
         members["taken"] = .of(taken)
@@ -91,18 +89,16 @@ enum ClusterBackup {
                 "\(name.sanitized) was not restored: the name is already in use in this cluster."
             )
         }
-        return .done
     }
 
     /// Throws an error that names any objects in the backup that are too large for the store.
-    private static func checkSizes(in file: BackupReader, _ session: Session) async throws(Failure)
-    {
+    private func checkSizes(in file: BackupReader) async throws(Failure) {
         var names: [String] = []
         var hint = ""
         for offset in file.largeOffsets {
             let question = Endpoints.checkRestore(Nothing(), passingOn: try file.page(at: offset))
             // A master of release 0.2.0 cannot check.
-            guard let response = try await ifFound({ try await post(question, session) }) else {
+            guard let response = try await ifFound({ try await post(question) }) else {
                 return
             }
             for piece in response.pieces {
@@ -111,19 +107,20 @@ enum ClusterBackup {
             }
         }
         guard !names.isEmpty else { return }
-        let more = names.count > namedLimit ? ", and \(names.count - namedLimit) more" : ""
+        let more =
+            names.count > Self.namedLimit ? ", and \(names.count - Self.namedLimit) more" : ""
         throw Failure(
             "Some items in the backup are too large for this store, so nothing was changed",
-            why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".sanitized,
+            why: "Too large: \(names.prefix(Self.namedLimit).joined(separator: ", "))\(more)."
+                .sanitized,
             next: "\(hint.sanitized), or restore into a cluster on SQLite or PostgreSQL"
         )
     }
 
     /// Sends every page and finishes the restore; returns the names already in use in the cluster.
-    private static func send(
+    private func send(
         _ file: BackupReader,
-        at path: String,
-        _ session: Session
+        at path: String
     ) async throws(Failure) -> (taken: [String], revision: String) {
         let id = file.summary.id
         var taken: [String] = []
@@ -131,11 +128,9 @@ enum ClusterBackup {
             for (number, offset) in file.offsets.enumerated() {
                 session.showProgress("Restoring: page \(number + 1) of \(file.offsets.count)")
                 let page = try file.page(at: offset)
-                taken += try await post(Endpoints.restorePage(id, passingOn: page), session).taken
+                taken += try await post(Endpoints.restorePage(id, passingOn: page)).taken
             }
-            return (
-                taken, try await post(Endpoints.finishRestore(id), session).revision.description
-            )
+            return (taken, try await post(Endpoints.finishRestore(id)).revision.description)
         } catch {
             // After a rejection, rerunning the command without the fix would fail the same way.
             let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
@@ -151,8 +146,8 @@ enum ClusterBackup {
         }
     }
 
-    private static func path(_ session: Session) throws(Failure) -> String {
-        let path = session.invocation.argument("FILE") ?? ""
+    private func path() throws(Failure) -> String {
+        let path = given.argument("FILE") ?? ""
         guard path != "-", !path.isEmpty else {
             throw .usage(
                 """
@@ -163,25 +158,21 @@ enum ClusterBackup {
         return path
     }
 
-    private static func post<Answer>(
-        _ question: EndpointRequest<Answer>,
-        _ session: Session
-    ) async throws(Failure) -> Answer {
-        try await retrying(session) { () async throws(Failure) in
-            try await session.api.change(question).response.content
+    private func post<Answer>(_ question: EndpointRequest<Answer>) async throws(Failure) -> Answer {
+        try await retrying() { () async throws(Failure) in
+            try await api.change(question).response.content
         }
     }
 
     /// Retries `request`, so that a brief outage does not abort a long backup or restore.
-    private static func retrying<Answer>(
-        _ session: Session,
+    private func retrying<Answer>(
         _ request: () async throws(Failure) -> Answer
     ) async throws(Failure) -> Answer {
-        for _ in 1..<attemptLimit {
+        for _ in 1..<Self.attemptLimit {
             do throws(Failure) { return try await request() } catch {
                 guard error.code == .unreachable else { throw error }
             }
-            await session.world.clock.wait(retryDelay)
+            await session.world.clock.wait(Self.retryDelay)
         }
         return try await request()
     }

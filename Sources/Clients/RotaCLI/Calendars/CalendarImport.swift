@@ -8,12 +8,13 @@ internal import Manifests
 internal import Vocabulary
 
 /// The command `calendar import`.
-enum CalendarImport {
+struct CalendarImport: CommandHandler {
     /// The maximum number of notes about a file that are printed individually.
     private static let shownNotes = 10
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
         guard let name = given.text("name") else {
             throw .usage(
                 "--name is missing: the name of the calendar",
@@ -22,7 +23,7 @@ enum CalendarImport {
         }
         try ObjectNoun.validate(name: name)
         let file = given.argument("FILE") ?? ""
-        let source = try read(file, session)
+        let source = try read(file)
         let classifier = try classify(source, given, today: session.today)
         for text in classifier.unmatched {
             session.printNote("note: no event has the text \(text.quoted)")
@@ -34,7 +35,7 @@ enum CalendarImport {
             )
         }
         let existing =
-            try await ifFound { try await session.api.get(Endpoints.calendar(name)).spec }
+            try await ifFound { try await api.get(Endpoints.calendar(name)).spec }
             ?? SpecTree()
         if !classifier.categoryCounts.isEmpty {
             session.printNote(
@@ -61,10 +62,10 @@ enum CalendarImport {
             given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : existing.value[weekdays]
         spec.merge(days.members) { $1 }
         let calendar = Manifest(.object(.calendar), name: name, spec: .object(spec))
-        return try await ManifestCommands.apply([calendar.encoded], session)
+        return try await ManifestCommands(session: session).apply([calendar.encoded])
     }
 
-    private static func classify(
+    private func classify(
         _ source: ICalendar,
         _ given: Invocation,
         today: CivilDate
@@ -84,13 +85,15 @@ enum CalendarImport {
         )
     }
 
-    private static func read(_ file: String, _ session: Session) throws(Failure) -> ICalendar {
+    private func read(_ file: String) throws(Failure) -> ICalendar {
         let bytes = try session.world.input(file)
         let source = try Failure.wrapping(as: "\(file.sanitized) cannot be read") {
             try ICalendar(parsing: bytes)
         }
-        for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".sanitized) }
-        let further = source.notes.count + source.furtherNoteCount - shownNotes
+        for note in source.notes.prefix(Self.shownNotes) {
+            session.printNote("note: \(note)".sanitized)
+        }
+        let further = source.notes.count + source.furtherNoteCount - Self.shownNotes
         if further > 0 { session.printNote("and \(further.counted("note")) more") }
         return source
     }

@@ -15,9 +15,9 @@ extension CalendarSpec: CommandCustomizingSpec {
             .field(Self.self, \.description),
         ]
         noun.ownVerbs = [
-            Verb(showCommand(noun), action: Calendars.show),
-            Verb(importCommand, action: CalendarImport.run),
-            Verb(testCommand(noun), action: Calendars.test),
+            Verb(showCommand(noun), Action(Calendars.show)),
+            Verb(importCommand, Action(CalendarImport.run)),
+            Verb(testCommand(noun), Action(Calendars.test)),
         ]
     }
 

@@ -7,42 +7,43 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands about calendars.
-enum Calendars {
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let calendar = try await find(session)
+struct Calendars: CommandHandler {
+    let session: Session
+
+    func show() async throws(Failure) {
+        let calendar = try await find()
         let page = YearPage(
-            year: session.invocation.number("year") ?? session.today.year,
+            year: given.number("year") ?? session.today.year,
             days: try calendar.spec.days(),
-            styler: session.settings.styler
+            styler: styler
         )
         let shown = calendar.value.with([
             "year": .of(page.year), "days": .of(page.dates.map(\.description)),
         ])
         session.print(shown, as: calendar.head.title) {
-            head(calendar, page, session) + "\n" + page.text
+            head(calendar, page) + "\n" + page.text
         }
-        return .done
     }
 
-    static func test(_ session: Session) async throws(Failure) -> ExitCode {
-        let dates = try session.invocation.arguments("DATE").map { text throws(Failure) in
-            try date(text, session)
+    func test() async throws(Failure) -> ExitCode {
+        let dates = try given.arguments("DATE").map { text throws(Failure) in
+            try date(text)
         }
-        let days = try await find(session).spec.days()
+        let days = try await find().spec.days()
         let items = dates.map { (date: $0, isIn: days.contains($0)) }
         let values = items.map { item -> Value in
             ["date": .string("\(item.date)"), "in": .bool(item.isIn)]
         }
-        switch session.settings.format {
+        switch format {
         case .json, .jsonl, .yaml:
-            session.print(session.settings.format.text(ofAll: values) { _ in "" } ?? "")
+            session.print(format.text(ofAll: values) { _ in "" } ?? "")
         case .table, .wide, .name:
             for item in items { session.print("\(item.date)  \(item.isIn ? "in" : "out")\n") }
         }
         return items.allSatisfy(\.isIn) ? .done : .failed
     }
 
-    private static func date(_ text: String, _ session: Session) throws(Failure) -> CivilDate {
+    private func date(_ text: String) throws(Failure) -> CivilDate {
         if case .once(let range)? = ifValid({ try CalendarDays(parsing: text) }),
             range.lowerBound == range.upperBound
         {
@@ -55,27 +56,23 @@ enum Calendars {
         return reader.date(at: time)
     }
 
-    private static func find(_ session: Session) async throws(Failure) -> Encoded<CalendarView> {
-        try await session.api.get(Endpoints.calendar(session.invocation.argument("NAME") ?? ""))
+    private func find() async throws(Failure) -> Encoded<CalendarView> {
+        try await api.get(Endpoints.calendar(given.argument("NAME") ?? ""))
     }
 
-    private static func head(
-        _ calendar: Encoded<CalendarView>,
-        _ page: YearPage,
-        _ session: Session
-    ) -> String {
+    private func head(_ calendar: Encoded<CalendarView>, _ page: YearPage) -> String {
         let spec = calendar.spec
         let status = calendar.status ?? CalendarView.Status()
         let further = status.jobCount - status.jobs.count
         let jobs = status.jobs.joined(separator: ", ") + (further > 0 ? " and \(further) more" : "")
         var facts = FactSheet([
             "calendar": calendar.head.name, "about": spec.read().description,
-            "days": summary(spec), "jobs": status.jobCount > 0 ? jobs : "none",
+            "days": Self.summary(spec), "jobs": status.jobCount > 0 ? jobs : "none",
             "year": "\(page.year), \(page.dates.count.counted("day")) included",
         ])
         for period in spec.entries(\.periods) { facts.add("period", period) }
         ObjectNoun.addCommonFacts(of: Encoded(reading: calendar.value), to: &facts, session)
-        return facts.text(styler: session.settings.styler)
+        return facts.text(styler: styler)
     }
 
     /// Returns a summary such as `mon tue wed thu fri, 3 included, 7 excluded, 1 period`.

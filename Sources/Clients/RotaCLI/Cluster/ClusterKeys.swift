@@ -5,27 +5,28 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The `cluster key` commands, each of which prints the next step.
-enum ClusterKeys {
+struct ClusterKeys: CommandHandler {
     /// The number of polls for a new key before reporting which members still lack it.
     private static let pollLimit = 40
     private static let pollInterval = Duration.milliseconds(250)
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let ring = try await session.api.get(Endpoints.keys())
+    let session: Session
+
+    func list() async throws(Failure) {
+        let ring = try await api.get(Endpoints.keys())
         let keys = ring.items.map(\.content)
         let titles = keys.map { "key/\($0.head.id)" }
-        if session.printDocument(ring.value, as: titles) { return .done }
+        if session.printDocument(ring.value, as: titles) { return }
         var table = TextTable([
             .fixed("KEY"), .fixed("FINGERPRINT"), .fixed("STATE"), .fixed("ADDED"), .optional("BY"),
             .fixed("HELD"), .elastic("LACKING"),
         ])
-        table.rows = keys.map { row($0, session) }
+        table.rows = keys.map { row($0) }
         session.print(table)
         if let next = nextStep(keys) { session.printNote("Next: \(next)") }
-        return .done
     }
 
-    private static func row(_ key: KeyView, _ session: Session) -> [Cell] {
+    private func row(_ key: KeyView) -> [Cell] {
         let held = key.holders.count
         let style: Styler.Style? =
             switch key.head.state.known {
@@ -36,7 +37,7 @@ enum ClusterKeys {
         return [
             Cell("\(key.head.id)", .bold), Cell(key.head.fingerprint),
             Cell(key.head.state.text, style),
-            Cell(key.added.map { session.times.iso($0) } ?? "-"),
+            Cell(key.added.map { times.iso($0) } ?? "-"),
             Cell(key.author.isEmpty ? "-" : key.author),
             Cell("\(held) of \(held + key.lacking.count)"),
             Cell(names(key.lacking).joined(separator: ",")),
@@ -44,7 +45,7 @@ enum ClusterKeys {
     }
 
     /// Returns the next step of a key rotation, or `nil` if there is nothing to do.
-    private static func nextStep(_ keys: [KeyView]) -> String? {
+    private func nextStep(_ keys: [KeyView]) -> String? {
         if let waiting = keys.first(where: { $0.head.state == .waiting }) {
             let lacking = names(waiting.lacking)
             guard lacking.isEmpty else {
@@ -56,12 +57,12 @@ enum ClusterKeys {
         return "rota cluster key rm \(retired.head.id), once any unreachable members are back"
     }
 
-    static func add(_ session: Session) async throws(Failure) -> ExitCode {
+    func add() async throws(Failure) {
         var body = KeyRequest()
-        body.excluded = session.invocation.texts("forget").map { NodeName($0) }
-        let key = try await session.api.change(Endpoints.addKey(body: body)).response
+        body.excluded = given.texts("forget").map { NodeName($0) }
+        let key = try await api.change(Endpoints.addKey(body: body)).response
         let id = key.head.id
-        let lacking = try await waitForKey(for: id, session)
+        let lacking = try await waitForKey(for: id)
         let outcome = key.isNew ? "created" : "is already waiting to be used"
         session.report(
             "key/\(id) \(outcome): \(key.head.fingerprint)",
@@ -75,45 +76,39 @@ enum ClusterKeys {
                 "Not yet on \(lacking.joined(separator: ", ")). Next: rota cluster key list"
             )
         }
-        return .done
     }
 
     /// Waits for the key to propagate, and returns the members that still lack it.
-    private static func waitForKey(
-        for id: Int,
-        _ session: Session
-    ) async throws(Failure) -> [String] {
+    private func waitForKey(for id: Int) async throws(Failure) -> [String] {
         var lacking: [String] = []
-        for attempt in 0..<pollLimit {
-            if attempt > 0 { await session.world.clock.wait(pollInterval) }
-            lacking = names(try await all(session).first { $0.head.id == id }?.lacking ?? [])
+        for attempt in 0..<Self.pollLimit {
+            if attempt > 0 { await session.world.clock.wait(Self.pollInterval) }
+            lacking = names(try await all().first { $0.head.id == id }?.lacking ?? [])
             if lacking.isEmpty { break }
         }
         return lacking
     }
 
-    static func use(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = try keyNumber(session)
-        let key = try await session.api.change(Endpoints.useKey(id)).response
+    func use() async throws(Failure) {
+        let id = try keyNumber()
+        let key = try await api.change(Endpoints.useKey(id)).response
         session.report("key/\(id) is in use", object: key.value, as: "key/\(id)")
-        if let next = nextStep(try await all(session)) { session.printNote("Next: \(next)") }
-        return .done
+        if let next = nextStep(try await all()) { session.printNote("Next: \(next)") }
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = try keyNumber(session)
+    func remove() async throws(Failure) {
+        let id = try keyNumber()
         try session.confirm("Remove key \(id), making anything encrypted with it unreadable")
-        let key = try await session.api.change(Endpoints.removeKey(id)).response
+        let key = try await api.change(Endpoints.removeKey(id)).response
         session.report("key/\(id) removed", object: key.value, as: "key/\(id)")
         session.printNote(
             "New hosts now need an up-to-date key file: copy the file `keys` from any member's "
                 + "data folder."
         )
-        return .done
     }
 
-    private static func keyNumber(_ session: Session) throws(Failure) -> String {
-        let text = session.invocation.argument("KEY") ?? ""
+    private func keyNumber() throws(Failure) -> String {
+        let text = given.argument("KEY") ?? ""
         guard let number = UInt8(text), number > 0 else {
             throw .usage(
                 "there is no key \(text.quoted): a key is a number from 1 to 255",
@@ -123,9 +118,9 @@ enum ClusterKeys {
         return "\(number)"
     }
 
-    private static func all(_ session: Session) async throws(Failure) -> [KeyView] {
-        try await session.api.get(Endpoints.keys()).items.map(\.content)
+    private func all() async throws(Failure) -> [KeyView] {
+        try await api.get(Endpoints.keys()).items.map(\.content)
     }
 
-    private static func names(_ members: [NodeName]) -> [String] { members.map(\.text.sanitized) }
+    private func names(_ members: [NodeName]) -> [String] { members.map(\.text.sanitized) }
 }

@@ -5,15 +5,16 @@ internal import Gossip
 internal import Vocabulary
 
 /// The command `cluster status`.
-enum ClusterStatus {
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let cluster = try await allMembers(session)
+struct ClusterStatus: CommandHandler {
+    let session: Session
+
+    func show() async throws(Failure) -> ExitCode {
+        let cluster = try await allMembers()
         let members = cluster.items.map(\.content)
         let warnings = members.flatMap { member in
             member.incidents.map { (name: member.name.text.sanitized, words: $0.sanitized) }
         }
         let code: ExitCode = warnings.isEmpty ? .done : .failed
-        let format = session.settings.format
         let isByMember = format == .name || format == .jsonl
         let text =
             isByMember
@@ -23,14 +24,14 @@ enum ClusterStatus {
             session.print(text)
             return code
         }
-        session.print(headline(cluster.more, members, warnings.count, session) + "\n")
+        session.print(headline(cluster.more, members, warnings.count) + "\n")
         let columns = format == .wide ? MemberTable.allColumns : MemberTable.statusColumns
         session.print(TextTable(columns, of: members))
         if !warnings.isEmpty {
-            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
+            session.print("\n" + styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let width = warnings.map { $0.name.displayWidth }.max() ?? 0
             let lines = warnings.map { warning in
-                "  " + session.settings.styler.apply(.warning, "!") + " "
+                "  " + styler.apply(.warning, "!") + " "
                     + warning.name.rightPadded(to: width) + "  \(warning.words)\n"
             }
             session.print(lines.joined())
@@ -41,27 +42,22 @@ enum ClusterStatus {
     /// Fetches all pages of the member list and merges them.
     ///
     /// Masters of release 0.2.0 return one page, and reject `limit`.
-    private static func allMembers(
-        _ session: Session
-    ) async throws(Failure) -> Encoded<MemberListing> {
-        var page = try await session.api.get(Endpoints.members())
+    private func allMembers() async throws(Failure) -> Encoded<MemberListing> {
+        var page = try await api.get(Endpoints.members())
         var items = page.items
         var cursor = ""
         while let next = page.next, next > cursor {
             cursor = next
-            page = try await session.api.get(
-                Endpoints.members(query: PageQuery(limit: nil, cursor: next))
-            )
+            page = try await api.get(Endpoints.members(query: PageQuery(limit: nil, cursor: next)))
             items += page.items
         }
         return page.changed { $0.items = items }
     }
 
-    private static func headline(
+    private func headline(
         _ observer: ObserverView,
         _ members: [MemberView],
-        _ warnings: Int,
-        _ session: Session
+        _ warnings: Int
     ) -> String {
         let states = MemberState.allCases.compactMap { state -> String? in
             let count = members.count { $0.state == state }
@@ -73,6 +69,6 @@ enum ClusterStatus {
         ]
         let verdict = warnings == 0 ? "all healthy" : warnings.counted("problem")
         return facts.joined(separator: " · ").sanitized + " · "
-            + session.settings.styler.apply(warnings == 0 ? .good : .warning, verdict) + "\n"
+            + styler.apply(warnings == 0 ? .good : .warning, verdict) + "\n"
     }
 }

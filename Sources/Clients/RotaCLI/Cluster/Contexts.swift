@@ -5,14 +5,16 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The `context` commands, which work on the local context file.
-enum Contexts {
+struct Contexts: CommandHandler {
     static let invitation = Option.text(
         "invitation",
         "TEXT",
         "Read the master URL and CA certificate from a cluster invite"
     )
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+    let session: Session
+
+    func list() async throws(Failure) {
         let file = try ContextFile.usable(in: session.world)
         let columns: [ListColumn<(key: String, value: ClusterContext)>] = [
             ListColumn(.fixed(" ")) { Cell($0.key == file.current ? "*" : " ", .good) },
@@ -29,7 +31,6 @@ enum Contexts {
                 "There are no contexts yet; commands go to \(ClusterContext.standard.urls[0]).\n"
                 + "  Try: rota context add acme --url https://m1:8470"
         ) { TextTable(columns, of: $0) }
-        return .done
     }
 
     /// Returns the context names for shell completion, each with its master URLs.
@@ -38,22 +39,20 @@ enum Contexts {
             .map { CompletionWord($0.key, $0.value.shownURLs.joined(separator: ",")) }
     }
 
-    static func use(_ session: Session) async throws(Failure) -> ExitCode {
+    func use() async throws(Failure) {
         var file = try ContextFile.read(in: session.world)
-        let name = try existingName(session, in: file)
+        let name = try existingName(in: file)
         file.current = name
         try file.write(in: session.world)
         session.report("switched to context \(name)", as: "context/\(name)")
-        return .done
     }
 
-    static func add(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func add() async throws(Failure) {
         let name = given.argument("NAME") ?? ""
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) is not a valid name. Use only a-z 0-9 . _ / -")
         }
-        let invited = try await Invitations.accept(given.text(invitation), in: session.world)
+        let invited = try await Invitations.accept(given.text(Self.invitation), in: session.world)
         guard let urls = given.text(GlobalOption.url) ?? invited?.url else {
             throw .usage(
                 "--url is missing: the URLs of the masters",
@@ -81,28 +80,26 @@ enum Contexts {
         try file.write(in: session.world)
         session.report("context \(name) added", as: "context/\(name)")
         if file.current != name { session.printNote("  Use it: rota context use \(name)") }
-        return .done
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
+    func remove() async throws(Failure) {
         var file = try ContextFile.read(in: session.world)
-        let name = try existingName(session, in: file)
+        let name = try existingName(in: file)
         file.contexts[name] = nil
         if file.current == name { file.current = nil }
         try file.write(in: session.world)
         session.report("context \(name) removed", as: "context/\(name)")
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+    func show() async throws(Failure) {
         var name = session.settings.contextName
         var context = session.settings.cluster
         let hasToken: Bool
-        if session.invocation.argument("NAME") == nil {
+        if given.argument("NAME") == nil {
             hasToken = try session.settings.token.get() != nil
         } else {
             let file = try ContextFile.usable(in: session.world)
-            let known = try existingName(session, in: file)
+            let known = try existingName(in: file)
             name = known
             context = file.contexts[known] ?? context
             hasToken = (context.token ?? context.tokenFile) != nil
@@ -114,14 +111,10 @@ enum Contexts {
             "file": ContextFile.path(in: session.world),
         ])
         session.print(redacted(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
-        return .done
     }
 
-    private static func existingName(
-        _ session: Session,
-        in file: ContextFile
-    ) throws(Failure) -> String {
-        let name = session.invocation.argument("NAME") ?? ""
+    private func existingName(in file: ContextFile) throws(Failure) -> String {
+        let name = given.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
         guard name == DevContextFile.contextName, session.world.devCluster() != nil else {
             throw Noun.context.missing(name)
@@ -134,7 +127,7 @@ enum Contexts {
     }
 
     /// Returns the context as a document for output, with the token removed.
-    private static func redacted(_ name: String, _ context: ClusterContext) -> Value {
+    private func redacted(_ name: String, _ context: ClusterContext) -> Value {
         var visible = context
         visible.token = nil
         visible.urls = context.shownURLs
@@ -145,7 +138,7 @@ enum Contexts {
         return .object(members)
     }
 
-    private static func signIn(_ context: ClusterContext) -> String {
+    private func signIn(_ context: ClusterContext) -> String {
         context.token != nil ? "token" : context.tokenFile ?? "-"
     }
 }

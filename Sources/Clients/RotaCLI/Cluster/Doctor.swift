@@ -6,18 +6,18 @@ internal import Fields
 internal import Vocabulary
 
 /// The command `doctor`.
-enum Doctor {
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let isLocal = session.invocation.flag("local") || session.invocation.flag("config-folder")
-        let results = isLocal ? try checkThisHost(session) : try await checkCluster(session)
-        let text = session.settings.format.text(ofAll: results) { "check/\($0.check.text)" }
+struct Doctor: CommandHandler {
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
+        let isLocal = given.flag("local") || given.flag("config-folder")
+        let results = isLocal ? try checkThisHost() : try await checkCluster()
+        let text = format.text(ofAll: results) { "check/\($0.check.text)" }
         session.print(text ?? report(results.map(\.content), session.settings))
         return results.contains { $0.status == .fail } ? .failed : .done
     }
 
-    private static func checkCluster(
-        _ session: Session
-    ) async throws(Failure) -> [Encoded<FindingView>] {
+    private func checkCluster() async throws(Failure) -> [Encoded<FindingView>] {
         if session.canPrompt { session.printNote("Checking every member …") }
         do {
             return try await session.longTimeoutAPI.get(Endpoints.checks()).items
@@ -32,11 +32,10 @@ enum Doctor {
         }
     }
 
-    private static func checkThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>]
-    {
+    private func checkThisHost() throws(Failure) -> [Encoded<FindingView>] {
         let results = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
             var words = ["doctor"]
-            if let folder = session.invocation.text("config-folder") {
+            if let folder = given.text("config-folder") {
                 let path = "\(folder)/\(role).conf"
                 guard session.world.files.mode(of: path) != nil else { return [] }
                 words += ["--config", path]
@@ -56,7 +55,7 @@ enum Doctor {
     }
 
     /// Formats the findings, with one line for all members that share a finding.
-    private static func report(_ results: [FindingView], _ settings: Settings) -> String {
+    private func report(_ results: [FindingView], _ settings: Settings) -> String {
         var lines: [String] = []
         var counts: [String] = []
         // The worst comes last, where it stays on the screen.

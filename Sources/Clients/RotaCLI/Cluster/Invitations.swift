@@ -6,13 +6,15 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The command `cluster invite`, and what `context add` does with an invitation.
-enum Invitations {
-    static func invite(_ session: Session) async throws(Failure) -> ExitCode {
+struct Invitations: CommandHandler {
+    let session: Session
+
+    func invite() async throws(Failure) {
         var body = InvitationRequest()
-        body.role = session.invocation.text("role").map(OpenEnum.init(text:))
-        body.lifetime = session.invocation.duration("ttl")
-        let invitation = try await session.api.change(Endpoints.invite(body: body)).response
-        if session.printDocument(invitation.value, as: [invitation.text]) { return .done }
+        body.role = given.text("role").map(OpenEnum.init(text:))
+        body.lifetime = given.duration("ttl")
+        let invitation = try await api.change(Endpoints.invite(body: body)).response
+        if session.printDocument(invitation.value, as: [invitation.text]) { return }
         if let end = invitation.expires {
             if invitation.isForOneHost {
                 session.printNote(
@@ -29,7 +31,6 @@ enum Invitations {
             )
         }
         session.print(invitation.command.sanitized + "\n")
-        return .done
     }
 
     /// Returns the URL of the inviting master and its verified certificate authority.

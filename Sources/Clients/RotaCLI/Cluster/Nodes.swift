@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands about nodes.
-enum Nodes {
+struct Nodes: CommandHandler {
     static let deadline = TimeOption(
         "deadline",
         looking: .forward,
@@ -13,37 +13,36 @@ enum Nodes {
     )
     static let node = Noun.node.argument("The node's name")
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let format = session.settings.format
+    let session: Session
+
+    func list() async throws(Failure) {
         // Machine-readable output prints no columns, so it can filter by all of them.
         let isWide = format == .wide || !format.isForPeople
         try session.list(
-            try await session.api.list(Endpoints.nodes()),
+            try await api.list(Endpoints.nodes()),
             as: \.title,
             ifEmpty: "There are no nodes.",
             columns: isWide ? MemberTable.allColumns : MemberTable.baseColumns
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = name(session)
-        let nodes = try await session.api.list(Endpoints.nodes())
+    func show() async throws(Failure) {
+        let name = name()
+        let nodes = try await api.list(Endpoints.nodes())
         guard let node = nodes.first(where: { $0.name == name }) else {
             throw Noun.node.missing(name.text)
         }
         var facts = FactSheet(MemberTable.allColumns, of: node.content)
-        facts.add("deadline", node.deadline.map(session.times.inFull))
+        facts.add("deadline", node.deadline.map(times.inFull))
         for warning in node.incidents { facts.add("warning", warning) }
         session.print(node.value, as: node.title, facts: facts)
-        return .done
     }
 
-    static func drain(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = name(session)
+    func drain() async throws(Failure) {
+        let name = name()
         // Validate first, so that the user is not asked to confirm an invalid command.
-        let end = try session.time(deadline)
-        if let end, end < session.times.now {
+        let end = try session.time(Self.deadline)
+        if let end, end < times.now {
             throw .usage(
                 "--deadline is in the past and would kill every run. To do that, use --deadline now"
             )
@@ -52,27 +51,23 @@ enum Nodes {
             query.filter.node = name
             query.filter.states = [OpenEnum(.open)]
         }
-        let runs = try await session.api.list(Endpoints.runs(query: open), limit: 100)
+        let runs = try await api.list(Endpoints.runs(query: open), limit: 100)
         let effect =
             runs.isEmpty ? "" : ", which has \(runs.count.counted("open run")) still to finish"
         try session.confirm("Drain node \(name)\(effect)")
-        let body = DrainRequest {
-            $0.deadline = end.map(session.times.now.duration(to:))
-        }
-        let change = try await session.api.change(Endpoints.drainNode(name, body: body))
+        let body = DrainRequest { $0.deadline = end.map(times.now.duration(to:)) }
+        let change = try await api.change(Endpoints.drainNode(name, body: body))
         session.report("node/\(name)", "is draining: it starts no new runs", change)
-        return .done
     }
 
-    static func undrain(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = name(session)
-        let change = try await session.api.change(Endpoints.undrainNode(name))
+    func undrain() async throws(Failure) {
+        let name = name()
+        let change = try await api.change(Endpoints.undrainNode(name))
         session.report("node/\(name)", "runs jobs again", change)
-        return .done
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = name(session)
+    func remove() async throws(Failure) {
+        let name = name()
         try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
         if session.canPrompt { session.printNote("Closing its runs and rotating the keys …") }
         let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).response
@@ -107,11 +102,10 @@ enum Nodes {
                 """
             )
         }
-        return .done
     }
 
-    private static func name(_ session: Session) -> NodeName {
-        NodeName(session.invocation.value(node))
+    private func name() -> NodeName {
+        NodeName(given.value(Self.node))
     }
 }
 

@@ -6,39 +6,40 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The command `status`.
-enum Status {
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let cluster = try await session.api.get(Endpoints.cluster())
+struct Status: CommandHandler {
+    let session: Session
+
+    func show() async throws(Failure) {
+        let cluster = try await api.get(Endpoints.cluster())
         let context =
             session.settings.contextName ?? session.settings.cluster.shownURLs.first
         let title = "cluster/\(context ?? "")"
-        if session.printDocument(cluster.value, as: [title]) { return .done }
-        session.printWrapped(headline(cluster.content, session), indent: 2)
+        if session.printDocument(cluster.value, as: [title]) { return }
+        session.printWrapped(headline(cluster.content), indent: 2)
         if !cluster.attention.isEmpty {
-            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
-            let lines = await lastLines(in: cluster.content, session)
-            session.printWrapped(incidentsText(cluster.content, lines, session), indent: 6)
+            session.print("\n" + styler.apply(.bold, "NEEDS ATTENTION") + "\n")
+            let lines = await lastLines(in: cluster.content)
+            session.printWrapped(incidentsText(cluster.content, lines), indent: 6)
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(
                 "\(incidentCountText(count)) in \(tenant.sanitized): rota status --tenant \(tenant.sanitized)\n"
             )
         }
-        guard cluster.tenant != "*" else { return .done }
+        guard cluster.tenant != "*" else { return }
         guard !cluster.isLoadingJobs else {
             session.printNote("Upcoming runs are still being computed; rota next waits for them.")
-            return .done
+            return
         }
-        try await Upcoming.printFirst(session)
-        return .done
+        try await Upcoming(session: session).printFirst()
     }
 
-    private static func headline(_ cluster: ClusterView, _ session: Session) -> String {
+    private func headline(_ cluster: ClusterView) -> String {
         let settings = session.settings
         let incidentCount = cluster.attention.count
         let location = [settings.cluster.tenant, settings.cluster.shownURLs.first]
             .compactMap { $0 }
-        let hasTenant = session.api.missingTenantNote == nil
+        let hasTenant = api.missingTenantNote == nil
         let isHealthy = incidentCount == 0 && cluster.otherTenants.isEmpty
         var health =
             isHealthy
@@ -55,19 +56,16 @@ enum Status {
             + settings.styler.apply(isAllGood ? .good : .warning, health) + "\n"
     }
 
-    private static func incidentCountText(_ count: Int) -> String {
+    private func incidentCountText(_ count: Int) -> String {
         "\(count) need\(count == 1 ? "s" : "") attention"
     }
 
     /// Fetches the last log line of each failed run, as shown in the console; errors are ignored.
-    private static func lastLines(
-        in cluster: ClusterView,
-        _ session: Session
-    ) async -> [RunID: String] {
+    private func lastLines(in cluster: ClusterView) async -> [RunID: String] {
         guard cluster.attention.contains(where: { $0.kind == OpenEnum(.failing) }) else {
             return [:]
         }
-        let list = await ifAvailable { try await session.api.get(Endpoints.attention()) }
+        let list = await ifAvailable { try await api.get(Endpoints.attention()) }
         var lines: [RunID: String] = [:]
         for item in list?.content.items ?? [] {
             if let run = item.run, let line = item.lastLine { lines[run] = line }
@@ -75,32 +73,26 @@ enum Status {
         return lines
     }
 
-    private static func incidentsText(
-        _ cluster: ClusterView,
-        _ lastLines: [RunID: String],
-        _ session: Session
-    ) -> String {
-        let styler = session.settings.styler
+    private func incidentsText(_ cluster: ClusterView, _ lastLines: [RunID: String]) -> String {
         let names = cluster.attention.map { item in
             let tenant = cluster.tenant == "*" ? item.tenant.map { $0 + ": " } : nil
             return ((tenant ?? "") + item.job).sanitized
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, cluster.attention).map { name, item in
-            let annotations = annotations(of: item, session.times).joined(separator: "; ").sanitized
-            let other =
-                cluster.tenant == "*" ? item.tenant : session.invocation.text(GlobalOption.tenant)
+            let annotations = annotations(of: item, times).joined(separator: "; ").sanitized
+            let other = cluster.tenant == "*" ? item.tenant : given.text(GlobalOption.tenant)
             let hint = item.hint.sanitized.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
                 + name.rightPadded(to: width) + "  "
-                + session.times.localized(item.summary.sanitized)
+                + times.localized(item.summary.sanitized)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()
     }
 
-    private static func annotations(of item: AttentionView, _ times: TimeText) -> [String] {
+    private func annotations(of item: AttentionView, _ times: TimeText) -> [String] {
         let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,

@@ -10,32 +10,33 @@ internal import Platform
 internal import Vocabulary
 
 /// The command `job import crontab`.
-enum CrontabImport {
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let file = try read(session)
-        let options = try options(for: file, session)
+struct CrontabImport: CommandHandler {
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
+        let file = try read()
+        let options = try options(for: file)
         var plan = CrontabPlan(file, options, zones: session.zones)
         if given.flag("plan") {
-            printDryRun(plan, session)
+            printDryRun(plan)
             return plan.refusedCount > 0 ? .failed : .done
         }
         var removed: [EarlierImport.Job] = []
         var overwritten: [String] = []
         if !plan.jobs.isEmpty {
             let query = JobsQuery(containing: options.prefix)
-            let present = try await session.api.list(Endpoints.jobs(query: query))
+            let present = try await api.list(Endpoints.jobs(query: query))
             let fit = EarlierImport(present.map(\.value), options).match(plan.jobs)
             plan.rename(fit.names)
             removed = fit.gone
-            overwritten = try await CrontabRequests.dryRun(&plan, session)
+            overwritten = try await CrontabRequests(session: session).dryRun(&plan)
         }
-        printPlan(plan, session)
+        printPlan(plan)
         guard !plan.jobs.isEmpty else {
             session.printNote("There is nothing to import.")
             return plan.refusedCount > 0 ? .failed : .done
         }
-        let target = await ifAvailable { try await ForeignImport.target(session) }
+        let target = await ifAvailable { try await ForeignImport(session: session).target() }
         let defaults = (target?.defaults ?? [:]).keys.filter {
             name in plan.manifests.contains { $0["spec"]?[name] == nil }
         }
@@ -50,16 +51,15 @@ enum CrontabImport {
             session.printNote("No longer in the crontab: \(names). --prune deletes them.")
             removed = []
         }
-        try confirm(overwritten, removed, session)
-        try await CrontabRequests.add(plan, session)
-        try await CrontabRequests.delete(removed, session)
+        try confirm(overwritten, removed)
+        try await CrontabRequests(session: session).add(plan)
+        try await CrontabRequests(session: session).delete(removed)
         return plan.refusedCount > 0 ? .failed : .done
     }
 
     // MARK: Input
 
-    private static func read(_ session: Session) throws(Failure) -> CrontabFile {
-        let given = session.invocation
+    private func read() throws(Failure) -> CrontabFile {
         let path = given.argument("FILE") ?? "-"
         let (users, files) = (session.world.users, session.world.files)
         let host = CrontabHost(
@@ -78,11 +78,7 @@ enum CrontabImport {
         }
     }
 
-    private static func options(
-        for file: CrontabFile,
-        _ session: Session
-    ) throws(Failure) -> CrontabOptions {
-        let given = session.invocation
+    private func options(for file: CrontabFile) throws(Failure) -> CrontabOptions {
         var options = CrontabOptions()
         options.prefix = given.text("prefix") ?? ""
         guard options.label.utf8.count <= JobSpec.Limits.labelBytes else {
@@ -90,16 +86,15 @@ enum CrontabImport {
                 "--prefix \(options.prefix.quoted) is too long. Use a shorter one, such as web1/"
             )
         }
-        options.user = try user(session)
-        options.zone = try zone(for: file, session)
+        options.user = try user()
+        options.zone = try zone(for: file)
         options.members = try SpecDocument.policies(given)
         options.members["where"] = try SpecDocument.selector(given)
         return options
     }
 
     /// crontab(5): commands are executed as the user who owns the crontab.
-    private static func user(_ session: Session) throws(Failure) -> String? {
-        let given = session.invocation
+    private func user() throws(Failure) -> String? {
         if let name = given.text("user") {
             guard !given.flag("user-field") else {
                 throw .usage(
@@ -124,9 +119,9 @@ enum CrontabImport {
     }
 
     /// Returns the default time zone for the lines (`nil` for UTC), printing a note if inferred.
-    private static func zone(for file: CrontabFile, _ session: Session) throws(Failure) -> String? {
+    private func zone(for file: CrontabFile) throws(Failure) -> String? {
         session.warnOfDisplayZone()
-        var zone = try session.zones.validated(session.invocation.text("tz"))
+        var zone = try session.zones.validated(given.text("tz"))
         let needsZone = file.lines.contains { line in
             if case .entry(let entry) = line.content { entry.settings.zone == nil } else { false }
         }
@@ -158,12 +153,12 @@ enum CrontabImport {
 
     // MARK: Output
 
-    private static func printDryRun(_ plan: CrontabPlan, _ session: Session) {
-        guard session.settings.format.isForPeople else {
-            let text = session.settings.format.text(ofAll: plan.manifests, as: OutputFormat.title)
+    private func printDryRun(_ plan: CrontabPlan) {
+        guard format.isForPeople else {
+            let text = format.text(ofAll: plan.manifests, as: OutputFormat.title)
             return session.print(text ?? "")
         }
-        session.print(plan.text(styler: session.settings.styler) + plan.remarks)
+        session.print(plan.text(styler: styler) + plan.remarks)
         session.printPreviews(ofPlanned: plan.manifests)
         let jobs = plan.manifests.count
         session.print("\(jobs.counted("job")) to add, \(plan.refusedSummary).\n")
@@ -172,18 +167,14 @@ enum CrontabImport {
     }
 
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
-    private static func printPlan(_ plan: CrontabPlan, _ session: Session) {
-        guard session.settings.format.isForPeople, session.settings.verbosity != .quiet else {
+    private func printPlan(_ plan: CrontabPlan) {
+        guard format.isForPeople, session.settings.verbosity != .quiet else {
             return session.world.printError(plan.refusals)
         }
-        session.print(plan.text(styler: session.settings.styler) + plan.remarks)
+        session.print(plan.text(styler: styler) + plan.remarks)
     }
 
-    private static func confirm(
-        _ overwritten: [String],
-        _ removed: [EarlierImport.Job],
-        _ session: Session
-    ) throws(Failure) {
+    private func confirm(_ overwritten: [String], _ removed: [EarlierImport.Job]) throws(Failure) {
         var effects: [String] = []
         if !overwritten.isEmpty {
             effects.append("Overwrite \(ObjectNoun(.job).titles(overwritten))")

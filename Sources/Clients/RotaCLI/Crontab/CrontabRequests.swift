@@ -6,24 +6,23 @@ internal import Manifests
 internal import Vocabulary
 
 /// The requests of an import.
-enum CrontabRequests {
+struct CrontabRequests: CommandHandler {
     /// The limits for one request; masters accept 10,000 manifests and a few MiB.
     private static let batchCount = 1_000
     private static let batchBytes = 2 << 20
 
+    let session: Session
+
     /// Validates all jobs in a dry run, marks the rejected ones in `plan`, and returns the names of
     /// existing jobs that would change.
-    static func dryRun(
-        _ plan: inout CrontabPlan,
-        _ session: Session
-    ) async throws(Failure) -> [String] {
+    func dryRun(_ plan: inout CrontabPlan) async throws(Failure) -> [String] {
         let query = ApplyQuery { $0.dryRun.isDryRun = true }
         while !plan.jobs.isEmpty {
             var changed: [String] = []
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
-                    let response = try await session.api.change(batch.question(query)).response
+                    let response = try await api.change(batch.question(query)).response
                     changed += response.results.filter { $0.action == .update }.map(\.name)
                 } catch {
                     let found = errors(of: error, in: batch)
@@ -39,7 +38,7 @@ enum CrontabRequests {
     }
 
     /// Returns the first validation error of each manifest, keyed by its index in the plan.
-    private static func errors(of failure: Failure, in batch: Batch) -> [Int: String] {
+    private func errors(of failure: Failure, in batch: Batch) -> [Int: String] {
         var found: [Int: String] = [:]
         for fieldError in failure.errors {
             let steps = fieldError.path.split(separator: "/", maxSplits: 2)
@@ -52,14 +51,11 @@ enum CrontabRequests {
         return found
     }
 
-    static func add(
-        _ plan: CrontabPlan,
-        _ session: Session
-    ) async throws(Failure) {
+    func add(_ plan: CrontabPlan) async throws(Failure) {
         var all = AppliedView()
         var last: Changed<AppliedView>?
         for batch in batches(of: plan.manifests) {
-            let change = try await session.api.change(batch.question(ApplyQuery()))
+            let change = try await api.change(batch.question(ApplyQuery()))
             all.results += change.response.results
             last = change
         }
@@ -82,13 +78,10 @@ enum CrontabRequests {
         session.printNote("  To undo the import: \(plan.undoCommand)")
     }
 
-    static func delete(
-        _ gone: [EarlierImport.Job],
-        _ session: Session
-    ) async throws(Failure) {
+    func delete(_ gone: [EarlierImport.Job]) async throws(Failure) {
         for job in gone {
             let question = Endpoints.deleteJob(job.name)
-            let revision = try await session.api.change(question, ifVersion: job.version).revision
+            let revision = try await api.change(question, ifVersion: job.version).revision
             session.printNote(
                 "job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? "")
             )
@@ -104,12 +97,14 @@ enum CrontabRequests {
         }
     }
 
-    private static func batches(of manifests: [Value]) -> [Batch] {
+    private func batches(of manifests: [Value]) -> [Batch] {
         var batches: [Batch] = []
         var bytes = 0
         for (index, manifest) in manifests.enumerated() {
             let size = Wire.bytes(manifest).count
-            let isFull = (batches.last?.items.count ?? 0) >= batchCount || bytes + size > batchBytes
+            let isFull =
+                (batches.last?.items.count ?? 0) >= Self.batchCount
+                || bytes + size > Self.batchBytes
             if batches.isEmpty || isFull {
                 batches.append(Batch(start: index))
                 bytes = 0

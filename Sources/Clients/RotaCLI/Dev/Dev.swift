@@ -56,7 +56,7 @@ struct Dev: Sendable {
     private let plan: DevPlan
     private let members: DevMembers
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
+    static func run(_ session: Session) async throws(Failure) {
         let contextFile = try DevContextFile(in: session.world)
         defer { withExtendedLifetime(contextFile) {} }
         let signals = StopSignals(withHangUp: true)
@@ -85,7 +85,6 @@ struct Dev: Sendable {
             throw failure
         }
         await dev.stop()
-        return .done
     }
 
     private var cluster: DevCluster { DevCluster(plan: plan, world: session.world) }

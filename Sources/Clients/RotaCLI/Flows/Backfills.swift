@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands under `backfill`.
-enum Backfills {
+struct Backfills: CommandHandler {
     static let id = Noun.backfill.argument("The backfill's id, as shown by backfill list")
     static let job = Noun.job.option("List only this job's backfills")
     static let wait = Option.flag(
@@ -20,45 +20,45 @@ enum Backfills {
     /// The maximum number of scheduled times in human-readable output.
     private static let shownLimit = 100
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+    let session: Session
+
+    func list() async throws(Failure) {
         var query = TriggersQuery()
-        query.job = session.invocation.text(job)
-        query.limit = session.invocation.number(RotaTable.limit).map { min($0, PageLimits.items) }
-        let page = try await session.api.get(Endpoints.backfills(query: query))
+        query.job = given.text(Self.job)
+        query.limit = given.number(RotaTable.limit).map { min($0, PageLimits.items) }
+        let page = try await api.get(Endpoints.backfills(query: query))
         try session.list(
             page.items,
             as: \.title,
             ifEmpty: "There are no backfills.",
-            columns: columns(session.times.relative)
+            columns: columns(times.relative)
         )
         if page.more.hasMore { session.printNote("There are older ones; --limit lists more.") }
+    }
+
+    func show() async throws(Failure) -> ExitCode {
+        let id = given.value(Self.id)
+        guard !given.has(Self.wait) else { return try await follow(id) }
+        print(try await api.get(Endpoints.backfill(id)))
         return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.value(id)
-        guard !session.invocation.has(wait) else { return try await follow(id, session) }
-        print(try await session.api.get(Endpoints.backfill(id)), session)
-        return .done
-    }
-
-    static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.value(id)
-        let before = try await session.api.get(Endpoints.backfill(id))
+    func cancel() async throws(Failure) {
+        let id = given.value(Self.id)
+        let before = try await api.get(Endpoints.backfill(id))
         let waiting = before.content.count(of: .waiting).counted("scheduled time")
         try session.confirm(
             "Cancel \(before.title) of job/\(before.job), with \(waiting) still waiting"
         )
-        let after = try await session.api.change(Endpoints.cancelBackfill(id)).response
+        let after = try await api.change(Endpoints.cancelBackfill(id)).response
         let running = after.content.count(of: .running)
         let rest = running == 0 ? "" : "; still running: \(running.counted("scheduled time"))"
         let outcome = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
         session.report("\(after.title) \(outcome)\(rest)", object: after.value, as: after.title)
-        return .done
     }
 
     /// Polls a backfill until it finishes, then prints it.
-    static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
+    func follow(_ id: String) async throws(Failure) -> ExitCode {
         let deadline = session.deadline()
         var poller = RetryingPoller(session, deadline)
         defer { session.showProgress("") }
@@ -66,19 +66,19 @@ enum Backfills {
             if let status = try await poller.get(Endpoints.backfill(id)) {
                 guard status.state == .running else {
                     session.showProgress("")
-                    print(status, session)
+                    print(status)
                     return status.state == .succeeded ? .done : .runFailed
                 }
                 session.showProgress(status.content.progress)
             }
             try await poller.pause(
-                pollInterval,
+                Self.pollInterval,
                 while: "the backfill continues: rota backfill show \(id)"
             )
         }
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<Status>] {
+    private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<Status>] {
         [
             ListColumn(.fixed("BACKFILL")) { $0.id }, ListColumn(.elastic("JOB")) { $0.job },
             ListColumn(.fixed("STATE").of(Status.State.words)) { $0.state.cell },
@@ -88,23 +88,22 @@ enum Backfills {
         ]
     }
 
-    private static func print(_ status: Encoded<Status>, _ session: Session) {
-        var facts = FactSheet(columns(session.times.withWeekday), of: status.content)
+    private func print(_ status: Encoded<Status>) {
+        var facts = FactSheet(columns(times.withWeekday), of: status.content)
         facts.add("order", status.isSerial ? "one scheduled time after another" : nil)
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
         session.print(status.value, as: status.title, facts: facts)
-        guard session.settings.format.isForPeople, let all = status.items else { return }
-        let items = all.count > shownLimit ? all.filter { $0.state != .succeeded } : all
+        guard format.isForPeople, let all = status.items else { return }
+        let items = all.count > Self.shownLimit ? all.filter { $0.state != .succeeded } : all
         guard !items.isEmpty else { return }
-        let times = session.times
         let columns: [ListColumn<Status.Item>] = [
             ListColumn(.fixed("DUE")) { times.iso($0.scheduledTime) },
             ListColumn(.fixed("STATE")) { $0.state.cell }, ListColumn(.elastic("JOB")) { $0.job },
             ListColumn(.fixed("RUN")) { $0.run?.text },
         ]
         session.print("\n")
-        session.print(TextTable(columns, of: Array(items.prefix(shownLimit))))
-        if all.count > shownLimit {
+        session.print(TextTable(columns, of: Array(items.prefix(Self.shownLimit))))
+        if all.count > Self.shownLimit {
             session.printNote("Not all scheduled times are listed; use -o json to see them all.")
         }
     }

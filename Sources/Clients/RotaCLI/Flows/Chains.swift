@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands that act on a chain of jobs for one scheduled time.
-enum Chains {
+struct Chains: CommandHandler {
     static let scheduledTime = TimeOption(
         "at",
         looking: .back,
@@ -13,42 +13,40 @@ enum Chains {
     )
     static let reason = Option.text("reason", "TEXT", "The reason, which is stored with the run")
 
-    static func graph(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("JOB") ?? ""
-        let query = GraphQuery(at: try session.time(scheduledTime))
-        show(try await session.api.get(Endpoints.graph(name, query: query)), session)
-        return .done
+    let session: Session
+
+    func graph() async throws(Failure) {
+        let name = given.argument("JOB") ?? ""
+        let query = GraphQuery(at: try session.time(Self.scheduledTime))
+        show(try await api.get(Endpoints.graph(name, query: query)))
     }
 
-    static func tree(_ session: Session) async throws(Failure) -> ExitCode {
-        show(try await session.api.get(Endpoints.tree(RunID(session.invocation.run))), session)
-        return .done
+    func tree() async throws(Failure) {
+        show(try await api.get(Endpoints.tree(RunID(given.run))))
     }
 
     /// `run retry --graph`.
-    static func retry(_ session: Session) async throws(Failure) -> ExitCode {
-        let question = Endpoints.retryChain(RunID(session.invocation.run))
-        return try await sendAndReport(question, to: "retry", done: "will be run again", session)
+    func retry() async throws(Failure) -> ExitCode {
+        let question = Endpoints.retryChain(RunID(given.run))
+        return try await sendAndReport(question, to: "retry", done: "will be run again")
     }
 
     /// `run kill --graph`, once it is confirmed.
-    static func kill(_ session: Session) async throws(Failure) -> ExitCode {
-        let question = Endpoints.killChain(RunID(session.invocation.run))
-        return try await sendAndReport(question, to: "kill", done: "kill requested", session)
+    func kill() async throws(Failure) -> ExitCode {
+        let question = Endpoints.killChain(RunID(given.run))
+        return try await sendAndReport(question, to: "kill", done: "kill requested")
     }
 
-    private static func sendAndReport(
+    private func sendAndReport(
         _ question: EndpointRequest<SteeredView>,
         to verb: String,
-        done: String,
-        _ session: Session
+        done: String
     ) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let answer = try await session.api.change(question).response
+        let answer = try await api.change(question).response
         guard !given.flag("wait") else {
             let deadline = session.deadline()
-            let end = try await waitForOutcome(of: RunID(given.run), deadline, session)
-            if case .chain(let tree, _) = end { show(tree, session) }
+            let end = try await waitForOutcome(of: RunID(given.run), deadline)
+            if case .chain(let tree, _) = end { show(tree) }
             return end.wentWell ? .done : .runFailed
         }
         let jobs = answer.jobs
@@ -62,11 +60,10 @@ enum Chains {
     }
 
     /// Waits until `job`, or else the whole chain, has finished for the scheduled time of `run`.
-    static func waitForOutcome(
+    func waitForOutcome(
         of run: RunID,
         only job: String? = nil,
-        _ deadline: Deadline,
-        _ session: Session
+        _ deadline: Deadline
     ) async throws(Failure) -> StartOutcome {
         var poller = RetryingPoller(session, deadline)
         while true {
@@ -106,35 +103,33 @@ enum Chains {
         return .nothingToRun(step: step.value, message: message)
     }
 
-    static func approve(_ session: Session) async throws(Failure) -> ExitCode {
-        try await sendDecision(by: Endpoints.approveRun, done: "approved", session)
+    func approve() async throws(Failure) {
+        try await sendDecision(by: Endpoints.approveRun, done: "approved")
     }
 
-    static func refuse(_ session: Session) async throws(Failure) -> ExitCode {
-        try await sendDecision(by: Endpoints.refuseRun, done: "refused", session)
+    func refuse() async throws(Failure) {
+        try await sendDecision(by: Endpoints.refuseRun, done: "refused")
     }
 
-    private static func sendDecision(
+    private func sendDecision(
         by endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
-        done: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        let id = session.invocation.run
-        let body = ApprovalRequest { $0.reason = session.invocation.text(reason) }
-        let run = try await session.api.change(endpoint(RunID(id), body: body)).response
+        done: String
+    ) async throws(Failure) {
+        let id = given.run
+        let body = ApprovalRequest { $0.reason = given.text(Self.reason) }
+        let run = try await api.change(endpoint(RunID(id), body: body)).response
         session.report("run \(id) is \(done)", object: run.value, as: "run/\(id)")
-        return .done
     }
 
-    static func show(_ graph: Encoded<GraphView>, _ session: Session) {
+    func show(_ graph: Encoded<GraphView>) {
         let picture = GraphRenderer(graph.content)
         let titles = picture.jobs.map { "job/\($0.name)" }
-        switch session.invocation.text(GlobalOption.output) {
+        switch given.text(GlobalOption.output) {
         case "dot": session.print(picture.dot)
         case "svg": session.print(picture.svg)
         default:
-            let text = session.settings.format.text(of: graph.value, as: titles)
-            session.print(text ?? session.times.localized(picture.text))
+            let text = format.text(of: graph.value, as: titles)
+            session.print(text ?? times.localized(picture.text))
         }
     }
 }

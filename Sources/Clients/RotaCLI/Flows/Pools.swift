@@ -25,7 +25,7 @@ extension PoolSpec: CommandCustomizingSpec {
                 Example("rota pool set db description='The warehouse'"),
             ]
         )
-        noun.ownVerbs = [Verb(command, action: set)]
+        noun.ownVerbs = [Verb(command, Action(set))]
     }
 
     private static func usageColumn(
@@ -37,7 +37,7 @@ extension PoolSpec: CommandCustomizingSpec {
         }
     }
 
-    private static func set(_ session: Session) async throws(Failure) -> ExitCode {
+    private static func set(_ session: Session) async throws(Failure) {
         let noun = ObjectNoun(.pool)
         let arguments = session.invocation.values(noun.edits)
         guard arguments.count == 1, let text = arguments.first, !text.contains("=") else {
@@ -56,6 +56,5 @@ extension PoolSpec: CommandCustomizingSpec {
                 try await writer.add(patch, as: pool, session)
             }
         session.report(noun.title(pool), "has the limit \(limit)", change)
-        return .done
     }
 }

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands `run retry --plan` and `run mark`.
-enum Repairs {
+struct Repairs: CommandHandler {
     static let again = Option.flag(
         "again",
         "Rerun even if the run succeeded, along with its downstream jobs"
@@ -23,58 +23,58 @@ enum Repairs {
         "Mark it even if its serial chain has since run for another scheduled time"
     )
 
+    let session: Session
+
     /// Shows what a retry of each of the runs would do.
-    static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
+    func plan(_ ids: [String]) async throws(Failure) -> ExitCode {
         var query = RetryPlanQuery()
-        query.isRerun = session.invocation.has(again)
-        query.includesChain = session.invocation.has(StartCommands.graph)
+        query.isRerun = given.has(Self.again)
+        query.includesChain = given.has(StartCommands.graph)
         var plans: [Encoded<RetryPlanView>] = []
         for id in ids {
-            plans.append(try await session.api.get(Endpoints.planRetry(RunID(id), query: query)))
+            plans.append(try await api.get(Endpoints.planRetry(RunID(id), query: query)))
         }
         let titles = plans.flatMap { $0.jobs + $0.following }.map { "job/\($0)" }
         let value = plans.count == 1 ? plans[0].value : .array(plans.map(\.value))
         session.print(
-            session.settings.format.text(of: value, as: titles)
-                ?? plans.map { render($0.content, session) }.joined(separator: "\n")
+            format.text(of: value, as: titles)
+                ?? plans.map { render($0.content) }.joined(separator: "\n")
         )
         return .done
     }
 
-    private static func render(_ plan: RetryPlanView, _ session: Session) -> String {
+    private func render(_ plan: RetryPlanView) -> String {
         let details = [plan.attempt.map { "attempt \($0)" }, plan.shards?.counted("shard")]
         let first = plan.jobs.isEmpty ? ["nothing"] : plan.jobs + details.compactMap(\.self)
         let facts = FactSheet([
-            "due": session.times.withWeekday(plan.scheduledTime),
+            "due": times.withWeekday(plan.scheduledTime),
             "runs": first.joined(separator: ", "),
             "then": plan.following.joined(separator: ", "),
             "paused": plan.paused.joined(separator: ", "),
         ])
-        return facts.text(styler: session.settings.styler)
+        return facts.text(styler: styler)
     }
 
-    static func mark(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func mark() async throws(Failure) {
         var body = MarkRequest()
-        body.end = OpenEnum(text: given.value(outcome))
+        body.end = OpenEnum(text: given.value(Self.outcome))
         guard body.end?.known != nil else {
             throw .usage(
-                "STATE cannot be \(given.value(outcome).quoted). Expected succeeded or skipped"
+                "STATE cannot be \(given.value(Self.outcome).quoted). Expected succeeded or skipped"
             )
         }
-        body.job = given.text(job)
+        body.job = given.text(Self.job)
         body.reason = given.text(Chains.reason)
-        body.isForced = given.has(force)
-        body.results = try given.assignments(result)
+        body.isForced = given.has(Self.force)
+        body.results = try given.assignments(Self.result)
         let question = Endpoints.markRun(RunID(given.run), body: body)
-        let mark = try await session.api.changeOnce(question).response
-        let scheduledTime = session.times.withWeekday(mark.scheduledTime)
+        let mark = try await api.changeOnce(question).response
+        let scheduledTime = times.withWeekday(mark.scheduledTime)
         session.report(
             "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",
             object: mark.value,
             as: mark.title
         )
-        return .done
     }
 }
 

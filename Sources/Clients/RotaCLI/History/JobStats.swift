@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The command `job stats`.
-enum JobStats {
+struct JobStats: CommandHandler {
     static let days = Option.number(
         "days",
         "N",
@@ -14,15 +14,17 @@ enum JobStats {
         in: 1...Limits.daysOfTotals
     )
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.value(RotaTable.jobName)
-        let query = JobStatsQuery { $0.days = session.invocation.number(days) ?? $0.days }
-        let stats = try await session.api.get(Endpoints.jobStats(name, query: query))
+    let session: Session
+
+    func show() async throws(Failure) {
+        let name = given.value(RotaTable.jobName)
+        let query = JobStatsQuery { $0.days = given.number(Self.days) ?? $0.days }
+        let stats = try await api.get(Endpoints.jobStats(name, query: query))
         var facts = facts(stats.content)
         // The alert recipients are unavailable for a deleted job, and to an app's token.
-        if session.settings.format.isForPeople,
+        if format.isForPeople,
             let audience = await ifAvailable({
-                try await session.api.get(Endpoints.audience(name))
+                try await api.get(Endpoints.audience(name))
             })
         {
             facts.add("if it fails", describe(for: audience.items))
@@ -33,10 +35,9 @@ enum JobStats {
                 "The runs of timers are not counted. See: rota timer list \(name.sanitized)"
             )
         }
-        return .done
     }
 
-    private static func facts(_ stats: JobStatsView) -> FactSheet {
+    private func facts(_ stats: JobStatsView) -> FactSheet {
         let days = stats.days
         func sum(_ number: (TotalsView) -> Int64) -> Int64 { days.map(number).reduce(0, &+) }
         var facts = FactSheet()
@@ -69,7 +70,7 @@ enum JobStats {
     }
 
     /// Returns a sparkline of `values`, followed by their maximum; `nil` if there are no values.
-    private static func sparkline(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
+    private func sparkline(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
         guard let top = values.compactMap(\.self).max() else { return nil }
         let heights = Array("▁▂▃▄▅▆▇█")
         let bars = values.map { value -> Character in
@@ -80,13 +81,13 @@ enum JobStats {
         return String(bars) + "  up to \(text(top))"
     }
 
-    private static func describe(for trend: JobStatsView.Trend) -> String {
+    private func describe(for trend: JobStatsView.Trend) -> String {
         let since = trend.version.map { "since version \($0)" } ?? "in the last week"
         return
             "takes \(trend.percent.magnitude) % \(trend.percent > 0 ? "longer" : "less") \(since)"
     }
 
-    private static func describe(for audience: [AudienceView.Item]) -> String {
+    private func describe(for audience: [AudienceView.Item]) -> String {
         guard !audience.isEmpty else { return "nobody is notified" }
         return audience.map { item in
             var words = [item.channel]

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The command `run diff`.
-enum RunDiffCommand {
+struct RunDiffCommand: CommandHandler {
     static let other = Argument(
         "OTHER",
         "Another run of the same job (default: the previous successful run)",
@@ -13,13 +13,13 @@ enum RunDiffCommand {
         from: Noun.run.source
     )
 
-    static func diff(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.run
-        let query = RunDiffQuery {
-            $0.other = session.invocation.values(other).first.map { RunID($0) }
-        }
-        let diff = try await session.api.get(Endpoints.runDiff(RunID(id), query: query))
-        session.print(diff.value, as: "run/\(id)") { render(diff.content, session) }
+    let session: Session
+
+    func diff() async throws(Failure) {
+        let id = given.run
+        let query = RunDiffQuery { $0.other = given.values(Self.other).first.map { RunID($0) } }
+        let diff = try await api.get(Endpoints.runDiff(RunID(id), query: query))
+        session.print(diff.value, as: "run/\(id)") { render(diff.content) }
         if diff.other == nil {
             session.printNote(
                 "Nothing to compare with: no earlier successful run is stored, or this is a timer "
@@ -32,14 +32,11 @@ enum RunDiffCommand {
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
             session.printNote("Version, node and values are the same, and the log has no new line.")
         }
-        return .done
     }
 
-    private static func render(_ diff: RunDiffView, _ session: Session) -> String {
+    private func render(_ diff: RunDiffView) -> String {
         guard let other = diff.other else { return "" }
-        var facts = FactSheet([
-            "run": session.invocation.run, "against": other.headline(session.times),
-        ])
+        var facts = FactSheet(["run": given.run, "against": other.headline(times)])
         for change in diff.changes {
             let none = change.kind == .version ? "(not kept)" : "(none)"
             let name = change.name.isEmpty ? "" : change.name + ": "
@@ -47,6 +44,6 @@ enum RunDiffCommand {
         }
         for edit in diff.edits { facts.add("edit", edit) }
         let lines = diff.lines.map { "+ \($0.text.sanitized)\n" }.joined()
-        return facts.text(styler: session.settings.styler) + (lines.isEmpty ? "" : "\n" + lines)
+        return facts.text(styler: styler) + (lines.isEmpty ? "" : "\n" + lines)
     }
 }

@@ -6,7 +6,7 @@ internal import Fields
 internal import Vocabulary
 
 /// The command `run search`.
-enum RunSearchCommand {
+struct RunSearchCommand: CommandHandler {
     static let text = Argument("TEXT", "The text to search for")
     static let job = Noun.job.option("Only this job's runs")
     static let terms = Option.text(
@@ -23,23 +23,24 @@ enum RunSearchCommand {
     )
     static let ignoreCase = Option.flag("ignore-case", short: "i", "Ignore case when matching")
 
-    static func search(_ session: Session) async throws(Failure) -> ExitCode {
-        let limit = session.invocation.number(RotaTable.limit) ?? 20
-        let question = Endpoints.searchRuns(query: try query(session))
-        let format = session.settings.format
+    let session: Session
+
+    func search() async throws(Failure) {
+        let limit = given.number(RotaTable.limit) ?? 20
+        let question = Endpoints.searchRuns(query: try query())
         let isOneDocument = format == .json || format == .yaml
         var all = RunSearchView()
         repeat {
             defer { session.showProgress("") }
-            session.showProgress(progressText(of: all, session) + " …")
+            session.showProgress(progressText(of: all) + " …")
             let wanted = PageQuery(
                 limit: min(PageLimits.items, limit - all.items.count),
                 cursor: all.next
             )
-            let page = try await session.api.get(question.adding(wanted)).content
+            let page = try await api.get(question.adding(wanted)).content
             session.showProgress("")
             if format.isForPeople {
-                session.print(page.items.map { lines(of: $0.content, session) }.joined())
+                session.print(page.items.map { lines(of: $0.content) }.joined())
             } else if !isOneDocument, !page.items.isEmpty {
                 session.print(format.text(ofAll: page.items) { $0.run.title } ?? "")
             }
@@ -53,7 +54,7 @@ enum RunSearchCommand {
         } while all.next != nil && all.items.count < limit
         if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
         let rest = all.next == nil ? "" : " For older ones, raise --limit."
-        session.printNote("\(progressText(of: all, session)): found in \(all.items.count).\(rest)")
+        session.printNote("\(progressText(of: all)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {
             session.warn(
                 """
@@ -70,29 +71,26 @@ enum RunSearchCommand {
             )
         }
         if all.items.isEmpty { session.printNote("The runs of timers are not searched.") }
-        return .done
     }
 
-    private static func query(_ session: Session) throws(Failure) -> RunSearchQuery {
-        let given = session.invocation
+    private func query() throws(Failure) -> RunSearchQuery {
         var query = RunSearchQuery()
-        query.text = given.value(text)
-        if given.has(ignoreCase) { query.caseMode = OpenEnum(.any) }
-        query.runs.filter = try RunReading.statesAndTimes(session)
-        query.runs.filter.node = given.text(node).map { NodeName($0) }
-        query.runs.job = given.text(job)
-        query.runs.terms = given.text(terms) ?? ""
+        query.text = given.value(Self.text)
+        if given.has(Self.ignoreCase) { query.caseMode = OpenEnum(.any) }
+        query.runs.filter = try RunReading(session: session).statesAndTimes()
+        query.runs.filter.node = given.text(Self.node).map { NodeName($0) }
+        query.runs.job = given.text(Self.job)
+        query.runs.terms = given.text(Self.terms) ?? ""
         return query
     }
 
-    private static func progressText(of search: RunSearchView, _ session: Session) -> String {
+    private func progressText(of search: RunSearchView) -> String {
         "Searched \(search.searched.counted("run"))"
-            + (search.reached.map { ", back to \(session.times.inFull($0))" } ?? "")
+            + (search.reached.map { ", back to \(times.inFull($0))" } ?? "")
     }
 
-    private static func lines(of item: RunSearchView.Item, _ session: Session) -> String {
-        let styler = session.settings.styler
-        var lines = [styler.apply(.bold, item.run.headline(session.times))]
+    private func lines(of item: RunSearchView.Item) -> String {
+        var lines = [styler.apply(.bold, item.run.headline(times))]
         lines += item.hits.map { "  " + $0.text.sanitized }
         if item.count > item.hits.count {
             lines.append(styler.apply(.dim, "  and \(item.count - item.hits.count) more"))

@@ -7,43 +7,48 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that change jobs.
-enum JobEditing {
+struct JobEditing: CommandHandler {
     private static let noun = ObjectNoun(.job)
 
-    static func add(_ session: Session) async throws(Failure) -> ExitCode {
-        let (name, spec) = try noun.draft(session) { () throws(Failure) in
+    let session: Session
+
+    func add() async throws(Failure) {
+        let (name, spec) = try Self.noun.draft(session) { () throws(Failure) in
             try SpecDocument.make(session)
         }
         let body = ObjectRequest<JobSpec>(name: name, spec: SpecTree(spec))
         let change: Changed<JobView>
         do throws(Failure) {
-            change = try await session.api.change(Endpoints.addJob(body: body))
+            change = try await api.change(Endpoints.addJob(body: body))
         } catch {
             // A token scoped to one app can use only the endpoints that address a job by name.
             guard error.code == .notAllowed else { throw error }
-            change = try await session.api.create(Endpoints.replaceJob(name, body: body))
+            change = try await api.create(Endpoints.replaceJob(name, body: body))
         }
         let schedule = change.response.content.scheduleText(session)
-        session.report(noun.title(name), schedule.isEmpty ? "added" : "added, \(schedule)", change)
+        session.report(
+            Self.noun.title(name),
+            schedule.isEmpty ? "added" : "added, \(schedule)",
+            change
+        )
         // These options are ignored with a file, and reading them would suppress that warning.
-        if !session.invocation.has(noun.file) {
-            warnAboutTimes(of: change.response.content, named: name, session)
+        if !given.has(Self.noun.file) {
+            warnAboutTimes(of: change.response.content, named: name)
         }
         await NodeNotice.warnIfUnknown(spec[JobSpec.name(of: \.selector)], session)
-        return .done
     }
 
-    private static func warnAboutTimes(of job: JobView, named name: String, _ session: Session) {
+    private func warnAboutTimes(of job: JobView, named name: String) {
         let jobZone = job.spec.read().timeZone
-        if let zone = session.invocation.text(GlobalOption.zone), zone != jobZone,
-            scheduleDependsOnZone(session), !session.invocation.has(SpecDocument.zoneOption)
+        if let zone = given.text(GlobalOption.zone), zone != jobZone,
+            scheduleDependsOnZone(), !given.has(SpecDocument.zoneOption)
         {
             let edit = "\(JobSpec.name(of: \.timeZone))=\(zone.sanitized)"
             session.warn(
                 "--zone only sets how times are shown; the job runs in \(jobZone). Use --tz next "
                     + "time. To fix this job: rota job set \(name) \(edit)"
             )
-        } else if jobZone == "UTC", let zone = unusedLocalZone(session) {
+        } else if jobZone == "UTC", let zone = unusedLocalZone() {
             session.printNote(
                 """
                 The job's schedule uses UTC, but this machine uses \(zone); set the job's zone \
@@ -51,7 +56,7 @@ enum JobEditing {
                 """
             )
         }
-        if session.invocation.has(SpecDocument.once.option), job.status.next == nil {
+        if given.has(SpecDocument.once.option), job.status.next == nil {
             session.warn(
                 """
                 That time is in the past, so the job will not start. To run it now: rota job run \
@@ -62,21 +67,20 @@ enum JobEditing {
     }
 
     /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.
-    private static func unusedLocalZone(_ session: Session) -> String? {
-        let given = session.invocation
-        guard !given.has(SpecDocument.zoneOption), scheduleDependsOnZone(session),
+    private func unusedLocalZone() -> String? {
+        guard !given.has(SpecDocument.zoneOption), scheduleDependsOnZone(),
             let zone = MachineZone(of: session.world, session.zones).name
         else { return nil }
         return ["UTC", "Etc/UTC"].contains(zone) ? nil : zone
     }
 
-    private static func scheduleDependsOnZone(_ session: Session) -> Bool {
-        if let text = session.invocation.text(SpecDocument.once.option) {
+    private func scheduleDependsOnZone() -> Bool {
+        if let text = given.text(SpecDocument.once.option) {
             return text.contains("-") && TimeReader.dependsOnZone(text)
                 && SpecDocument.isSchedule("@at \(text)", session)
         }
-        guard let text = session.invocation.text(SpecDocument.scheduleOption) else { return false }
-        return dependsOnZone(schedule: text)
+        guard let text = given.text(SpecDocument.scheduleOption) else { return false }
+        return Self.dependsOnZone(schedule: text)
     }
 
     /// Whether the scheduled times of `text` depend on the job's time zone.
@@ -85,19 +89,19 @@ enum JobEditing {
         return !text.contains("TZ=") && !cron.trimmed.hasPrefix("@every")
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let jobs = try await noun.objects(calledBy: session.invocation.values(noun.names), session)
+    func remove() async throws(Failure) {
+        let jobs = try await Self.noun.objects(calledBy: given.values(Self.noun.names), session)
         let names = jobs.map(\.name)
         let confirmed = Dictionary(uniqueKeysWithValues: jobs.map { ($0.name, $0.object.content) })
         let after = confirmed.mapValues { DeletionOrder.dependencies(by: SpecTree($0.spec)) }
         let dependencies = Set(after.values.joined())
         for (name, job) in jobs where JobSpec(lenient: job.content.spec).timers != nil {
-            try await Timers.warnOfDeleting(name, session)
+            try await Timers(session: session).warnOfDeleting(name)
         }
-        try session.confirm("Delete \(noun.titles(names))")
+        try session.confirm("Delete \(Self.noun.titles(names))")
         // Skip the dry run for jobs with selected dependents: it fails until those are deleted.
         for (name, job) in jobs where jobs.count > 1 && !dependencies.contains(name) {
-            try await noun.dryRunDelete(name, version: job.head.version, session)
+            try await Self.noun.dryRunDelete(name, version: job.head.version, session)
         }
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
@@ -112,14 +116,13 @@ enum JobEditing {
                     version = current.head.version
                 }
             }
-            let change = try await session.api.change(Endpoints.deleteJob(name), ifVersion: version)
-            report.add(noun.title(name), "deleted", change)
-            if names.count == 1, session.settings.format.isForPeople {
+            let change = try await api.change(Endpoints.deleteJob(name), ifVersion: version)
+            report.add(Self.noun.title(name), "deleted", change)
+            if names.count == 1, format.isForPeople {
                 session.printNote(
                     "  To restore it within 7 days: rota job rollback \(name) \(version)"
                 )
             }
         }
-        return .done
     }
 }

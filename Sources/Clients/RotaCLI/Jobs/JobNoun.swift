@@ -13,10 +13,10 @@ extension JobSpec: CommandCustomizingSpec {
         noun.selectors = [.label, .filter]
         noun.writer = JobWriter()
         noun.ownVerbs = [
-            Verb(listCommand, action: JobReading.list),
-            Verb(noun.showCommand, action: JobReading.show),
-            Verb(addCommand(noun), action: JobEditing.add),
-            Verb(noun.removeCommand, action: JobEditing.remove),
+            Verb(listCommand, Action(JobReading.list)),
+            Verb(noun.showCommand, Action(JobReading.show)),
+            Verb(addCommand(noun), Action(JobEditing.add)),
+            Verb(noun.removeCommand, Action(JobEditing.remove)),
         ]
     }
 

@@ -8,7 +8,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that read jobs.
-enum JobReading {
+struct JobReading: CommandHandler {
     static let matching = Option.repeated(
         "match",
         "TEXT",
@@ -21,18 +21,19 @@ enum JobReading {
         "Sort by name, next, last or updated; a leading - reverses, as in -next"
     )
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func list() async throws(Failure) {
         let queries = [JobsQuery()]
-            .varying(\.text, over: given.texts(matching))
+            .varying(\.text, over: given.texts(Self.matching))
             .varying(\.search.filter, over: given.texts(RowFilter.option))
-            .varying(\.search.sort, over: given.texts(order))
-        guard queries.count == 1 || !given.has(order) else {
+            .varying(\.search.sort, over: given.texts(Self.order))
+        guard queries.count == 1 || !given.has(Self.order) else {
             throw .usage("--sort cannot be used with more than one --match")
         }
-        let labels = given.texts(labelled)
+        let labels = given.texts(Self.labelled)
         let limit = given.number(RotaTable.limit) ?? .max
-        var jobs = try await session.api.list(
+        var jobs = try await api.list(
             each: queries.map { Endpoints.jobs(query: $0) },
             by: \.head.name,
             limit: labels.isEmpty ? limit : .max
@@ -49,18 +50,16 @@ enum JobReading {
             Array(jobs.prefix(limit)),
             as: \.title,
             ifEmpty: isAll ? first : "No job matches."
-        ) { table($0, session) }
-        return .done
+        ) { table($0) }
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let job = try await session.object(.job, session.invocation.value(RotaTable.jobName))
-        ObjectNoun.print(job, beginningWith: facts(JobView(lenient: job.value), session), session)
-        return .done
+    func show() async throws(Failure) {
+        let job = try await session.object(.job, given.value(RotaTable.jobName))
+        ObjectNoun.print(job, beginningWith: facts(JobView(lenient: job.value)), session)
     }
 
-    private static func table(_ jobs: [JobView], _ session: Session) -> TextTable {
-        let isWide = session.settings.format == .wide
+    private func table(_ jobs: [JobView]) -> TextTable {
+        let isWide = format == .wide
         var table = TextTable(
             [.elastic("NAME"), .fixed("STATE"), .fixed("NEXT"), .fixed("LAST"), .elastic("WHEN")]
                 + (isWide
@@ -73,8 +72,8 @@ enum JobReading {
             let status = job.status
             var row = [
                 Cell(job.head.name, .bold), job.cell,
-                Cell(session.times.relative(status.next)),
-                Cell(session.times.relative(status.last?.claimed)),
+                Cell(times.relative(status.next)),
+                Cell(times.relative(status.last?.claimed)),
                 Cell(job.scheduleText(session)),
             ]
             if isWide {
@@ -89,9 +88,8 @@ enum JobReading {
         return table
     }
 
-    private static func facts(_ job: JobView, _ session: Session) -> FactSheet {
+    private func facts(_ job: JobView) -> FactSheet {
         let status = job.status
-        let times = session.times
         var facts = FactSheet(["job": job.head.name, "state": job.state])
         if let pause = status.pause {
             let until = pause.until.map { ", until \(times.absolute($0))" } ?? ""

@@ -5,23 +5,22 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands `job history` and `job rollback`.
-enum JobVersions {
-    static func history(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("JOB") ?? ""
+struct JobVersions: CommandHandler {
+    let session: Session
+
+    func history() async throws(Failure) {
+        let name = given.argument("JOB") ?? ""
         var versions: [Encoded<JobVersionView>] = []
         var cursor: String?
         // Request the first page without parameters, because masters of release 0.2.0 reject them.
         repeat {
             let query = PageQuery(limit: nil, cursor: cursor)
-            let page = try await session.api.get(Endpoints.jobVersions(name, query: query))
+            let page = try await api.get(Endpoints.jobVersions(name, query: query))
             versions += page.items
             cursor = page.next == cursor ? nil : page.next
         } while cursor != nil
         let title = { (version: JobVersionView) in "version/\(version.head.version)" }
-        if let text = session.settings.format.text(ofAll: versions, as: title) {
-            session.print(text)
-            return .done
-        }
+        if let text = format.text(ofAll: versions, as: title) { return session.print(text) }
         for version in versions {
             let head = version.head
             let what = version.isDeleted ? "deleted" : "version \(head.version)"
@@ -32,16 +31,14 @@ enum JobVersions {
                 diff: version.diff
             )
         }
-        return .done
     }
 
-    static func rollBack(_ session: Session) async throws(Failure) -> ExitCode {
+    func rollBack() async throws(Failure) {
         let path = VersionPath(
-            job: session.invocation.argument("JOB") ?? "",
-            version: session.invocation.argument("VERSION") ?? ""
+            job: given.argument("JOB") ?? "",
+            version: given.argument("VERSION") ?? ""
         )
-        let change = try await session.api.change(Endpoints.restoreJob(path))
+        let change = try await api.change(Endpoints.restoreJob(path))
         session.report("job/\(path.job)", "rolled back to version \(path.version)", change)
-        return .done
     }
 }

@@ -7,7 +7,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands `job pause` and `job resume`.
-enum PauseCommands {
+struct PauseCommands: CommandHandler {
     static let reason = Option.text(
         "reason",
         "TEXT",
@@ -30,39 +30,34 @@ enum PauseCommands {
     /// The maximum number of interrupted scheduled times that are listed per job.
     private static let shownLimit = 5
 
-    static func pause(_ session: Session) async throws(Failure) -> ExitCode {
+    let session: Session
+
+    func pause() async throws(Failure) {
         var body = PauseRequest()
-        body.reason = session.invocation.text(reason)
-        body.start = try session.start(of: term)
-        body.until = try session.end(of: term, from: body.start)
+        body.reason = given.text(Self.reason)
+        body.start = try session.start(of: Self.term)
+        body.until = try session.end(of: Self.term, from: body.start)
         guard body.start == nil || body.until != nil else {
             throw .usage("A pause with --from needs an end. Give --until or --for")
         }
         let question = { Endpoints.pauseJob($0, body: body) }
-        let jobs = try await changeEach(by: question, session) { status in
+        let jobs = try await changeEach(by: question) { status in
             let held = status.blockedJobs.map { "; this blocks \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
-                let span =
-                    "from \(session.times.absolute(start)) until \(session.times.absolute(end))"
+                let span = "from \(times.absolute(start)) until \(times.absolute(end))"
                 return "will be paused \(span)\(held ?? "")"
             }
-            let end = status.pause?.until.map { " until \(session.times.withWeekday($0))" } ?? ""
+            let end = status.pause?.until.map { " until \(times.withWeekday($0))" } ?? ""
             if let held { return "paused" + end + held }
             guard let pause = status.pause, pause.parts.count > 1 else { return "paused" + end }
             return "is paused: \(pause.reasons)"
         }
-        for job in jobs { warnIfZonesDiffer(of: job, during: body, session) }
-        return .done
+        for job in jobs { warnIfZonesDiffer(of: job, during: body) }
     }
 
     /// Warns if the pause's times were parsed in the user's zone, and the job's UTC offset differs.
-    private static func warnIfZonesDiffer(
-        of job: JobView,
-        during pause: PauseRequest,
-        _ session: Session
-    ) {
-        let given = session.invocation
-        let (zone, own) = (job.spec.read().timeZone, session.times.zone)
+    private func warnIfZonesDiffer(of job: JobView, during pause: PauseRequest) {
+        let (zone, own) = (job.spec.read().timeZone, times.zone)
         guard !given.has(GlobalOption.zone), !given.has(GlobalOption.utc) else { return }
         func differs(_ option: TimeOption?, _ time: Instant?) -> Bool {
             guard let time, let option, let text = given.text(option.option) else { return false }
@@ -70,24 +65,25 @@ enum PauseCommands {
                 && session.zones.offset(at: time, in: zone)
                     != session.zones.offset(at: time, in: own)
         }
-        guard differs(term.start, pause.start) || differs(term.end, pause.until) else { return }
+        guard differs(Self.term.start, pause.start) || differs(Self.term.end, pause.until) else {
+            return
+        }
         let undo =
             "rota job resume \(job.head.name)" + (pause.start == nil ? "" : " --planned")
             + (pause.reason.map { " --reason \($0.shellQuoted)" } ?? "")
         let text =
-            "The times were read in \(own), but \(noun.title(job.head.name)) runs in \(zone). "
+            "The times were read in \(own), but \(Self.noun.title(job.head.name)) runs in \(zone). "
             + "If you meant that zone: \(undo), then pause with --zone \(zone)"
         session.warn(text.sanitized)
     }
 
-    static func resume(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func resume() async throws(Failure) {
         var body = ResumeRequest()
-        body.reason = given.text(onlyReason)
-        body.cancelsPlanned = given.has(planned)
-        let isContinuing = given.has(continuing)
+        body.reason = given.text(Self.onlyReason)
+        body.cancelsPlanned = given.has(Self.planned)
+        let isContinuing = given.has(Self.continuing)
         let question = { Endpoints.resumeJob($0, body: body) }
-        let jobs = try await changeEach(by: question, session) { status in
+        let jobs = try await changeEach(by: question) { status in
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
@@ -96,29 +92,27 @@ enum PauseCommands {
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
         }
         for job in jobs {
-            session.printWarnings(job.status.warnings, about: noun.title(job.head.name))
+            session.printWarnings(job.status.warnings, about: Self.noun.title(job.head.name))
         }
         for job in jobs where !job.status.skippedByPause.isEmpty {
             try await offerToContinue(
                 job.status.skippedByPause,
                 of: job.head.name,
-                isContinuing: isContinuing,
-                session
+                isContinuing: isContinuing
             )
         }
-        return .done
     }
 
     /// Lists the scheduled times whose chain the pause interrupted, and offers to continue them.
-    private static func offerToContinue(
+    private func offerToContinue(
         _ interrupted: [Instant],
         of job: String,
-        isContinuing: Bool,
-        _ session: Session
+        isContinuing: Bool
     ) async throws(Failure) {
         let more =
-            interrupted.count > shownLimit ? ["and \(interrupted.count - shownLimit) more"] : []
-        let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(
+            interrupted.count > Self.shownLimit
+            ? ["and \(interrupted.count - Self.shownLimit) more"] : []
+        let list = (interrupted.prefix(Self.shownLimit).map(times.iso) + more).joined(
             separator: ", "
         )
         let count = interrupted.count.counted("scheduled time")
@@ -131,7 +125,7 @@ enum PauseCommands {
                 && ifSuccessful { try session.confirm("Continue the interrupted chains") } != nil
         guard isWanted else {
             var overtaken = 0
-            for time in interrupted where await adviseIfOvertaken(time, at: job, session) {
+            for time in interrupted where await adviseIfOvertaken(time, at: job) {
                 overtaken += 1
             }
             guard overtaken < interrupted.count else { return }
@@ -144,14 +138,14 @@ enum PauseCommands {
         var done = 0
         for time in interrupted {
             do throws(Failure) {
-                try await continueChain(with: time, from: job, session)
+                try await continueChain(with: time, from: job)
                 done += 1
             } catch  where error.code == .conflict {
                 session.warn(
-                    "The chain for \(session.times.iso(time)) was not continued. \(error.why)"
+                    "The chain for \(times.iso(time)) was not continued. \(error.why)"
                         .sanitized
                 )
-                _ = await adviseIfOvertaken(time, at: job, session)
+                _ = await adviseIfOvertaken(time, at: job)
                 failure = error
             }
         }
@@ -160,13 +154,9 @@ enum PauseCommands {
     }
 
     /// If a serial chain has overtaken `time`, prints how to restart it and returns `true`.
-    private static func adviseIfOvertaken(
-        _ time: Instant,
-        at job: String,
-        _ session: Session
-    ) async -> Bool {
+    private func adviseIfOvertaken(_ time: Instant, at job: String) async -> Bool {
         let graph = await ifAvailable {
-            try await session.api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
+            try await api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
         }
         let steps = graph?.content.items.map(\.content) ?? []
         let first = steps.first { $0.name == job }?.first ?? job
@@ -180,12 +170,12 @@ enum PauseCommands {
         var query = RetryPlanQuery()
         query.includesChain = true
         do throws(Failure) {
-            _ = try await session.api.get(Endpoints.planRetry(run.id, query: query))
+            _ = try await api.get(Endpoints.planRetry(run.id, query: query))
             return false
         } catch {
             guard error.response?["code"]?.string == SteeredView.overtakenCode else { return false }
             session.printNote(
-                "  \(session.times.iso(time)) cannot continue: its serial chain has since run for "
+                "  \(times.iso(time)) cannot continue: its serial chain has since run for "
                     + "another scheduled time. To restart it: rota \(command) --again"
             )
             return true
@@ -193,23 +183,19 @@ enum PauseCommands {
     }
 
     /// Continues the chain for `time`, waiting while a serial chain is busy with another time.
-    private static func continueChain(
-        with time: Instant,
-        from job: String,
-        _ session: Session
-    ) async throws(Failure) {
+    private func continueChain(with time: Instant, from job: String) async throws(Failure) {
         let question = Endpoints.continueChain(job, query: GraphQuery(at: time))
         let deadline = Deadline(nil, session.world.clock)
         var hasPrinted = false
         while true {
             do throws(Failure) {
-                _ = try await session.api.change(question)
+                _ = try await api.change(question)
                 return
             } catch  where error.response?["code"]?.string == SteeredView.busyCode {
                 if !hasPrinted {
                     session.printNote(
                         """
-                        \(session.times.iso(time)) cannot continue until its serial chain is free; \
+                        \(times.iso(time)) cannot continue until its serial chain is free; \
                         waiting
                         """
                     )
@@ -222,18 +208,17 @@ enum PauseCommands {
 
     /// Sends the request `question` for each selected job, and reports each result using
     /// `describe`.
-    private static func changeEach(
+    private func changeEach(
         by question: (String) -> EndpointRequest<JobView>,
-        _ session: Session,
         describe: (JobView.Status) -> String
     ) async throws(Failure) -> [JobView] {
-        let names = try await noun.chosenNames(session)
+        let names = try await Self.noun.chosenNames(session)
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         var jobs: [JobView] = []
         for name in names {
-            let change = try await session.api.change(question(name))
-            report.add(noun.title(name), describe(change.response.status), change)
+            let change = try await api.change(question(name))
+            report.add(Self.noun.title(name), describe(change.response.status), change)
             jobs.append(change.response.content)
         }
         return jobs

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands under `rota window`.
-enum Windows {
+struct Windows: CommandHandler {
     private static let id = Noun.window.argument("The window's id, as shown by window list")
     private static let jobs = Noun.job.argument(
         "A job name; a trailing * matches any suffix",
@@ -49,48 +49,50 @@ enum Windows {
         ),
     ]
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+    let session: Session
+
+    func list() async throws(Failure) {
         try session.list(
-            try await session.api.list(Endpoints.windows()),
+            try await api.list(Endpoints.windows()),
             as: \.title,
             ifEmpty: "No window is planned.",
-            columns: columns(session.times.relative)
+            columns: columns(times.relative)
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let window = try await find(session)
-        var facts = FactSheet(columns(session.times.inFull), of: window.content)
+    func show() async throws(Failure) {
+        let window = try await find()
+        var facts = FactSheet(columns(times.inFull), of: window.content)
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
         facts.add("behind", window.jobsToCatchUp?.joined(separator: ", "))
         facts.add("last error", window.catchUpFailure?.text)
         session.print(window.value, as: window.title, facts: facts)
-        return .done
     }
 
-    static func add(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func add() async throws(Failure) {
         var body = WindowRequest()
-        body.jobs = given.values(jobs)
-        body.from = try session.start(of: term)
-        guard let end = try session.end(of: term, from: body.from) else {
+        body.jobs = given.values(Self.jobs)
+        body.from = try session.start(of: Self.term)
+        guard let end = try session.end(of: Self.term, from: body.from) else {
             throw .usage("A window needs an end. Give --until or --for")
         }
         body.until = end
-        body.reason = given.text(reason) ?? ""
-        body.catchesUp = given.has(catchUp)
-        body.silencesAlerts = given.has(noAlerts)
-        let question = Endpoints.addWindow(query: TrialQuery(isDryRun: given.has(plan)), body: body)
-        let window = try await session.api.change(question).response
+        body.reason = given.text(Self.reason) ?? ""
+        body.catchesUp = given.has(Self.catchUp)
+        body.silencesAlerts = given.has(Self.noAlerts)
+        let question = Endpoints.addWindow(
+            query: TrialQuery(isDryRun: given.has(Self.plan)),
+            body: body
+        )
+        let window = try await api.change(question).response
         let names = window.paused ?? body.jobs
         let times = [window.plan.from ?? end, end].map(session.times.absolute)
         let effect =
             "\(ObjectNoun(.job).titles(names)) from \(times[0]) until \(times[1]); "
             + "\(window.starts.counted("start")) to \(body.catchesUp ? "catch up" : "skip")"
-        if given.has(plan) {
-            let text = session.settings.format.text(of: window.value, as: names.map { "job/\($0)" })
+        if given.has(Self.plan) {
+            let text = format.text(of: window.value, as: names.map { "job/\($0)" })
             session.print(text ?? "The window would pause \(effect.sanitized)\n")
         } else {
             let message = "\(window.title) pauses \(effect)"
@@ -102,19 +104,18 @@ enum Windows {
                 "If a regular run is due during the catch-up, the job's overlap policy applies."
             )
         }
-        return .done
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let window = try await find(session)
+    func remove() async throws(Failure) {
+        let window = try await find()
         let question =
             switch window.state.known {
             case .open, .catchingUp: window.plan.catchesUp ? "End and catch up" : "End"
             case .planned, .over, nil: "Delete"
             }
-        let query = WindowEndQuery { $0.abandonsCatchUp = session.invocation.has(giveUp) }
+        let query = WindowEndQuery { $0.abandonsCatchUp = given.has(Self.giveUp) }
         try session.confirm("\(query.abandonsCatchUp ? "Give up" : question) \(window.title)")
-        let change = try await session.api.change(Endpoints.endWindow(window.id, query: query))
+        let change = try await api.change(Endpoints.endWindow(window.id, query: query))
         let isCatchingUp = change.response.state == .catchingUp
         session.report(
             window.title,
@@ -122,19 +123,18 @@ enum Windows {
             change
         )
         if isCatchingUp { session.printNote("To stop that: rota window rm \(window.id) --give-up") }
-        return .done
     }
 
-    private static func find(_ session: Session) async throws(Failure) -> Encoded<WindowView> {
-        let id = session.invocation.value(id)
-        let windows = try await session.api.list(Endpoints.windows())
+    private func find() async throws(Failure) -> Encoded<WindowView> {
+        let id = given.value(Self.id)
+        let windows = try await api.list(Endpoints.windows())
         guard let window = windows.first(where: { $0.id == id }) else {
             throw Noun.window.missing(id)
         }
         return window
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<WindowView>] {
+    private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<WindowView>] {
         [
             ListColumn(.fixed("WINDOW")) { $0.id },
             ListColumn(.fixed("STATE").of(WindowView.State.allCases.map(\.rawValue))) {

@@ -6,27 +6,28 @@ internal import Synchronization
 internal import Vocabulary
 
 /// The command that shows logs.
-enum LogReading {
+struct LogReading: CommandHandler {
     private static let pageBytes = 1 << 20
     /// The first page is smaller, so that a log of any size starts printing immediately.
     private static let firstPageBytes = 1 << 16
     /// How many lines a search prints at most.
     private static let hitLimit = 1_000
 
-    static func logs(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func logs() async throws(Failure) {
         let id = given.run
-        if session.settings.format == .name {
+        if format == .name {
             session.print("run/\(id)\n")
-            return .done
+            return
         }
-        if let text = given.text("grep") { return try await search(text, in: id, session) }
+        if let text = given.text("grep") { return try await search(text, in: id) }
         let lines = given.number("lines")
-        let writer = LogWriter(session, tailLimit: lines, LogForm(session.settings.format))
+        let writer = LogWriter(session, tailLimit: lines, LogForm(format))
         if let lines {
-            try await tail(of: id, lines, writer, session)
+            try await tail(of: id, lines, writer)
         } else if !given.flag("follow") {
-            try await read(id, from: 0, writer, session)
+            try await read(id, from: 0, writer)
             writer.release()
         }
         if given.flag("follow") {
@@ -35,20 +36,20 @@ enum LogReading {
             try await follower.follow(writer, lines == nil ? .unreached : .reached)
         }
         writer.finish()
-        if given.flag("follow") { try await followSuccessors(of: RunID(id), session) }
-        return .done
+        if given.flag("follow") { try await followSuccessors(of: RunID(id)) }
     }
 
     /// Follows the logs of any later runs that adopted the run's Pod.
-    private static func followSuccessors(of first: RunID, _ session: Session) async throws(Failure)
-    {
-        guard await ifAvailable({ try await session.api.get(Endpoints.run(first)) })?.pod != nil
+    private func followSuccessors(of first: RunID) async throws(Failure) {
+        guard await ifAvailable({ try await api.get(Endpoints.run(first)) })?.pod != nil
         else { return }
         let deadline = Deadline(nil, session.world.clock)
         var id = first
-        while let next = try await StartCommands.waitForEnd(of: id, deadline, session).successor {
+        while let next = try await StartCommands(session: session).waitForEnd(of: id, deadline)
+            .successor
+        {
             id = next
-            let writer = LogWriter(session, tailLimit: nil, LogForm(session.settings.format))
+            let writer = LogWriter(session, tailLimit: nil, LogForm(format))
             try await LogFollower(run: id.text, session: session, deadline: deadline).follow(
                 writer,
                 .reached
@@ -58,17 +59,13 @@ enum LogReading {
     }
 
     /// Prints the lines that have `text` in them.
-    private static func search(
-        _ text: String,
-        in id: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
+    private func search(_ text: String, in id: String) async throws(Failure) {
         guard !text.isEmpty else { throw .usage("--grep needs a string to search for") }
         var query = LogSearchQuery()
         query.text = text
-        query.limit = hitLimit
-        let response = try await session.api.get(Endpoints.searchLog(RunID(id), query: query))
-        let writer = LogWriter(session, tailLimit: nil, LogForm(session.settings.format))
+        query.limit = Self.hitLimit
+        let response = try await api.get(Endpoints.searchLog(RunID(id), query: query))
+        let writer = LogWriter(session, tailLimit: nil, LogForm(format))
         let hits = response.hits
         writer.write(response.content)
         writer.finish()
@@ -77,26 +74,20 @@ enum LogReading {
             session.printNote(summary)
         }
         if count > hits.count, writer.selectedStream != nil {
-            let option = session.invocation.flag("stderr") ? "--stderr" : "--stdout"
+            let option = given.flag("stderr") ? "--stderr" : "--stdout"
             session.printNote(
                 """
                   To see all matches: rota run logs \(id) \(option) | grep -F -e \(text.shellQuoted)
                 """
             )
         }
-        return .done
     }
 
     /// Prints the last `count` lines, reading ever larger suffixes of the log until it has enough.
-    private static func tail(
-        of id: String,
-        _ count: Int,
-        _ writer: LogWriter,
-        _ session: Session
-    ) async throws(Failure) {
-        var size = Int64(firstPageBytes)
+    private func tail(of id: String, _ count: Int, _ writer: LogWriter) async throws(Failure) {
+        var size = Int64(Self.firstPageBytes)
         while true {
-            try await read(id, from: -size, writer, session)
+            try await read(id, from: -size, writer)
             guard writer.bufferedCount < count, size < writer.trailer?.end ?? 0 else { break }
             writer.restart()
             size *= 16
@@ -105,12 +96,7 @@ enum LogReading {
     }
 
     /// Passes the log from `start` onward to `writer`; a negative `start` counts from the end.
-    private static func read(
-        _ id: String,
-        from start: Int64,
-        _ writer: LogWriter,
-        _ session: Session
-    ) async throws(Failure) {
+    private func read(_ id: String, from start: Int64, _ writer: LogWriter) async throws(Failure) {
         func fetch(from offset: Int64, limit: Int) -> Task<Result<[UInt8], Failure>, Never> {
             Task {
                 do throws(Failure) {
@@ -118,17 +104,20 @@ enum LogReading {
                     query.limit = limit
                     let question = Endpoints.log(RunID(id), query: query)
                     let type = writer.acceptsRawChunks ? LogEntry.segmentsType : nil
-                    return .success(try await session.api.bytes(question, preferring: type))
+                    return .success(try await api.bytes(question, preferring: type))
                 } catch { return .failure(error) }
             }
         }
         var offset = start
-        var nextPage = Optional(fetch(from: start, limit: firstPageBytes))
+        var nextPage = Optional(fetch(from: start, limit: Self.firstPageBytes))
         while let page = try await nextPage.take()?.value.map(LogResponse.init).get() {
             // Prefetch the next page while this one is printed.
             if let trailer = page.trailer, trailer.next > offset, trailer.next < trailer.end {
                 offset = trailer.next
-                nextPage = fetch(from: offset, limit: page.isDense ? 4 * pageBytes : pageBytes)
+                nextPage = fetch(
+                    from: offset,
+                    limit: page.isDense ? 4 * Self.pageBytes : Self.pageBytes
+                )
             }
             writer.write(page)
             guard page.trailer != nil else {

@@ -9,12 +9,14 @@ internal import Platform
 internal import Vocabulary
 
 /// The commands `apply` and `diff`.
-enum ManifestCommands {
-    static func apply(_ session: Session) async throws(Failure) -> ExitCode {
-        if session.invocation.flag("check") { return try ManifestCheckReport.run(session) }
-        let isPlan = session.invocation.flag("plan")
+struct ManifestCommands: CommandHandler {
+    let session: Session
+
+    func apply() async throws(Failure) -> ExitCode {
+        if given.flag("check") { return try ManifestCheckReport.run(session) }
+        let isPlan = given.flag("plan")
         do throws(Failure) {
-            return try await apply(try ManifestFiles.read(session), session)
+            return try await apply(try ManifestFiles.read(session))
         } catch {
             throw isPlan ? error.withUsageExitCode : error
         }
@@ -23,16 +25,15 @@ enum ManifestCommands {
     /// Shows what `items` would change, asks for confirmation, and applies them.
     ///
     /// `more` holds extra fields for the machine-readable output.
-    static func apply(
+    func apply(
         _ items: [Value],
-        adding more: [String: Value] = [:],
-        _ session: Session
+        adding more: [String: Value] = [:]
     ) async throws(Failure) -> ExitCode {
-        let query = try ApplyQuery(session.invocation)
-        let plan = try await dryRun(items, pruning: query, session)
-        if session.invocation.flag("plan") { return show(plan, session) }
-        if session.settings.format.isForPeople {
-            session.print(plan.content.text(session.settings.styler))
+        let query = try ApplyQuery(given)
+        let plan = try await dryRun(items, pruning: query)
+        if given.flag("plan") { return show(plan) }
+        if format.isForPeople {
+            session.print(plan.content.text(styler))
         }
         plan.content.printWarnings(session)
         let count = plan.content.changed.count
@@ -47,9 +48,7 @@ enum ManifestCommands {
             let tenant = session.settings.cluster.tenant.map { " to tenant \($0)" } ?? ""
             try session.confirm("Apply \(count.counted("change"))\(tail)\(tenant)")
         }
-        let change = try await session.api.change(
-            Endpoints.apply(query: query, body: ApplyRequest(items))
-        )
+        let change = try await api.change(Endpoints.apply(query: query, body: ApplyRequest(items)))
         let changed = change.response.content.changed
         session.report(
             "\(changed.count) changed",
@@ -61,23 +60,19 @@ enum ManifestCommands {
         return .done
     }
 
-    static func diff(_ session: Session) async throws(Failure) -> ExitCode {
+    func diff() async throws(Failure) -> ExitCode {
         do throws(Failure) {
             let items = try ManifestFiles.read(session)
-            return show(
-                try await dryRun(items, pruning: ApplyQuery(session.invocation), session),
-                session
-            )
+            return show(try await dryRun(items, pruning: ApplyQuery(given)))
         } catch {
             throw error.withUsageExitCode
         }
     }
 
     /// Asks the master what applying `items` would change.
-    static func dryRun(
+    func dryRun(
         _ items: [Value],
-        pruning query: ApplyQuery = ApplyQuery(),
-        _ session: Session
+        pruning query: ApplyQuery = ApplyQuery()
     ) async throws(Failure) -> Encoded<AppliedView> {
         if let refusal = ApplySize.refusal(of: items) { throw refusal }
         try await session.requireSecrets(for: items)
@@ -86,7 +81,7 @@ enum ManifestCommands {
         let plan: Encoded<AppliedView>
         do throws(Failure) {
             let question = Endpoints.apply(query: query, body: ApplyRequest(items))
-            plan = try await session.api.change(question).response
+            plan = try await api.change(question).response
         } catch {
             throw error.naming(items)
         }
@@ -101,12 +96,9 @@ enum ManifestCommands {
     }
 
     /// Prints a plan, and returns exit code 1 if anything would change or 0 otherwise.
-    private static func show(_ plan: Encoded<AppliedView>, _ session: Session) -> ExitCode {
+    private func show(_ plan: Encoded<AppliedView>) -> ExitCode {
         let changed = plan.content.changed
-        session.print(
-            session.settings.format.text(of: plan.value, as: changed)
-                ?? plan.content.text(session.settings.styler)
-        )
+        session.print(format.text(of: plan.value, as: changed) ?? plan.content.text(styler))
         plan.content.printWarnings(session)
         session.printPreviews(in: plan.content)
         return changed.isEmpty ? .done : .failed

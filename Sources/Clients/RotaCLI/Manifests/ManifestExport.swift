@@ -16,7 +16,7 @@ struct ManifestExport {
     /// The tenant's settings, if they are exported.
     private var settings = TenantSpec.blank
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
+    static func run(_ session: Session) async throws(Failure) {
         let named = session.invocation.arguments("KIND")
         var export = Self(session: session, applySet: try session.invocation.applySet())
         for subject in Manifest.Subject.allCases
@@ -42,7 +42,7 @@ struct ManifestExport {
         let written = export.manifests.map(\.encoded)
         if let folder = session.invocation.text("split") {
             try export.write(ApplySize.batches(of: written), into: folder)
-            return .done
+            return
         }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
         session.print(format.text(ofAll: written, as: OutputFormat.title) ?? "")
@@ -54,7 +54,6 @@ struct ManifestExport {
                 """
             )
         }
-        return .done
     }
 
     /// Writes each batch to a file in `folder`, with names that sort in apply order.

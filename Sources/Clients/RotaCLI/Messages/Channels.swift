@@ -21,17 +21,17 @@ extension ChannelSpec: CommandCustomizingSpec {
             options: [RotaTable.recipients, RotaTable.timeout],
             examples: [Example("rota channel test ops")]
         )
-        noun.afterList = { _, session in await Channels.warnOfFailures(session) }
-        noun.afterObject = { await Channels.warnIfUnused($0.head.name, $0.spec, $1) }
+        noun.afterList = { _, session in await Channels(session: session).warnOfFailures() }
+        noun.afterObject = { await Channels(session: $1).warnIfUnused($0.head.name, $0.spec) }
         noun.ownVerbs = [
-            Verb(Channels.addCommand(noun), action: Channels.add),
-            Verb(test, action: MessageCommands.test),
+            Verb(Channels.addCommand(noun), Action(Channels.add)),
+            Verb(test, Action(MessageCommands.test)),
         ]
     }
 }
 
 /// Commands that set up notification channels and the watchdog job.
-enum Channels {
+struct Channels: CommandHandler {
     /// Options that each set the channel field of the same name.
     private static let fieldOptions: [Option] = [
         option(\.type, "TYPE", "The type of channel"),
@@ -45,6 +45,8 @@ enum Channels {
         option(\.sender, "WHO", "The sender of mail, SMS and calls"), RotaTable.recipients,
         RotaTable.language,
     ]
+
+    let session: Session
 
     private static func option(
         _ path: PartialKeyPath<ChannelSpec>,
@@ -72,42 +74,36 @@ enum Channels {
         )
     }
 
-    fileprivate static func add(_ session: Session) async throws(Failure) -> ExitCode {
+    fileprivate func add() async throws(Failure) {
         let noun = ObjectNoun(.channel)
-        let given = session.invocation
         var (name, spec) = try noun.draft(session) { () throws(Failure) in
             Value.null.patched(by: try SpecPatch(of: noun).make(given.values(noun.edits)))
         }
-        for option in fieldOptions where given.has(option) {
+        for option in Self.fieldOptions where given.has(option) {
             let value =
                 option.count == .repeated ? Value.of(given.texts(option)) : .of(given.text(option))
             spec = spec.with([option.name: value])
         }
         var manifests = [Manifest(.object(.channel), name: name, spec: spec)]
         let present = try await session.objectIfAny(.channel, name)
-        let plan = try await ManifestCommands.dryRun(manifests.map(\.encoded), session)
+        let plan = try await ManifestCommands(session: session).dryRun(manifests.map(\.encoded))
         if plan.content.count(of: .update) > 0 { try session.confirm("Replace channel/\(name)") }
-        if let policy = try await firstPolicy(for: ChannelSpec(lenient: spec), name, session) {
+        if let policy = try await firstPolicy(for: ChannelSpec(lenient: spec), name) {
             manifests.append(Manifest(.object(.policy), name: name, spec: policy))
         }
-        func send(basedOn version: Version?) async throws(Failure) -> ExitCode {
+        func send(basedOn version: Version?) async throws(Failure) {
             manifests[0].version = version
-            let code = try await apply(
-                manifests,
-                next: "Try it: rota channel test \(name)",
-                session
-            )
-            if manifests.count == 1 { await warnIfUnused(name, spec, session) }
-            return code
+            try await apply(manifests, next: "Try it: rota channel test \(name)")
+            if manifests.count == 1 { await warnIfUnused(name, spec) }
         }
         if let present { return try await send(basedOn: Version(present.head.version)) }
-        return try await ManifestWriter(kind: .channel).create(name, session, by: send)
+        try await ManifestWriter(kind: .channel).create(name, session, by: send)
     }
 
     /// Warns if no policy uses the channel, and shows how to add one.
-    fileprivate static func warnIfUnused(_ name: String, _ spec: Value, _ session: Session) async {
-        guard session.settings.format.isForPeople,
-            let use = await ifAvailable({ try await session.api.get(Endpoints.channelUse(name)) }),
+    fileprivate func warnIfUnused(_ name: String, _ spec: Value) async {
+        guard format.isForPeople,
+            let use = await ifAvailable({ try await api.get(Endpoints.channelUse(name)) }),
             use.policies.isEmpty
         else { return }
         let offer = PolicySpec.suggested(for: ChannelSpec(lenient: spec), called: name)
@@ -118,7 +114,7 @@ enum Channels {
         let command =
             edits.map { "rota policy add \(name) " + $0.sorted().joined(separator: " ") }
             ?? "rota policy add \(name) channel=\(name) when=failed,lost to=WHO"
-        let next = command.inTenant(session.invocation.text(GlobalOption.tenant))
+        let next = command.inTenant(given.text(GlobalOption.tenant))
         session.printWarnings(
             ["no policy sends alerts to this channel. To add one: \(next)"],
             about: ObjectNoun(.channel).title(name)
@@ -126,10 +122,9 @@ enum Channels {
     }
 
     /// Warns about channels that fail to deliver messages, ignoring errors from the lookup.
-    fileprivate static func warnOfFailures(_ session: Session) async {
-        guard session.settings.format == .table else { return }
-        let incidents =
-            await ifAvailable { try await session.api.list(Endpoints.incidents()) } ?? []
+    fileprivate func warnOfFailures() async {
+        guard format == .table else { return }
+        let incidents = await ifAvailable { try await api.list(Endpoints.incidents()) } ?? []
         for incident in incidents where incident.kind == OpenEnum(.channelTrouble) {
             session.warn(
                 "\(incident.reason.sanitized). Try: rota channel test \(incident.subject.sanitized)"
@@ -138,13 +133,12 @@ enum Channels {
     }
 
     /// Returns an alert policy for a new channel, if the tenant has none and the user confirms.
-    private static func firstPolicy(
+    private func firstPolicy(
         for channel: ChannelSpec,
-        _ name: String,
-        _ session: Session
+        _ name: String
     ) async throws(Failure) -> Value? {
         guard PolicySpec.suggested(for: channel, called: name) != nil else { return nil }
-        guard try await session.api.objects(of: .policy).isEmpty else { return nil }
+        guard try await api.objects(of: .policy).isEmpty else { return nil }
         let offer = "Notify \(name) whenever jobs fail or cannot run"
         guard ifSuccessful({ try session.confirm(offer) }) != nil else { return nil }
         let kinds = try await PolicyOffer.kinds(session)
@@ -155,28 +149,23 @@ enum Channels {
     }
 
     /// Creates a watchdog ping as an ordinary job, so that it stops whenever jobs stop running.
-    static func watchdog(_ session: Session) async throws(Failure) -> ExitCode {
-        let every = DurationText.format(session.invocation.duration("every") ?? .seconds(60))
+    func watchdog() async throws(Failure) {
+        let every = DurationText.format(given.duration("every") ?? .seconds(60))
         let spec: Value = [
             "description": "Tells an outside watcher that jobs still run",
             "schedule": .string("@every \(every)"),
-            "http": ["url": .of(session.invocation.argument("URL"))], "timeout": "20s",
+            "http": ["url": .of(given.argument("URL"))], "timeout": "20s",
             "misfire": "skip",
         ]
-        return try await apply(
+        try await apply(
             [Manifest(.object(.job), name: "rota/watchdog", spec: spec)],
-            next: "See its pings: rota job show rota/watchdog",
-            session
+            next: "See its pings: rota job show rota/watchdog"
         )
     }
 
-    private static func apply(
-        _ manifests: [Manifest],
-        next: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
+    private func apply(_ manifests: [Manifest], next: String) async throws(Failure) {
         let body = ApplyRequest(manifests.map(\.encoded))
-        let change = try await session.api.change(Endpoints.apply(body: body))
+        let change = try await api.change(Endpoints.apply(body: body))
         let titles = manifests.map(\.title)
         session.report(
             titles.joined(separator: " and ") + " saved",
@@ -186,6 +175,5 @@ enum Channels {
         )
         change.response.content.printWarnings(session)
         session.printNote(next)
-        return .done
     }
 }

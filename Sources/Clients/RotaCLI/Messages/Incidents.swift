@@ -7,27 +7,26 @@ internal import Messages
 internal import Vocabulary
 
 /// Commands about incidents.
-enum Incidents {
+struct Incidents: CommandHandler {
     static let incident = Noun.incident.argument(
         "The incident's id, or the name of a job or node for all of its incidents"
     )
     static let start = TimeOption.since("Only incidents that began since this time, such as 2h")
     static let term = PeriodOptions(defaultValue: "1d")
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let since = try session.time(start)
-        let all = try await session.api.list(Endpoints.incidents()).filter {
-            $0.since >= since ?? .epoch
-        }
+    let session: Session
+
+    func list() async throws(Failure) {
+        let since = try session.time(Self.start)
+        let all = try await api.list(Endpoints.incidents()).filter { $0.since >= since ?? .epoch }
         // Machine-readable output and filters need ungrouped incidents.
-        let isGrouped =
-            session.settings.format == .table && !session.invocation.has(RowFilter.option)
+        let isGrouped = format == .table && !given.has(RowFilter.option)
         let ids = Set(isGrouped ? all.map(\.id) : [])
         let others = Dictionary(
             grouping: all.filter { $0.listedAs.map(ids.contains) == true },
             by: \.listedAs
         )
-        var columns = columns(session.times.relative)
+        var columns = columns(times.relative)
         if session.settings.cluster.tenant == "*" {
             columns.insert(ListColumn(.fixed("TENANT")) { $0.tenant }, at: 1)
         }
@@ -44,58 +43,45 @@ enum Incidents {
                 ? "No incident is open." : "No open incident has begun since then.",
             columns: columns
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let word = session.invocation.value(incident)
-        let incidents = try await incidents(calledBy: word, session)
+    func show() async throws(Failure) {
+        let word = given.value(Self.incident)
+        let incidents = try await incidents(calledBy: word)
         guard let first = incidents.first else { throw Noun.incident.missing(word) }
-        let format = session.settings.format
         let document =
             incidents.count == 1
             ? format.text(of: first.value, as: [first.title])
             : format.text(ofAll: incidents, as: \.title)
-        let pages = incidents.map {
-            facts(of: $0.content, session.times).text(styler: session.settings.styler)
-        }
+        let pages = incidents.map { facts(of: $0.content, times).text(styler: styler) }
         session.print(document ?? pages.joined(separator: "\n"))
-        return .done
     }
 
-    static func acknowledge(_ session: Session) async throws(Failure) -> ExitCode {
-        let body = try Silences.request(for: term, session)
-        let word = session.invocation.value(incident)
-        let open = try await incidents(calledBy: word, session)
+    func acknowledge() async throws(Failure) {
+        let body = try Silences(session: session).request(for: Self.term)
+        let word = given.value(Self.incident)
+        let open = try await incidents(calledBy: word)
         // A resolved incident whose resolution is still to be sent is not listed, so try the id.
         let wanted =
             open.isEmpty ? [(id: word, about: "")] : open.map { ($0.id, " of \($0.subject)") }
         var report = ChangeReport(of: wanted.count, session)
         defer { report.finish() }
         for (id, about) in wanted {
-            let silence = try await session.api.change(Endpoints.acknowledge(id, body: body))
-                .response
-            let end = session.times.inFull(silence.until)
+            let silence = try await api.change(Endpoints.acknowledge(id, body: body)).response
+            let end = times.inFull(silence.until)
             report.add(
                 "incident/\(id)\(about) is acknowledged until \(end)",
                 object: silence.value,
                 as: silence.title
             )
         }
-        return .done
     }
 
-    private static func incidents(
-        calledBy word: String,
-        _ session: Session
-    ) async throws(Failure) -> [Encoded<IncidentView>] {
-        try await session.api.list(Endpoints.incidents()).filter {
-            [$0.id, $0.subject].contains(word)
-        }
+    private func incidents(calledBy word: String) async throws(Failure) -> [Encoded<IncidentView>] {
+        try await api.list(Endpoints.incidents()).filter { [$0.id, $0.subject].contains(word) }
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<IncidentView>]
-    {
+    private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<IncidentView>] {
         [
             ListColumn(.fixed("INCIDENT")) { $0.id },
             ListColumn(.fixed("KIND").of(Incident.Kind.allCases.map(\.word))) { incident in
@@ -108,7 +94,7 @@ enum Incidents {
         ]
     }
 
-    private static func facts(of incident: IncidentView, _ times: TimeText) -> FactSheet {
+    private func facts(of incident: IncidentView, _ times: TimeText) -> FactSheet {
         var facts = FactSheet(columns(times.inFull), of: incident)
         facts.add("silenced until", (incident.silence?.until).map(times.inFull))
         facts.add("unstable", incident.isUnstable ? "it keeps resolving and reopening" : nil)

@@ -7,7 +7,7 @@ internal import Messages
 internal import Vocabulary
 
 /// Commands about single messages.
-enum MessageCommands {
+struct MessageCommands: CommandHandler {
     static let channel = Argument(
         "CHANNEL",
         "The channel to send through",
@@ -33,40 +33,37 @@ enum MessageCommands {
     static let id = Noun.message.argument("The message's id")
     static let start = TimeOption.since("Only messages created since this time, such as 2h")
 
-    static func send(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func send() async throws(Failure) -> ExitCode {
         let body = MessageRequest(
-            channel: given.value(channel),
+            channel: given.value(Self.channel),
             to: given.texts(RotaTable.recipients),
-            title: given.text(title) ?? "",
-            text: given.value(messageText)
+            title: given.text(Self.title) ?? "",
+            text: given.value(Self.messageText)
         )
-        let sending = try await session.api.change(
+        let sending = try await api.change(
             Endpoints.sendMessage(body: body),
-            key: given.text(key) ?? session.world.clock.uniqueKey()
+            key: given.text(Self.key) ?? session.world.clock.uniqueKey()
         )
-        return try await report(sending.response.items, isWaiting: given.has(wait), session)
+        return try await report(sending.response.items, isWaiting: given.has(Self.wait))
     }
 
-    static func resend(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let sending = try await session.api.changeOnce(Endpoints.resendMessage(given.value(id)))
-        return try await report(sending.response.items, isWaiting: given.has(wait), session)
+    func resend() async throws(Failure) -> ExitCode {
+        let sending = try await api.changeOnce(Endpoints.resendMessage(given.value(Self.id)))
+        return try await report(sending.response.items, isWaiting: given.has(Self.wait))
     }
 
-    static func test(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("NAME") ?? ""
-        let body = ChannelTestRequest {
-            $0.recipients = session.invocation.texts(RotaTable.recipients)
-        }
-        let sending = try await session.api.change(Endpoints.testChannel(name, body: body))
-        return try await report(sending.response.items, isWaiting: true, session)
+    func test() async throws(Failure) -> ExitCode {
+        let name = given.argument("NAME") ?? ""
+        let body = ChannelTestRequest { $0.recipients = given.texts(RotaTable.recipients) }
+        let sending = try await api.change(Endpoints.testChannel(name, body: body))
+        return try await report(sending.response.items, isWaiting: true)
     }
 
-    private static func report(
+    private func report(
         _ sent: [Encoded<MessageView>],
-        isWaiting: Bool,
-        _ session: Session
+        isWaiting: Bool
     ) async throws(Failure) -> ExitCode {
         var poller = RetryingPoller(session, session.deadline(default: .seconds(90)))
         var messages = sent
@@ -81,22 +78,21 @@ enum MessageCommands {
             }
         }
         session.print(
-            session.settings.format.text(ofAll: messages) { "message/\($0.id)" }
-                ?? messages.map { text(of: $0.content, session) }.joined()
+            format.text(ofAll: messages) { "message/\($0.id)" }
+                ?? messages.map { text(of: $0.content) }.joined()
         )
         return !isWaiting || messages.allSatisfy { $0.state == .sent } ? .done : .failed
     }
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func list() async throws(Failure) {
         var query = MessagesQuery()
-        query.channel = given.text(channelFilter)
-        query.job = given.text(jobFilter)
-        query.state = given.text(stateFilter).map(OpenEnum.init(text:))
-        query.searchText = given.text(search) ?? ""
-        let since = try session.time(start) ?? .epoch
-        let table = { TextTable(columns(session.times), of: $0) }
-        let messages = try await session.api.list(
+        query.channel = given.text(Self.channelFilter)
+        query.job = given.text(Self.jobFilter)
+        query.state = given.text(Self.stateFilter).map(OpenEnum.init(text:))
+        query.searchText = given.text(Self.search) ?? ""
+        let since = try session.time(Self.start) ?? .epoch
+        let table = { TextTable(columns(times), of: $0) }
+        let messages = try await api.list(
             Endpoints.messages(query: query),
             limit: given.number(RotaTable.limit) ?? 50,
             keeping: session.filter(over: table),
@@ -113,10 +109,9 @@ enum MessageCommands {
             ifEmpty: "There are no such messages.",
             table: table
         )
-        return .done
     }
 
-    private static func columns(_ times: TimeText) -> [ListColumn<MessageView>] {
+    private func columns(_ times: TimeText) -> [ListColumn<MessageView>] {
         [
             ListColumn(.fixed("WHEN")) { times.relative($0.created) },
             ListColumn(.fixed("MESSAGE")) { $0.id },
@@ -126,21 +121,20 @@ enum MessageCommands {
         ]
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.value(Self.id)
-        let message = try await session.api.get(Endpoints.message(id))
-        session.print(message.value, as: "message/\(id)") { text(of: message.content, session) }
-        return .done
+    func show() async throws(Failure) {
+        let id = given.value(Self.id)
+        let message = try await api.get(Endpoints.message(id))
+        session.print(message.value, as: "message/\(id)") { text(of: message.content) }
     }
 
-    private static func text(of message: MessageView, _ session: Session) -> String {
+    private func text(of message: MessageView) -> String {
         let route = [message.channel, message.recipient, message.source].filter { !$0.isEmpty }
         let heading = ["message/\(message.id) is \(message.state.text)"] + route
         var text = heading.joined(separator: " · ").lines(prefixedBy: "")
         text += message.document.title.lines(prefixedBy: "  ")
         text += message.document.text.lines(prefixedBy: "  ")
         for attempt in message.attempts {
-            let time = session.times.inFull(attempt.began)
+            let time = times.inFull(attempt.began)
             text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(prefixedBy: "")
             text +=
                 attempt.request.lines(prefixedBy: "> ") + attempt.response.lines(prefixedBy: "< ")

@@ -22,10 +22,10 @@ extension PolicySpec: CommandCustomizingSpec {
             examples: [Example("rota policy simulate --since 7d")]
         )
         noun.afterList = { PolicyOffer.suggestUpdate(among: $0, $1) }
-        noun.ownVerbs = [Verb(command, action: simulate)]
+        noun.ownVerbs = [Verb(command, Action(simulate))]
     }
 
-    private static func simulate(_ session: Session) async throws(Failure) -> ExitCode {
+    private static func simulate(_ session: Session) async throws(Failure) {
         let since = try session.time(start)
         let query = SimulationQuery { $0.age = since?.duration(to: session.times.now) }
         let simulation = try await session.api.get(Endpoints.simulatePolicies(query: query))
@@ -46,6 +46,5 @@ extension PolicySpec: CommandCustomizingSpec {
             let jobs = simulation.uncoveredCount.counted("job")
             session.printNote("Nobody is notified of the failures of \(jobs): \(names)")
         }
-        return .done
     }
 }

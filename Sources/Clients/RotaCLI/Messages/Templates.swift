@@ -18,10 +18,10 @@ extension TemplateSpec: CommandCustomizingSpec {
             options: [RotaTable.language],
             examples: [Example("rota template preview alert 01JD8ZQ4V0000000000000000A")]
         )
-        noun.ownVerbs = [Verb(command, action: preview)]
+        noun.ownVerbs = [Verb(command, Action(preview))]
     }
 
-    private static func preview(_ session: Session) async throws(Failure) -> ExitCode {
+    private static func preview(_ session: Session) async throws(Failure) {
         let given = session.invocation
         let name = given.value(ObjectNoun(.template).name)
         var query = FillingQuery()
@@ -29,6 +29,5 @@ extension TemplateSpec: CommandCustomizingSpec {
         query.language = given.text(RotaTable.language) ?? MessageLanguage.english.rawValue
         let filled = try await session.api.get(Endpoints.previewTemplate(name, query: query))
         session.print(filled.value, as: "template/\(name)") { filled.text.lines(prefixedBy: "") }
-        return .done
     }
 }

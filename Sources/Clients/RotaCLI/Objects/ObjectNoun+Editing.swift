@@ -7,12 +7,11 @@ internal import Platform
 internal import Vocabulary
 
 extension ObjectNoun {
-    func add(_ session: Session) async throws(Failure) -> ExitCode {
+    func add(_ session: Session) async throws(Failure) {
         let new = try draft(session) { () throws(Failure) in try specOfEdits(session) }
         try await requireUnused(new.name, suggesting: .edit, session)
         let change = try await ManifestWriter(kind: kind).add(new.spec, as: new.name, session)
         session.report(title(new.name), "added", change)
-        return .done
     }
 
     /// Throws if the object `name` exists, and suggests changing it with `verb`.
@@ -71,7 +70,7 @@ extension ObjectNoun {
         }
     }
 
-    func edit(_ session: Session) async throws(Failure) -> ExitCode {
+    func edit(_ session: Session) async throws(Failure) {
         let name = session.invocation.value(name)
         let object = try await session.object(kind, name)
         var draft =
@@ -87,7 +86,7 @@ extension ObjectNoun {
             session.printNote("\(title(name)) is unchanged")
             draft.remove()
             session.print(object.value, as: title(name)) { "" }
-            return .done
+            return
         }
         try draft.checkResolved()
         do throws(Failure) {
@@ -104,10 +103,9 @@ extension ObjectNoun {
                 requestID: error.requestID
             )
         }
-        return .done
     }
 
-    func set(_ session: Session) async throws(Failure) -> ExitCode {
+    func set(_ session: Session) async throws(Failure) {
         let arguments = session.invocation.values(name) + session.invocation.values(edits)
         // No name has an equals sign. If no word has one, all but the first were meant as edits.
         let firstEdit = arguments.firstIndex { $0.contains("=") } ?? 1
@@ -137,10 +135,9 @@ extension ObjectNoun {
             session.printWarnings(in: change.response.value, about: title(name))
             if kind == .job { session.warnOfDisplayZone(in: own, of: object.spec, named: name) }
         }
-        return .done
     }
 
-    func remove(_ session: Session) async throws(Failure) -> ExitCode {
+    func remove(_ session: Session) async throws(Failure) {
         let objects = try await objects(calledBy: session.invocation.values(names), session)
         try session.confirm("Delete \(titles(objects.map(\.name)))")
         // Do a dry run first, so that nothing is deleted if any object is in use.
@@ -154,7 +151,6 @@ extension ObjectNoun {
             let change = try await session.api.change(deletion, ifVersion: object.head.version)
             report.add(title(name), "deleted", change)
         }
-        return .done
     }
 
     /// Does a dry run of deleting the object, and throws if the deletion would fail.

@@ -51,12 +51,12 @@ extension ObjectNoun {
     /// The common `verb` for this kind.
     func verb(_ verb: CommonVerb) -> Verb {
         switch verb {
-        case .list: Verb(.list(word, "List \(kind.plural)"), action: list)
-        case .show: Verb(showCommand, action: show)
-        case .add: Verb(addCommand, action: add)
-        case .edit: Verb(editCommand, action: edit)
-        case .set: Verb(setCommand, action: set)
-        case .remove: Verb(removeCommand, action: remove)
+        case .list: Verb(.list(word, "List \(kind.plural)"), Action(list))
+        case .show: Verb(showCommand, Action(show))
+        case .add: Verb(addCommand, Action(add))
+        case .edit: Verb(editCommand, Action(edit))
+        case .set: Verb(setCommand, Action(set))
+        case .remove: Verb(removeCommand, Action(remove))
         }
     }
 

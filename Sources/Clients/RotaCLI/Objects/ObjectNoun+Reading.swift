@@ -12,7 +12,7 @@ extension ObjectNoun {
         ObjectDocument.readOnlyFields + Manifest.Key.allCases.map(\.rawValue)
     )
 
-    func list(_ session: Session) async throws(Failure) -> ExitCode {
+    func list(_ session: Session) async throws(Failure) {
         let columns = [ListColumn(.elastic("NAME")) { Cell($0.head.name, .bold) }] + columns
         let isFiltered = session.invocation.has(RowFilter.option)
         let limit = isFiltered ? nil : session.invocation.number(RotaTable.limit)
@@ -30,10 +30,9 @@ extension ObjectNoun {
             await afterObject(object, session)
         }
         await afterList(all, session)
-        return .done
     }
 
-    func show(_ session: Session) async throws(Failure) -> ExitCode {
+    func show(_ session: Session) async throws(Failure) {
         let object = try await session.object(kind, session.invocation.value(name))
         var facts = FactSheet([word: object.head.name])
         let status = object.value[AnyObjectView.name(of: \.status)]?.object ?? [:]
@@ -43,7 +42,6 @@ extension ObjectNoun {
         Self.print(object, beginningWith: facts, session)
         warnOfMissingSecrets(in: object, session)
         await afterObject(object, session)
-        return .done
     }
 
     /// Prints an object's details: the kind-specific `facts`, the common ones, and the spec.

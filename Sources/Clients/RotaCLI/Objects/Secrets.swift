@@ -20,7 +20,7 @@ extension SecretSpec: CommandCustomizingSpec {
         noun.missingSecretWarning = { name, _ in
             "it has no value in this cluster; run rota secret set \(name)"
         }
-        noun.ownVerbs = [Verb(addCommand(noun), action: add), Verb(setCommand(noun), action: set)]
+        noun.ownVerbs = [Verb(addCommand(noun), Action(add)), Verb(setCommand(noun), Action(set))]
     }
 
     private static func addCommand(_ noun: ObjectNoun) -> Command {
@@ -52,7 +52,7 @@ extension SecretSpec: CommandCustomizingSpec {
         )
     }
 
-    private static func add(_ session: Session) async throws(Failure) -> ExitCode {
+    private static func add(_ session: Session) async throws(Failure) {
         let noun = ObjectNoun(.secret)
         let edits = try edits(of: noun, session)
         guard !session.invocation.has(noun.file) else { return try await noun.add(session) }
@@ -60,15 +60,14 @@ extension SecretSpec: CommandCustomizingSpec {
             Value.null.patched(by: try SpecPatch(of: noun).make(edits))
         }
         try await noun.requireUnused(new.name, suggesting: .set, session)
-        return try await store(new.spec, as: new.name, replacing: nil, session)
+        try await store(new.spec, as: new.name, replacing: nil, session)
     }
 
-    private static func set(_ session: Session) async throws(Failure) -> ExitCode {
+    private static func set(_ session: Session) async throws(Failure) {
         let noun = ObjectNoun(.secret)
         guard try edits(of: noun, session).isEmpty else {
             let name = session.invocation.value(noun.name)
-            let code: ExitCode
-            do throws(Failure) { code = try await noun.set(session) } catch {
+            do throws(Failure) { try await noun.set(session) } catch {
                 throw error.code == .notFound
                     ? error.withHint("rota secret add \(name.sanitized)") : error
             }
@@ -78,7 +77,7 @@ extension SecretSpec: CommandCustomizingSpec {
                     "The value was not changed; to read it from standard input, give only the name."
                 )
             }
-            return code
+            return
         }
         let name = session.invocation.value(noun.name)
         guard ObjectKey.isValid(name: name) else {
@@ -89,7 +88,7 @@ extension SecretSpec: CommandCustomizingSpec {
             )
         }
         let present = try await session.objectIfAny(.secret, name)
-        return try await store(present?.spec ?? [:], as: name, replacing: present, session)
+        try await store(present?.spec ?? [:], as: name, replacing: present, session)
     }
 
     /// Returns the arguments after the name, rejecting any possible secret without echoing it.
@@ -113,7 +112,7 @@ extension SecretSpec: CommandCustomizingSpec {
         as secret: String,
         replacing present: ObjectNoun.Object?,
         _ session: Session
-    ) async throws(Failure) -> ExitCode {
+    ) async throws(Failure) {
         let value = try value(for: secret, session)
         let change = try await ManifestWriter(kind: .secret).save(
             spec.with([name(of: \.value): .string(value)]),
@@ -123,7 +122,6 @@ extension SecretSpec: CommandCustomizingSpec {
         )
         let done = present == nil ? "added; refer to it as secret:\(secret)" : "set"
         session.report(ObjectNoun(.secret).title(secret), done, change)
-        return .done
     }
 
     private static func value(for secret: String, _ session: Session) throws(Failure) -> String {

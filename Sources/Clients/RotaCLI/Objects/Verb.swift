@@ -4,12 +4,10 @@ internal import CommandTable
 
 /// A command table entry and the action that implements it.
 struct Verb: Sendable {
-    typealias Action = @Sendable (Session) async throws(Failure) -> ExitCode
-
     let command: Command
     let action: Action
 
-    init(_ command: Command, action: @escaping Action) {
+    init(_ command: Command, _ action: Action) {
         self.command = command
         self.action = action
     }

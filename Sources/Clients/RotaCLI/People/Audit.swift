@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The command `audit list`.
-enum Audit {
+struct Audit: CommandHandler {
     static let start = TimeOption.since("List all entries since this time, such as 2h")
     static let follow = Option.flag("follow", short: "f", "Keep printing new entries")
     static let actors = Option.repeated("by", "NAME", "Only actions by this user or token")
@@ -20,48 +20,48 @@ enum Audit {
         "Only actions on this job, user or other object"
     )
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let since = try session.time(start)
+    let session: Session
+
+    func list() async throws(Failure) {
+        let since = try session.time(Self.start)
         var query = AuditQuery()
-        query.actors = given.texts(actors)
-        query.actions = given.texts(actions)
-        query.subjects = given.texts(subjects)
+        query.actors = given.texts(Self.actors)
+        query.actions = given.texts(Self.actions)
+        query.subjects = given.texts(Self.subjects)
         query.from = since
-        var head = try await newest(session)
-        var entries = try await session.api.list(
+        var head = try await newest()
+        var entries = try await api.list(
             Endpoints.audit(query: query),
             limit: given.number(RotaTable.limit) ?? (since == nil ? 50 : .max)
         )
-        print(entries, session)
-        if entries.isEmpty, session.settings.format.isForPeople {
+        print(entries)
+        if entries.isEmpty, format.isForPeople {
             session.printNote("No entry matches.")
         }
-        while given.has(follow), !Task.isCancelled {
+        while given.has(Self.follow), !Task.isCancelled {
             query.after = Int(max(head, entries.first?.id ?? 0))
             await session.world.clock.wait(.seconds(1))
             do throws(Failure) {
-                let newest = try await newest(session)
-                entries = try await session.api.list(Endpoints.audit(query: query))
+                let newest = try await newest()
+                entries = try await api.list(Endpoints.audit(query: query))
                 head = newest
-                print(entries, session)
+                print(entries)
             } catch {
                 guard error.code == .unreachable else { throw error }
             }
         }
-        return .done
     }
 
     /// When following, returns the newest entry's id; a later query covers all entries up to it.
-    private static func newest(_ session: Session) async throws(Failure) -> Int64 {
-        guard session.invocation.has(follow) else { return 0 }
+    private func newest() async throws(Failure) -> Int64 {
+        guard given.has(Self.follow) else { return 0 }
         let query = AuditQuery { $0.page.limit = 1 }
-        return try await session.api.get(Endpoints.audit(query: query)).more.head
+        return try await api.get(Endpoints.audit(query: query)).more.head
     }
 
     /// Prints the entries oldest first, like a log.
-    private static func print(_ entries: [Encoded<AuditEntryView>], _ session: Session) {
-        let isLines = session.settings.format == .json && session.invocation.has(follow)
+    private func print(_ entries: [Encoded<AuditEntryView>]) {
+        let isLines = session.settings.format == .json && given.has(Self.follow)
         let format = isLines ? .jsonl : session.settings.format
         if let text = format.text(ofAll: entries.reversed(), as: { "audit/\($0.id)" }) {
             return session.print(text)

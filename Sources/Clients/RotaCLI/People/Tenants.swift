@@ -7,43 +7,43 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands about tenants.
-enum Tenants {
+struct Tenants: CommandHandler {
     private static let quotas = Quota.allCases.map(\.rawValue)
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let tenants = try await session.api.list(Endpoints.tenants())
+    let session: Session
+
+    func list() async throws(Failure) {
+        let tenants = try await api.list(Endpoints.tenants())
         try session.list(
             tenants,
             as: \.title,
             ifEmpty: "You belong to no tenant.",
             columns: columns(for: tenants)
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        var name = session.invocation.argument("TENANT")
-        if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
-        let tenant = try await session.api.get(Endpoints.tenant(name ?? ""))
+    func show() async throws(Failure) {
+        var name = given.argument("TENANT")
+        if name == nil { name = try await api.get(Endpoints.whoami()).tenant }
+        let tenant = try await api.get(Endpoints.tenant(name ?? ""))
         if !session.printDocument(tenant.value, as: [tenant.title]) {
             session.print(TextTable(columns(for: [tenant]), of: [tenant.content]))
             if let defaults = tenant.defaults, defaults != [:] {
                 session.print("\n" + Wire.yaml([TenantSpec.name(of: \.defaults): defaults]))
             }
         }
-        return .done
     }
 
-    static func set(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("TENANT") ?? ""
-        let edits = session.invocation.arguments("KEY=VALUE")
+    func set() async throws(Failure) {
+        let name = given.argument("TENANT") ?? ""
+        let edits = given.arguments("KEY=VALUE")
         var fields = try SpecPatch.ofTenants.make(edits).object ?? [:]
         if let zone = fields.removeValue(forKey: "zone") {
             fields[JobSpec.name(of: \.timeZone)] = zone
         }
         // Treat a typo such as `runing` as a quota, so that the error refers to quotas.
         let limits = fields.filter {
-            quotas.contains($0.key) || $0.key.nearest(among: quotas) != nil
+            Self.quotas.contains($0.key) || $0.key.nearest(among: Self.quotas) != nil
         }
         var spec: [String: Value] = ["quotas": .object(limits)]
         spec["description"] = fields.removeValue(forKey: "description")
@@ -51,30 +51,28 @@ enum Tenants {
         if fields.contains(where: {
             SpecPatch.ofTenants.shortForm(of: $0) != nil && $1.object != nil
         }) {
-            if let present = try await ifFound({ try await session.api.get(Endpoints.tenant(name)) }
+            if let present = try await ifFound({ try await api.get(Endpoints.tenant(name)) }
             ) {
                 defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present.defaults)
             }
         }
         spec["defaults"] = defaults
         let body = TenantPatchRequest { $0.spec = SpecTree(.object(spec)) }
-        let tenant = try await session.api.change(Endpoints.patchTenant(name, body: body)).response
+        let tenant = try await api.change(Endpoints.patchTenant(name, body: body)).response
         let title = "tenant/\(name)"
         session.report("\(title) set", object: tenant.value, as: title)
-        return .done
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("TENANT") ?? ""
+    func remove() async throws(Failure) {
+        let name = given.argument("TENANT") ?? ""
         try await session.requireExisting(.tenant, called: name)
         try await session.delete(
             "tenant/\(name)",
-            with: "its \(plurals(of: .tenantSupporting)), messages and runs",
+            with: "its \(Self.plurals(of: .tenantSupporting)), messages and runs",
             by: Endpoints.removeTenant(name),
             // Use the long timeout, because the tenant may have many messages to delete.
             at: session.longTimeoutAPI
         )
-        return .done
     }
 
     /// The kinds of object that have one of these `owners`, as in `jobs, calendars`.
@@ -84,7 +82,7 @@ enum Tenants {
         )
     }
 
-    private static func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
+    private func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
         let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
         // Always show the quotas in `Quota.legacyQuotas`, and the others only if a tenant sets
         // them.

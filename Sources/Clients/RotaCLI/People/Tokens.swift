@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands about tokens.
-enum Tokens {
+struct Tokens: CommandHandler {
     static let name = Argument(
         "NAME",
         "A name that says who or what uses the token",
@@ -36,27 +36,27 @@ enum Tokens {
         from: Noun.token.source
     )
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+    let session: Session
+
+    func list() async throws(Failure) {
         try session.list(
-            try await session.api.list(Endpoints.tokens()),
+            try await api.list(Endpoints.tokens()),
             as: \.title,
             ifEmpty: "There are no tokens.",
-            columns: columns(session.times.relative)
+            columns: columns(times.relative)
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.value(id)
-        let tokens = try await session.api.list(Endpoints.tokens())
+    func show() async throws(Failure) {
+        let id = given.value(Self.id)
+        let tokens = try await api.list(Endpoints.tokens())
         guard let token = tokens.first(where: { $0.id == id }) else { throw Noun.token.missing(id) }
-        var facts = FactSheet(columns(session.times.inFull), of: token.content)
-        facts.add("created", "\(session.times.inFull(token.created)) by \(token.author)")
+        var facts = FactSheet(columns(times.inFull), of: token.content)
+        facts.add("created", "\(times.inFull(token.created)) by \(token.author)")
         session.print(token.value, as: token.title, facts: facts)
-        return .done
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TokenView>] {
+    private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TokenView>] {
         [
             ListColumn(.fixed("ID")) { $0.id }, ListColumn(.fixed("NAME")) { $0.name },
             ListColumn(.fixed("TENANT")) { $0.tenant },
@@ -68,19 +68,18 @@ enum Tokens {
         ]
     }
 
-    static func create(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    func create() async throws(Failure) {
         var body = TokenRequest()
-        body.name = given.values(name).first ?? given.text(nameOption) ?? given.text(app) ?? ""
-        body.role = given.text(role).map(OpenEnum.init(text:))
-        body.app = given.text(app)
-        body.lifetime = given.duration(lifetime)
-        body.tenant = given.has(isForCluster) ? "*" : nil
-        let token = try await session.api.change(Endpoints.createToken(body: body)).response
+        body.name =
+            given.values(Self.name).first ?? given.text(Self.nameOption) ?? given.text(Self.app)
+            ?? ""
+        body.role = given.text(Self.role).map(OpenEnum.init(text:))
+        body.app = given.text(Self.app)
+        body.lifetime = given.duration(Self.lifetime)
+        body.tenant = given.has(Self.isForCluster) ? "*" : nil
+        let token = try await api.change(Endpoints.createToken(body: body)).response
         if body.lifetime == nil, let end = token.expires {
-            session.printNote(
-                "The new token expires with your own, at \(session.times.absolute(end))."
-            )
+            session.printNote("The new token expires with your own, at \(times.absolute(end)).")
         }
         session.print(
             alone: token.text ?? "",
@@ -89,14 +88,12 @@ enum Tokens {
             message:
                 "✓ \(token.title) has the role \(token.role?.text ?? ""). It is shown only once:"
         )
-        return .done
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.value(id)
+    func remove() async throws(Failure) {
+        let id = given.value(Self.id)
         try await session.requireExisting(.token, called: id)
         try await session.delete("token/\(id)", by: Endpoints.removeToken(id))
-        return .done
     }
 }
 

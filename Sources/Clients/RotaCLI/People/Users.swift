@@ -5,28 +5,28 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands that manage users and identify the caller.
-enum Users {
-    static func whoami(_ session: Session) async throws(Failure) -> ExitCode {
-        let me = try await session.api.get(Endpoints.whoami())
+struct Users: CommandHandler {
+    let session: Session
+
+    func whoami() async throws(Failure) {
+        let me = try await api.get(Endpoints.whoami())
         let facts = [
             me.rights.summary, me.app.map { "only for the app \($0)" },
-            me.expires.map { "until \(session.times.absolute($0))" },
+            me.expires.map { "until \(times.absolute($0))" },
         ]
         let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
         let title = "\(me.kind.text)/\(me.name)"
         session.print(me.value, as: title) { summary.sanitized + "\n" }
-        return .done
     }
 
-    static func console(_ session: Session) async throws(Failure) -> ExitCode {
-        let response = try await session.api.change(Endpoints.linkSession()).response
+    func console() async throws(Failure) {
+        let response = try await api.change(Endpoints.linkSession()).response
         session.print(
             alone: response.link,
             of: response.value,
             as: response.link,
             message: "This sign-in link works once, and expires in an hour:"
         )
-        return .done
     }
 
     private static let columns: [ListColumn<UserView>] = [
@@ -35,149 +35,135 @@ enum Users {
         ListColumn(.elastic("ROLES")) { $0.rights.summary },
     ]
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+    func list() async throws(Failure) {
         try session.list(
-            try await session.api.list(Endpoints.users()),
+            try await api.list(Endpoints.users()),
             as: { "\($0.kind)/\($0.name)" },
             ifEmpty: "There are no users. Try: rota user add ada --role operator",
-            columns: columns
+            columns: Self.columns
         )
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let user = try await session.api.get(Endpoints.user(name(session)))
-        var facts = FactSheet(columns, of: user.content)
+    func show() async throws(Failure) {
+        let user = try await api.get(Endpoints.user(name()))
+        var facts = FactSheet(Self.columns, of: user.content)
         facts.add("language", user.language)
         facts.add("zone", user.zone)
         facts.add("sessions", user.sessions?.count.description)
-        session.print(user.value, as: title(session), facts: facts)
-        return .done
+        session.print(user.value, as: title(), facts: facts)
     }
 
-    static func sessions(_ session: Session) async throws(Failure) -> ExitCode {
+    func sessions() async throws(Failure) {
         session.print(
-            try await session.api.get(Endpoints.user(name(session))).sessions ?? [],
+            try await api.get(Endpoints.user(name())).sessions ?? [],
             as: { "session/\($0.id)" },
             under: ["SINCE", "FROM", "BROWSER"],
             ifEmpty: "No session is open.",
-            row: { [session.times.relative($0.created), $0.address, $0.browser] }
+            row: { [times.relative($0.created), $0.address, $0.browser] }
         )
-        return .done
     }
 
-    static func add(_ session: Session) async throws(Failure) -> ExitCode {
+    func add() async throws(Failure) {
         var body = NewUserRequest()
-        body.name = name(session)
-        body.fields = fields(session)
-        let user = try await session.api.change(Endpoints.addUser(body: body)).response
+        body.name = name()
+        body.fields = fields()
+        let user = try await api.change(Endpoints.addUser(body: body)).response
         session.print(
             alone: user.link ?? "",
             of: user.value,
-            as: title(session),
-            message: "✓ \(title(session)) is \(user.rights.summary). \(linkHint)"
+            as: title(),
+            message: "✓ \(title()) is \(user.rights.summary). \(Self.linkHint)"
         )
-        return .done
     }
 
-    static func set(_ session: Session) async throws(Failure) -> ExitCode {
-        let body = fields(session)
+    func set() async throws(Failure) {
+        let body = fields()
         guard body != UserChangeRequest() else {
             throw .usage(
                 "give at least one option to change",
-                next: "rota user set \(name(session).sanitized) --role editor"
+                next: "rota user set \(name().sanitized) --role editor"
             )
         }
-        let title = title(session)
-        let user = try await session.api.change(Endpoints.changeUser(name(session), body: body))
-            .response
-        if user.isUnchanged, session.settings.format.isForPeople {
+        let title = title()
+        let user = try await api.change(Endpoints.changeUser(name(), body: body)).response
+        if user.isUnchanged, format.isForPeople {
             session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
-            return .done
+            return
         }
         let change = "\(title) is \(user.rights.summary)"
         session.report(change, object: user.value, as: title)
         let ended = user.ended.joined(separator: ", ")
-        guard !ended.isEmpty else { return .done }
+        guard !ended.isEmpty else { return }
         session.printNote(
             """
             Revoked, because a user with fewer permissions may have set them up: \(ended.sanitized).
             """
         )
-        if let link = user.link, session.settings.format.isForPeople {
-            session.print(alone: link, of: user.value, as: title, message: linkHint)
+        if let link = user.link, format.isForPeople {
+            session.print(alone: link, of: user.value, as: title, message: Self.linkHint)
         }
-        return .done
     }
 
-    static func link(_ session: Session) async throws(Failure) -> ExitCode {
-        let response = try await session.api.change(Endpoints.linkUser(name(session))).response
-        session.print(
-            alone: response.link,
-            of: response.value,
-            as: title(session),
-            message: linkHint
-        )
-        return .done
+    func link() async throws(Failure) {
+        let response = try await api.change(Endpoints.linkUser(name())).response
+        session.print(alone: response.link, of: response.value, as: title(), message: Self.linkHint)
     }
 
-    static func signOut(_ session: Session) async throws(Failure) -> ExitCode {
-        _ = try await session.api.change(Endpoints.signUserOut(name(session)))
-        session.report("\(title(session)) is signed out everywhere", as: title(session))
-        return .done
+    func signOut() async throws(Failure) {
+        _ = try await api.change(Endpoints.signUserOut(name()))
+        session.report("\(title()) is signed out everywhere", as: title())
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
+    func remove() async throws(Failure) {
         // Check that the user exists before asking for confirmation.
-        if !session.invocation.has(RotaTable.confirmed) {
-            _ = try await session.api.get(Endpoints.user(name(session)))
+        if !given.has(RotaTable.confirmed) {
+            _ = try await api.get(Endpoints.user(name()))
         }
-        let isRevoking = session.invocation.flag("revoke-tokens")
-        let elsewhere = try await rightsElsewhere(session)
+        let isRevoking = given.flag("revoke-tokens")
+        let elsewhere = try await rightsElsewhere()
         let belongings: [String] = [
             elsewhere.map { "the user's access as \($0)" },
             isRevoking ? "the tokens that this user created" : nil,
         ].compactMap { $0 }
         let query = UserRemovalQuery { $0.revokesTokens = isRevoking }
         let tokens = try await session.delete(
-            title(session),
+            title(),
             with: belongings.isEmpty ? nil : belongings.joined(separator: " and "),
-            by: Endpoints.removeUser(name(session), query: query)
+            by: Endpoints.removeUser(name(), query: query)
         ).tokens
         if let elsewhere {
-            session.printNote("\(name(session).sanitized) is no longer \(elsewhere) either.")
+            session.printNote("\(name().sanitized) is no longer \(elsewhere) either.")
         }
-        guard !tokens.isEmpty else { return .done }
+        guard !tokens.isEmpty else { return }
         let outcome = isRevoking ? "are revoked" : "still work; revoke one with rota token rm ID"
-        session.printNote("These tokens created by \(name(session).sanitized) \(outcome):")
+        session.printNote("These tokens created by \(name().sanitized) \(outcome):")
         for token in tokens {
             let scope = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
             let role = token.role?.text ?? ""
             session.printNote("  \(token.id)  \(token.name ?? ""), \(role) \(scope)".sanitized)
         }
-        return .done
     }
 
     /// Describes the user's roles outside `--tenant`; `nil` without that option or such roles.
-    private static func rightsElsewhere(_ session: Session) async throws(Failure) -> String? {
-        guard let tenant = session.invocation.text(GlobalOption.tenant) else { return nil }
-        var rights = try await session.api.get(Endpoints.user(name(session))).rights
+    private func rightsElsewhere() async throws(Failure) -> String? {
+        guard let tenant = given.text(GlobalOption.tenant) else { return nil }
+        var rights = try await api.get(Endpoints.user(name())).rights
         rights.roles[tenant] = nil
         return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
     private static let linkHint = "Send this link; it works once, and expires in three days:"
 
-    private static func name(_ session: Session) -> String {
-        session.invocation.argument("USER") ?? ""
+    private func name() -> String {
+        given.argument("USER") ?? ""
     }
 
-    private static func title(_ session: Session) -> String { "user/\(name(session))" }
+    private func title() -> String { "user/\(name())" }
 
-    private static func fields(_ session: Session) -> UserChangeRequest {
+    private func fields() -> UserChangeRequest {
         /// Returns the option's value, mapping `none` to a request to clear the field.
         func optionValue(_ option: String) -> String?? {
-            session.invocation.text(option).map { $0 == "none" ? nil : $0 }
+            given.text(option).map { $0 == "none" ? nil : $0 }
         }
         var fields = UserChangeRequest()
         fields.role = optionValue("role").map { $0.map(OpenEnum.init(text:)) }

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
-enum BackfillCommand {
+struct BackfillCommand: CommandHandler {
     static let start = TimeOption("from", looking: .back, "The first scheduled time, or a day")
     static let end = TimeOption(
         "to",
@@ -20,57 +20,55 @@ enum BackfillCommand {
     /// The number of scheduled times per request, limited so that progress can be reported.
     private static let batchSize = 500
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
         let name = given.argument("JOB") ?? ""
         var options = BackfillRequest()
-        options.from = try session.time(start)
+        options.from = try session.time(Self.start)
         guard options.from != nil else {
             throw .usage(
                 "--from is missing. Use --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00"
             )
         }
-        options.to =
-            try session.time(end, from: options.from) ?? session.world.clock.now
+        options.to = try session.time(Self.end, from: options.from) ?? session.world.clock.now
         options.limit = given.number("limit")
         options.isRerun = given.flag("again")
-        options.isParallel = given.has(parallel)
+        options.isParallel = given.has(Self.parallel)
         options.isDryRun = true
-        let plan = try await session.api.changeOnce(Endpoints.backfillJob(name, body: options))
-            .response
+        let plan = try await api.changeOnce(Endpoints.backfillJob(name, body: options)).response
         session.printWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         // Mark these options as read, so they are not reported as unused when nothing is due.
         if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(StartCommands.timeout) }
         if given.flag("plan") || plan.starts == 0 {
-            session.print(plan.value, as: "job/\(name)") { table(plan.content, session) }
+            session.print(plan.value, as: "job/\(name)") { table(plan.content) }
             return .done
         }
         if !given.has(RotaTable.confirmed) {
-            session.printNote(String(table(plan.content, session).dropLast()))
+            session.printNote(String(table(plan.content).dropLast()))
         }
         try session.confirm(
             "Run job/\(name) for \(plan.starts.counted("scheduled time")) in the past"
         )
         options.isDryRun = false
-        return try await submit(options, timeCount: plan.items.count, for: name, session)
+        return try await submit(options, timeCount: plan.items.count, for: name)
     }
 
     /// Submits `all` scheduled times in batches; if one fails, the earlier ones stay, and rerunning
     /// the command continues from there.
-    private static func submit(
+    private func submit(
         _ options: BackfillRequest,
         timeCount all: Int,
-        for name: String,
-        _ session: Session
+        for name: String
     ) async throws(Failure) -> ExitCode {
         var options = options
         var sum: Encoded<BackfillView>?
         while true {
             let done = sum?.items.count ?? 0
-            options.limit = min(batchSize, all - done)
+            options.limit = min(Self.batchSize, all - done)
             var total: Encoded<BackfillView>
             do throws(Failure) {
-                total = try await session.api.changeOnce(Endpoints.backfillJob(name, body: options))
+                total = try await api.changeOnce(Endpoints.backfillJob(name, body: options))
                     .response
             } catch {
                 if let sum {
@@ -84,7 +82,7 @@ enum BackfillCommand {
             total = total.changed { $0.id = options.continued }
             sum = total
             let count = total.items.count
-            if all > batchSize { session.printNote("\(count) of \(all) scheduled times") }
+            if all > Self.batchSize { session.printNote("\(count) of \(all) scheduled times") }
             // Stop on a response with no scheduled times, to avoid an endless loop.
             if let next = total.next, count < all, count > done {
                 options.from = next
@@ -93,12 +91,12 @@ enum BackfillCommand {
             let paused = total.pause == nil ? "" : " once it is resumed"
             let message =
                 "job/\(name) will run for \(total.starts.counted("scheduled time"))\(paused)"
-            if let id = total.id, session.invocation.has(Backfills.wait) {
+            if let id = total.id, given.has(Backfills.wait) {
                 session.printNote("\(message): backfill/\(id)".sanitized)
-                return try await Backfills.follow(id, session)
+                return try await Backfills(session: session).follow(id)
             }
             session.report(message, object: total.value, as: "job/\(name)")
-            if let id = total.id, session.settings.format.isForPeople {
+            if let id = total.id, format.isForPeople {
                 session.printNote("To follow it: rota backfill show \(id.sanitized) --wait")
             }
             return .done
@@ -106,19 +104,19 @@ enum BackfillCommand {
     }
 
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
-    private static func table(_ plan: BackfillView, _ session: Session) -> String {
+    private func table(_ plan: BackfillView) -> String {
         guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime
         else {
             return "job/\(plan.job.sanitized): nothing was due in that period\n"
         }
-        let range = "\(session.times.iso(first)) … \(session.times.iso(last))"
+        let range = "\(times.iso(first)) … \(times.iso(last))"
         var text = "job/\(plan.job.sanitized)  \(plan.items.count) due in \(range)\n"
         for outcome in BackfillView.Outcome.allCases {
             let count = plan.counts[outcome.word] ?? 0
             if count > 0 { text += "  \(count)".rightPadded(to: 8) + "\(outcome.meaning)\n" }
         }
         if let next = plan.next {
-            text += "  --limit reached; the next scheduled time is \(session.times.iso(next))\n"
+            text += "  --limit reached; the next scheduled time is \(times.iso(next))\n"
         }
         if !plan.preconditions.isEmpty {
             let jobs = plan.preconditions.joined(separator: ", ").sanitized

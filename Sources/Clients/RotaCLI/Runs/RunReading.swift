@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands that read runs.
-enum RunReading {
+struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption("from", looking: .back, "The same as --since")
     static let end = TimeOption("to", looking: .back, "Only runs due up to this time")
@@ -23,24 +23,25 @@ enum RunReading {
         "Show one line per shard instead of one per scheduled time"
     )
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func list() async throws(Failure) {
         let limit = given.number(RotaTable.limit) ?? 50
-        guard !given.texts(states).contains(TriggerView.waiting) else {
-            return try await WaitingStarts.list(session)
+        guard !given.texts(Self.states).contains(TriggerView.waiting) else {
+            return try await WaitingStarts(session: session).list()
         }
         var retentionSettings: Set<String> = []
         // State and node filters apply to single shards, and machine output lists every run.
         let groupsShards =
-            session.settings.format.isForPeople
-            && ![eachShard, states, failed, nodes].contains(where: given.has)
-        let rows = { table($0, groupingShards: groupsShards, session) }
+            format.isForPeople
+            && ![Self.eachShard, Self.states, Self.failed, Self.nodes].contains(where: given.has)
+        let rows = { table($0, groupingShards: groupsShards) }
         var seenTimes: Set<String> = []
         let wantsOnlyApprovals =
-            given.texts(states).contains(RunView.approvalWord)
-            && !given.texts(states).contains { OpenEnum<RunState>(text: $0) == .open }
-        let found = try await session.api.list(
-            each: queries(session).map { Endpoints.runs(query: $0) },
+            given.texts(Self.states).contains(RunView.approvalWord)
+            && !given.texts(Self.states).contains { OpenEnum<RunState>(text: $0) == .open }
+        let found = try await api.list(
+            each: queries().map { Endpoints.runs(query: $0) },
             by: \.id,
             limit: limit,
             keeping: session.filter(over: rows),
@@ -54,11 +55,11 @@ enum RunReading {
         // Ids begin with a timestamp, so this matches the order in which the API lists runs.
         let runs = Array(found.sorted { $0.id > $1.id }.prefix(limit))
         session.print(runs, as: \.title, ifEmpty: "There are no such runs.") { rows($0) }
-        if runs.isEmpty, session.settings.format.isForPeople {
-            await NodeNotice.warnIfUnknown(nodes: given.texts(nodes), session)
+        if runs.isEmpty, format.isForPeople {
+            await NodeNotice.warnIfUnknown(nodes: given.texts(Self.nodes), session)
         }
-        if given.texts(states) == [RunState.failed.word], !given.has(failed),
-            session.settings.format.isForPeople
+        if given.texts(Self.states) == [RunState.failed.word], !given.has(Self.failed),
+            format.isForPeople
         {
             session.printNote("To include runs that timed out or were lost, use --failed.")
         }
@@ -66,55 +67,47 @@ enum RunReading {
             let summary = setting.split(separator: "=").joined(separator: " is ")
             session.printNote("Older runs are no longer kept: \(summary).")
         }
-        return .done
     }
 
     /// Returns one query per combination of job and node, since the API accepts one of each.
-    private static func queries(_ session: Session) throws(Failure) -> [RunsQuery] {
-        let given = session.invocation
+    private func queries() throws(Failure) -> [RunsQuery] {
         var query = RunsQuery()
-        query.filter = try statesAndTimes(session)
+        query.filter = try statesAndTimes()
         return [query]
-            .varying(\.job, over: given.texts(jobs))
-            .varying(\.filter.node, over: given.texts(nodes).map(NodeName.init))
+            .varying(\.job, over: given.texts(Self.jobs))
+            .varying(\.filter.node, over: given.texts(Self.nodes).map(NodeName.init))
     }
 
     /// Returns the filter for `--state`, `--failed` and the time options.
-    static func statesAndTimes(_ session: Session) throws(Failure) -> RunFilterQuery {
-        let given = session.invocation
-        let failedStates = given.has(failed) ? RunState.failures.map(\.word).sorted() : []
+    func statesAndTimes() throws(Failure) -> RunFilterQuery {
+        let failedStates = given.has(Self.failed) ? RunState.failures.map(\.word).sorted() : []
         var query = RunFilterQuery()
-        query.states = (given.texts(states) + failedStates).map { word in
+        query.states = (given.texts(Self.states) + failedStates).map { word in
             word == RunView.approvalWord ? OpenEnum(.open) : OpenEnum(text: word)
         }
-        query.from = try startTime(session)
-        query.to = try session.time(end, from: query.from)
+        query.from = try startTime()
+        query.to = try session.time(Self.end, from: query.from)
         return query
     }
 
     /// Returns the earliest scheduled time to include, from `--since` or `--from`.
-    static func startTime(_ session: Session) throws(Failure) -> Instant? {
-        guard !session.invocation.has(since.option) || !session.invocation.has(start.option) else {
+    func startTime() throws(Failure) -> Instant? {
+        guard !given.has(Self.since.option) || !given.has(Self.start.option) else {
             throw .usage("--since and --from cannot be used together. Use one of them")
         }
-        return try session.time(session.invocation.has(since.option) ? since : start)
+        return try session.time(given.has(Self.since.option) ? Self.since : Self.start)
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.run
-        let run = try await session.api.get(Endpoints.run(RunID(id)))
-        session.print(run.value, as: "run/\(id)") { render(run.content, session) }
-        return .done
+    func show() async throws(Failure) {
+        let id = given.run
+        let run = try await api.get(Endpoints.run(RunID(id)))
+        session.print(run.value, as: "run/\(id)") { render(run.content) }
     }
 
     /// Returns a table of `runs`; with `groupingShards`, a shard's row summarizes all shards of its
     /// scheduled time and shows the id of a failed one.
-    static func table(
-        _ runs: [RunView],
-        groupingShards: Bool = false,
-        _ session: Session
-    ) -> TextTable {
-        let isWide = session.settings.format == .wide
+    func table(_ runs: [RunView], groupingShards: Bool = false) -> TextTable {
+        let isWide = format == .wide
         let showsShards = !groupingShards && runs.contains { $0.shard != Shard.whole.description }
         var table = TextTable(
             [
@@ -129,7 +122,7 @@ enum RunReading {
         for run in runs {
             var row = [
                 Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.stateWord),
-                Cell(run.node.text), Cell(session.times.relative(run.claimed)),
+                Cell(run.node.text), Cell(times.relative(run.claimed)),
                 Cell(run.durationText),
                 Cell(run.exitText),
             ]
@@ -141,7 +134,7 @@ enum RunReading {
             }
             if isWide {
                 row += [
-                    Cell(run.origin.summary), Cell(session.times.iso(run.scheduledTime)),
+                    Cell(run.origin.summary), Cell(times.iso(run.scheduledTime)),
                     Cell("\(run.fence)"), Cell(run.reason),
                 ]
             }
@@ -150,8 +143,7 @@ enum RunReading {
         return table
     }
 
-    private static func render(_ run: RunView, _ session: Session) -> String {
-        let times = session.times
+    private func render(_ run: RunView) -> String {
         var lines = [
             ("run", run.id.text), ("job", run.job), ("state", run.stateWord),
             ("reason", run.reason), ("exit", run.exitText), ("node", run.node.text),
@@ -197,7 +189,7 @@ enum RunReading {
         }
         var facts = FactSheet()
         for (label, value) in lines where value != "-" { facts.add(label, value) }
-        return facts.text(styler: session.settings.styler)
+        return facts.text(styler: styler)
     }
 }
 

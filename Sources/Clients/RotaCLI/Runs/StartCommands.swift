@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that start runs.
-enum StartCommands {
+struct StartCommands: CommandHandler {
     static let follow = Option.flag("follow", short: "f", "Show the run's output until it ends")
     static let wait = Option.flag(
         "wait",
@@ -42,13 +42,14 @@ enum StartCommands {
     /// While polling for a run, every Nth poll also checks that its start is still pending.
     private static let pollsPerCheck = 8
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let parameters = try given.assignments(parameter).mapValues(Value.string)
+    let session: Session
+
+    func run() async throws(Failure) -> ExitCode {
+        let parameters = try given.assignments(Self.parameter).mapValues(Value.string)
         let body = StartRequest { $0.parameters = parameters.isEmpty ? nil : .object(parameters) }
         let noun = ObjectNoun(.job)
         let names = try await noun.chosenNames(session)
-        try checkOptions(for: names.count, session)
+        try checkOptions(for: names.count)
         let orders = names.map { name in
             Order(
                 question: Endpoints.startJob(name, body: body),
@@ -56,27 +57,26 @@ enum StartCommands {
                 message: "job/\(name) will run"
             )
         }
-        return try await submit(orders, session)
+        return try await submit(orders)
     }
 
-    static func retry(_ session: Session) async throws(Failure) -> ExitCode {
+    func retry() async throws(Failure) -> ExitCode {
         var seen: Set<String> = []
-        let ids = session.invocation.values(RotaTable.runID).filter { seen.insert($0).inserted }
-        try checkOptions(for: ids.count, session)
+        let ids = given.values(RotaTable.runID).filter { seen.insert($0).inserted }
+        try checkOptions(for: ids.count)
         // Check that all the runs exist before retrying any.
         for id in ids where ids.count > 1 {
-            _ = try await session.api.get(Endpoints.run(RunID(id)))
+            _ = try await api.get(Endpoints.run(RunID(id)))
         }
-        let given = session.invocation
-        guard !given.has(graph) || !given.has(Repairs.again) else {
+        guard !given.has(Self.graph) || !given.has(Repairs.again) else {
             throw .usage(
                 """
                 --again and --graph cannot be used together; --again already reruns downstream jobs
                 """
             )
         }
-        if given.has(Repairs.plan) { return try await Repairs.plan(ids, session) }
-        if given.has(graph) { return try await Chains.retry(session) }
+        if given.has(Repairs.plan) { return try await Repairs(session: session).plan(ids) }
+        if given.has(Self.graph) { return try await Chains(session: session).retry() }
         let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
         let orders = ids.map { id in
             Order(
@@ -85,30 +85,27 @@ enum StartCommands {
                 message: "run \(id) will be run again"
             )
         }
-        return try await submit(orders, session)
+        return try await submit(orders)
     }
 
     /// Rejects `--follow` and `--graph` if there is more than one start.
-    private static func checkOptions(for count: Int, _ session: Session) throws(Failure) {
-        guard count > 1, let option = [follow, graph].first(where: session.invocation.has) else {
+    private func checkOptions(for count: Int) throws(Failure) {
+        guard count > 1, let option = [Self.follow, Self.graph].first(where: given.has) else {
             return
         }
         throw .usage("--\(option.name) works with only one job or run; use --wait for several")
     }
 
     /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
-    private static func submit(
-        _ orders: [Order],
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        let isWaiting = [wait, follow, graph].contains(where: session.invocation.has)
+    private func submit(_ orders: [Order]) async throws(Failure) -> ExitCode {
+        let isWaiting = [Self.wait, Self.follow, Self.graph].contains(where: given.has)
         var report = ChangeReport(of: orders.count, session)
         defer { report.finish() }
         var starts: [(start: StartView, job: String)] = []
         for order in orders {
             let start: Encoded<StartView>
             do throws(Failure) {
-                start = try await session.api.changeOnce(order.question).response
+                start = try await api.changeOnce(order.question).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
                 for (accepted, order) in zip(starts, orders) {
@@ -123,9 +120,9 @@ enum StartCommands {
             let job = order.job ?? start.job
             for warning in start.warnings { session.warn("job/\(job): \(warning.text)".sanitized) }
             if order.job == nil, let time = start.content.scheduledTime,
-                session.settings.format.isForPeople
+                format.isForPeople
             {
-                session.printNote("Retrying the run due \(session.times.withWeekday(time))")
+                session.printNote("Retrying the run due \(times.withWeekday(time))")
             }
             if isWaiting {
                 starts.append((start.content, job))
@@ -139,7 +136,7 @@ enum StartCommands {
         var code = ExitCode.done
         for (start, job) in starts {
             do throws(Failure) {
-                let end = try await waitForOutcome(of: start, job: job, deadline, session)
+                let end = try await waitForOutcome(of: start, job: job, deadline)
                 end.emit(about: job, to: &report, session)
                 if !end.wentWell { code = .runFailed }
             } catch  where error.code == .runFailed && starts.count > 1 {
@@ -151,44 +148,41 @@ enum StartCommands {
     }
 
     /// Waits for the final outcome of a start, including retries.
-    private static func waitForOutcome(
+    private func waitForOutcome(
         of start: StartView,
         job name: String,
-        _ deadline: Deadline,
-        _ session: Session
+        _ deadline: Deadline
     ) async throws(Failure) -> StartOutcome {
-        let given = session.invocation
         var id: RunID
-        switch try await waitForClaim(of: start, job: name, deadline, session) {
+        switch try await waitForClaim(of: start, job: name, deadline) {
         case .run(let run): id = run
         case .finished(let end): return end
         }
         while true {
             session.printNote("run \(id) started")
-            if given.has(follow) {
+            if given.has(Self.follow) {
                 let follower = LogFollower(run: id.text, session: session, deadline: deadline)
                 // In machine-readable formats, stdout carries the run, so the log goes to stderr.
-                let form: LogForm = session.settings.format.isForPeople ? .output : .errors
+                let form: LogForm = format.isForPeople ? .output : .errors
                 let writer = LogWriter(session, tailLimit: nil, form)
                 try await follower.follow(writer, .reached)
             }
-            let run = try await waitForEnd(of: id, deadline, session)
+            let run = try await waitForEnd(of: id, deadline)
             let isShard = run.origin.cause?.isShard == true
-            if given.has(follow), isShard {
+            if given.has(Self.follow), isShard {
                 session.printNote(
                     "that was one shard; to see the others: rota run list --job \(name) --parts"
                 )
             }
-            let isOfChain = given.has(graph) || given.has(Repairs.again)
+            let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
             if isOfChain || isShard {
-                return try await Chains.waitForOutcome(
+                return try await Chains(session: session).waitForOutcome(
                     of: id,
                     only: isOfChain ? nil : name,
-                    deadline,
-                    session
+                    deadline
                 )
             }
-            guard let next = try await nextAttempt(after: run.content, deadline, session) else {
+            guard let next = try await nextAttempt(after: run.content, deadline) else {
                 return .run(run)
             }
             id = next
@@ -198,11 +192,10 @@ enum StartCommands {
     /// Waits until a node claims the start, and returns its run.
     ///
     /// - Throws: If the start failed without a run.
-    private static func waitForClaim(
+    private func waitForClaim(
         of start: StartView,
         job: String,
-        _ deadline: Deadline,
-        _ session: Session
+        _ deadline: Deadline
     ) async throws(Failure) -> ClaimResult {
         if let id = start.run { return .run(id) }
         guard let time = start.scheduledTime else {
@@ -217,7 +210,7 @@ enum StartCommands {
             var result = AttemptSearch.SearchResult.unknown
             do throws(Failure) {
                 result =
-                    polls % pollsPerCheck == 0
+                    polls % Self.pollsPerCheck == 0
                     ? try await search.searchRunsAndStarts(&poller)
                     : try await search.searchRuns(&poller)
             } catch {
@@ -239,15 +232,17 @@ enum StartCommands {
             case .start, .unknown: break
             }
             if polls == 1 { session.printNote("waiting for it to start") }
-            try await poller.pause(pollInterval, while: "no node has started it: rota why \(job)")
+            try await poller.pause(
+                Self.pollInterval,
+                while: "no node has started it: rota why \(job)"
+            )
         }
     }
 
     /// Waits for the next attempt after `run` and returns its id; `nil` if there will be none.
-    private static func nextAttempt(
+    private func nextAttempt(
         after run: RunView,
-        _ deadline: Deadline,
-        _ session: Session
+        _ deadline: Deadline
     ) async throws(Failure) -> RunID? {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
@@ -270,7 +265,7 @@ enum StartCommands {
                 hasPrinted = true
             case .start, .unknown: break
             }
-            try await poller.pause(pollInterval, while: "attempt \(number + 1) has not begun")
+            try await poller.pause(Self.pollInterval, while: "attempt \(number + 1) has not begun")
         }
     }
 
@@ -278,20 +273,16 @@ enum StartCommands {
     ///
     /// For a lost run, it also waits for the verdict that decides whether the run is retried, but
     /// for at most half a minute, since no node may be left to give one.
-    static func waitForEnd(
-        of id: RunID,
-        _ deadline: Deadline,
-        _ session: Session
-    ) async throws(Failure) -> Encoded<RunView> {
+    func waitForEnd(of id: RunID, _ deadline: Deadline) async throws(Failure) -> Encoded<RunView> {
         var poller = RetryingPoller(session, deadline)
         var polls = 0
         while true {
             if let run = try await poller.get(Endpoints.run(id)), run.state != .open {
                 let hasVerdict = run.state != .lost || run.finished != nil
-                if hasVerdict || polls >= lostPollLimit { return run }
+                if hasVerdict || polls >= Self.lostPollLimit { return run }
                 polls += 1
             }
-            try await poller.pause(pollInterval, while: "run \(id) is still running")
+            try await poller.pause(Self.pollInterval, while: "run \(id) is still running")
         }
     }
 }

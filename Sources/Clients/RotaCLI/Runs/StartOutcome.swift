@@ -28,7 +28,8 @@ enum StartOutcome {
             let prefix = report.isSingle ? "" : "job/\(job.sanitized) "
             Self.printResult(run.content, prefix: prefix, session)
         case .run(let run): report.add("", object: run.value, as: run.title)
-        case .chain(let tree, _) where isForPeople || report.isSingle: Chains.show(tree, session)
+        case .chain(let tree, _) where isForPeople || report.isSingle:
+            Chains(session: session).show(tree)
         case .chain(let tree, _):
             report.add("", object: tree.value, as: "job/\(job)")
         case .nothingToRun(let step, let message):

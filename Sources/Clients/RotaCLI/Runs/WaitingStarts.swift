@@ -5,12 +5,13 @@ internal import CommandTable
 internal import Vocabulary
 
 /// What `rota run list --state waiting` shows.
-enum WaitingStarts {
+struct WaitingStarts: CommandHandler {
     /// The kind prefix in titles, as in `start/ID`.
     static let word = "start"
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func list() async throws(Failure) {
         guard Set(given.texts(RunReading.states)) == [TriggerView.waiting],
             given.texts(RunReading.nodes).isEmpty, !given.has(RunReading.failed)
         else {
@@ -20,8 +21,8 @@ enum WaitingStarts {
             )
         }
         let limit = given.number(RotaTable.limit) ?? 50
-        let terms = try session.filter { table($0, session) }
-        let from = try RunReading.startTime(session)
+        let terms = try session.filter { table($0) }
+        let from = try RunReading(session: session).startTime()
         let end = try session.time(RunReading.end, from: from)
         let filter = { (start: TriggerView) in
             start.scheduledTime >= from ?? start.scheduledTime
@@ -30,7 +31,7 @@ enum WaitingStarts {
         }
         var found: [Encoded<TriggerView>] = []
         for query in [TriggersQuery()].varying(\.job, over: given.texts(RunReading.jobs)) {
-            found += try await session.api.list(
+            found += try await api.list(
                 Endpoints.triggers(query: query),
                 limit: limit,
                 keeping: filter
@@ -38,21 +39,20 @@ enum WaitingStarts {
         }
         session.print(
             Array(found.prefix(limit)),
-            as: { "\(word)/\($0.id)" },
+            as: { "\(Self.word)/\($0.id)" },
             ifEmpty: "Nothing is waiting to start.",
-            table: { table($0, session) }
+            table: { table($0) }
         )
-        return .done
     }
 
-    private static func table(_ starts: [TriggerView], _ session: Session) -> TextTable {
+    private func table(_ starts: [TriggerView]) -> TextTable {
         var table = TextTable([
             .fixed("START"), .elastic("JOB"), .fixed("DUE"), .elastic("CAUSE"), .elastic("WAITS"),
         ])
         table.rows = starts.map { start in
             [
                 Cell("\(start.id)"), Cell(start.job, .bold),
-                Cell(session.times.relative(start.scheduledTime)),
+                Cell(times.relative(start.scheduledTime)),
                 Cell(start.origin.summary), Cell(start.waits),
             ]
         }

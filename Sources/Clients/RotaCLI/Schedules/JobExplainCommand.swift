@@ -8,7 +8,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The command `job explain`.
-enum JobExplainCommand {
+struct JobExplainCommand: CommandHandler {
     /// The explanation of one schedule.
     private struct Explanation {
         var schedule: ScheduleView
@@ -31,22 +31,23 @@ enum JobExplainCommand {
 
     private static let count = 5
 
-    static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let text = session.invocation.argument("EXPR|JOB") ?? ""
+    let session: Session
+
+    func run() async throws(Failure) {
+        let text = given.argument("EXPR|JOB") ?? ""
         // A name has no blanks, and an expression has some or begins with @.
         let isExpression =
             text.contains { $0 == " " || $0 == "\t" } || text.hasPrefix("@")
             || !text.allSatisfy(\.isASCII)
-        if !isExpression, await !isSentence(text, session) {
-            print(try await job(text, session), of: "job/\(text)", session)
+        if !isExpression, await !isSentence(text) {
+            print(try await job(text), of: "job/\(text)")
         } else {
-            print(try local(text, session), of: "schedule/\(text)", session)
+            print(try local(text), of: "schedule/\(text)")
         }
-        return .done
     }
 
     /// Whether `word` is a schedule such as `weekly`, and no job of that name can be found.
-    private static func isSentence(_ word: String, _ session: Session) async -> Bool {
+    private func isSentence(_ word: String) async -> Bool {
         guard let cron = ifValid({ try ScheduleSentence.cron(of: word) }), cron != word else {
             return false
         }
@@ -61,20 +62,19 @@ enum JobExplainCommand {
     }
 
     /// Explains an expression without contacting a master.
-    private static func local(_ text: String, _ session: Session) throws(Failure) -> Explanation {
-        let schedule = try JobNextCommand.schedule(text, session)
+    private func local(_ text: String) throws(Failure) -> Explanation {
+        let schedule = try JobNextCommand(session: session).schedule(text)
         let now = session.world.clock.now
         var view = ScheduleView(schedule, at: now)
-        view.items = Array(schedule.fires(after: now).prefix(count))
+        view.items = Array(schedule.fires(after: now).prefix(Self.count))
         if schedule.delay != .zero {
             view.notes.append("The jitter delay shown is an example: each job gets its own")
         }
         return Explanation(Encoded(view))
     }
 
-    private static func job(_ name: String, _ session: Session) async throws(Failure) -> Explanation
-    {
-        if let option = JobNextCommand.ruleOptions.first(where: session.invocation.has) {
+    private func job(_ name: String) async throws(Failure) -> Explanation {
+        if let option = JobNextCommand.ruleOptions.first(where: given.has) {
             throw .usage(
                 "--\(option.name) applies only to an expression. A job takes it from its spec"
             )
@@ -90,15 +90,15 @@ enum JobExplainCommand {
         body.schedule = spec.schedule
         body.timeZone = spec.timeZone
         body.seed = job.head.uid.text
-        body.count = count
+        body.count = Self.count
         // Send the rules as written, to preserve values that only a newer release supports.
         let rules = job.spec.value.object?.filter { ScheduleRules.table.known.contains($0.key) }
         let request = Encoded<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
         let preview = Endpoints.previewSchedule(Nothing(), passingOn: request)
-        return Explanation(try await session.api.change(preview).response, of: job.spec)
+        return Explanation(try await api.change(preview).response, of: job.spec)
     }
 
-    private static func print(_ explanation: Explanation, of title: String, _ session: Session) {
+    private func print(_ explanation: Explanation, of title: String) {
         if session.printDocument(explanation.value, as: [title]) { return }
         let schedule = explanation.schedule
         session.print(schedule.sentence.sanitized + "\n")

@@ -9,7 +9,7 @@ internal import Platform
 internal import Vocabulary
 
 /// The command `job next`.
-enum JobNextCommand {
+struct JobNextCommand: CommandHandler {
     static let start = TimeOption("from", looking: .forward, "Start from this time instead of now")
     static let end = TimeOption("to", looking: .forward, "Stop at this time")
     static let expressionOption = Option.text(
@@ -62,10 +62,12 @@ enum JobNextCommand {
 
     private static let chunkBytes = 1 << 18
 
-    static func next(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func next() async throws(Failure) {
         let sources = [
-            given.values(jobName).first, given.text(expressionOption), given.text(batchFile),
+            given.values(Self.jobName).first, given.text(Self.expressionOption),
+            given.text(Self.batchFile),
         ]
         guard sources.compactMap({ $0 }).count == 1 else {
             throw .usage(
@@ -73,30 +75,29 @@ enum JobNextCommand {
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin"
             )
         }
-        if given.text(expressionOption) == nil,
-            let option = ruleOptions.first(where: given.has)
+        if given.text(Self.expressionOption) == nil,
+            let option = Self.ruleOptions.first(where: given.has)
         {
             throw .usage(
                 "--\(option.name) requires --expr. A job takes it from its spec",
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin --dst-gap skip"
             )
         }
-        if let path = given.text(batchFile) {
-            try batch(path, session)
-        } else if let text = given.text(expressionOption) {
-            try expression(text, session)
-        } else if let name = given.values(jobName).first {
-            try await job(name, session)
+        if let path = given.text(Self.batchFile) {
+            try batch(path)
+        } else if let text = given.text(Self.expressionOption) {
+            try expression(text)
+        } else if let name = given.values(Self.jobName).first {
+            try await job(name)
         }
-        return .done
     }
 
-    private static func batch(_ path: String, _ session: Session) throws(Failure) {
+    private func batch(_ path: String) throws(Failure) {
         var batch = ScheduleBatch(zones: session.zones, now: session.world.clock.now)
         if path == "-" {
             while true {
                 let bytes = try Failure.wrapping {
-                    try session.world.terminal.read(limit: chunkBytes)
+                    try session.world.terminal.read(limit: Self.chunkBytes)
                 }
                 if bytes.isEmpty { break }
                 session.world.terminal.write(batch.evaluate(bytes), to: .output)
@@ -143,22 +144,21 @@ enum JobNextCommand {
     }
 
     /// The schedule that an expression and its options describe.
-    static func schedule(_ text: String, _ session: Session) throws(Failure) -> Schedule {
-        let given = session.invocation
+    func schedule(_ text: String) throws(Failure) -> Schedule {
         let jitter = try jitter(given)
         try session.refuseCityAsZone()
         session.warnOfDisplayZone()
         var bounds = ScheduleBounds()
-        bounds.first = try bound(firstDayOption, session)
-        bounds.last = try bound(lastDayOption, session)
+        bounds.first = try bound(Self.firstDayOption)
+        bounds.last = try bound(Self.lastDayOption)
         bounds.anchor = bounds.first == nil ? nil : .firstDay
-        let cron = try cron(of: text, warn: session.warn)
+        let cron = try Self.cron(of: text, warn: session.warn)
         let problem = "\(text.quoted) is not a valid schedule"
         return try Failure.wrapping(as: problem, next: "rota help schedules") {
             // A fixed seed makes `H` usable here; a real job has its own seed.
             try Schedule(
                 parsing: cron,
-                zone: given.text(zoneOption) ?? "UTC",
+                zone: given.text(Self.zoneOption) ?? "UTC",
                 in: session.zones,
                 seed: "example",
                 clockChanges: policy(given),
@@ -167,17 +167,16 @@ enum JobNextCommand {
         }
     }
 
-    private static func expression(_ text: String, _ session: Session) throws(Failure) {
-        let given = session.invocation
-        let zone = given.text(zoneOption) ?? "UTC"
-        let schedule = try schedule(text, session)
+    private func expression(_ text: String) throws(Failure) {
+        let zone = given.text(Self.zoneOption) ?? "UTC"
+        let schedule = try schedule(text)
         let times = session.times(in: zone)
-        let from = try session.time(start, in: zone)
-        let to = try session.time(end, in: zone, from: from)
+        let from = try session.time(Self.start, in: zone)
+        let to = try session.time(Self.end, in: zone, from: from)
         var found: [Instant] = []
         // A bound that is a date includes its first instant.
         var last = from.map { $0 - .milliseconds(1) } ?? session.world.clock.now
-        while found.count < given.number(count) ?? 10, let next = schedule.next(after: last) {
+        while found.count < given.number(Self.count) ?? 10, let next = schedule.next(after: last) {
             if let to, next > to { break }
             found.append(next)
             last = next
@@ -188,23 +187,22 @@ enum JobNextCommand {
                 schedule.neverFires
                     ? "\(text.quoted) is never due: no such date exists" : "Nothing is due."
             )
-        } else if session.settings.format.isForPeople, session.times.isRelative {
+        } else if format.isForPeople, session.times.isRelative {
             session.printNote("\(schedule.summary), \(zone)")
         }
-        print(found, times, session)
+        print(found, times)
     }
 
-    private static func policy(_ given: Invocation) -> ClockChangePolicy {
+    private func policy(_ given: Invocation) -> ClockChangePolicy {
         ClockChangePolicy(
-            gap: given.text(gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:)),
-            overlap: given.text(overlapOption).flatMap(ClockChangePolicy.Overlap.init(rawValue:))
+            gap: given.text(Self.gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:)),
+            overlap: given.text(Self.overlapOption).flatMap(
+                ClockChangePolicy.Overlap.init(rawValue:)
+            )
         )
     }
 
-    private static func bound(
-        _ option: Option,
-        _ session: Session
-    ) throws(Failure) -> ScheduleBounds.Bound? {
+    private func bound(_ option: Option) throws(Failure) -> ScheduleBounds.Bound? {
         guard let text = session.day(option) else { return nil }
         guard let bound = ScheduleBounds.Bound(text) else {
             throw .usage(
@@ -214,26 +212,25 @@ enum JobNextCommand {
         return bound
     }
 
-    private static func jitter(_ given: Invocation) throws(Failure) -> Duration {
-        let jitter = given.duration(jitterOption) ?? .zero
+    private func jitter(_ given: Invocation) throws(Failure) -> Duration {
+        let jitter = given.duration(Self.jitterOption) ?? .zero
         guard jitter <= ScheduleRules.jitterLimit else {
             throw .usage("--jitter cannot be \(DurationText.format(jitter)). The maximum is 1d")
         }
         return jitter
     }
 
-    private static func job(_ name: String, _ session: Session) async throws(Failure) {
-        let given = session.invocation
+    private func job(_ name: String) async throws(Failure) {
         var query = InstantsQuery()
-        query.count = given.number(count) ?? 10
-        query.from = try session.time(start)
-        query.to = try session.time(end, from: query.from)
+        query.count = given.number(Self.count) ?? 10
+        query.from = try session.time(Self.start)
+        query.to = try session.time(Self.end, from: query.from)
         let question = Endpoints.scheduledTimesOfJob(name, query: query)
-        let found = try await session.api.get(question).items
+        let found = try await api.get(question).items
         if found.isEmpty {
             session.printNote("Nothing is due.")
             let starts = Endpoints.triggers(query: TriggersQuery { $0.job = name })
-            if try await !session.api.get(starts).items.isEmpty {
+            if try await !api.get(starts).items.isEmpty {
                 session.printNote(
                     "Earlier starts are still waiting: rota run list --state waiting --job \(name)"
                 )
@@ -245,22 +242,21 @@ enum JobNextCommand {
             session.printNote("The schedule's last day is \(last).")
         }
         if let pause = job.status.pause {
-            let end =
-                pause.until.map { "until \(session.times.absolute($0))" } ?? "until it is resumed"
+            let end = pause.until.map { "until \(times.absolute($0))" } ?? "until it is resumed"
             session.warn("The job is paused, and skips these times \(end).")
         }
         if let cooldown = spec.flow.cooldown.map(DurationText.format) {
             session.printNote("Each start waits until \(cooldown) after the last run's end.")
         }
-        let zone = given.text(zoneOption) ?? given.text(GlobalOption.zone) ?? spec.timeZone
-        print(found, session.times(in: zone), session)
+        let zone = given.text(Self.zoneOption) ?? given.text(GlobalOption.zone) ?? spec.timeZone
+        print(found, session.times(in: zone))
     }
 
-    private static func print(_ found: [Instant], _ times: TimeText, _ session: Session) {
-        switch session.settings.format {
+    private func print(_ found: [Instant], _ times: TimeText) {
+        switch format {
         case .json, .jsonl, .yaml:
             let items = Value.array(found.map { .string($0.description) })
-            session.print(session.settings.format.text(of: ["items": items], as: []) ?? "")
+            session.print(format.text(of: ["items": items], as: []) ?? "")
         case .name:
             session.print(found.map { "\($0)\n" }.joined())
         case .table, .wide:

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands `next` and `why`.
-enum Upcoming {
+struct Upcoming: CommandHandler {
     static let end = TimeOption(
         "until",
         looking: .forward,
@@ -31,16 +31,17 @@ enum Upcoming {
     /// The maximum number of requests while a master is still scanning up to millions of jobs.
     private static let requestLimit = 20
 
-    static func next(_ session: Session) async throws(Failure) -> ExitCode {
-        if let name = session.invocation.argument("JOB") {
-            return try await oneJob(name, session)
+    let session: Session
+
+    func next() async throws(Failure) {
+        if let name = given.argument("JOB") {
+            return try await oneJob(name)
         }
-        let limit = session.invocation.number(RotaTable.limit) ?? 20
-        let (found, isComplete) = try await soonest(of: limit, session)
+        let limit = given.number(RotaTable.limit) ?? 20
+        let (found, isComplete) = try await soonest(of: limit)
         let starts = Array(found.prefix(limit))
-        if let text = session.settings.format.text(ofAll: starts, as: { "job/\($0.job)" }) {
-            session.print(text)
-            return .done
+        if let text = format.text(ofAll: starts, as: { "job/\($0.job)" }) {
+            return session.print(text)
         }
         if !isComplete {
             session.printNote(
@@ -49,67 +50,63 @@ enum Upcoming {
         }
         guard !starts.isEmpty else {
             session.printNote("Nothing is due.")
-            await NodeNotice.warnIfUnknown(nodes: session.invocation.texts(onNode), session)
-            return .done
+            await NodeNotice.warnIfUnknown(nodes: given.texts(Self.onNode), session)
+            return
         }
-        session.print(table(starts.map(\.content), session))
-        return .done
+        session.print(table(starts.map(\.content)))
     }
 
-    static func why(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.argument("JOB") ?? ""
-        if let key = session.invocation.text(Timers.whyOption) {
-            return try await Timers.show(key, of: name, session)
+    func why() async throws(Failure) {
+        let name = given.argument("JOB") ?? ""
+        if let key = given.text(Timers.whyOption) {
+            return try await Timers(session: session).show(key, of: name)
         }
         var query = WhyQuery()
-        query.at = try session.time(dueTime)
-        let verdict = try await session.api.get(Endpoints.why(name, query: query))
+        query.at = try session.time(Self.dueTime)
+        let verdict = try await api.get(Endpoints.why(name, query: query))
         if !session.printDocument(verdict.value, as: ["job/\(name)"]) {
-            let lines = verdict.lines.map { session.times.localized($0.sanitized) + "\n" }
+            let lines = verdict.lines.map { times.localized($0.sanitized) + "\n" }
             session.printWrapped(lines.joined(), indent: 10)
         }
-        return .done
     }
 
     /// Prints the first few upcoming starts for `status`, if there are any.
-    static func printFirst(_ session: Session) async throws(Failure) {
-        let starts = try await soonest(UpcomingQuery { $0.limit = 5 }, session).items
+    func printFirst() async throws(Failure) {
+        let starts = try await soonest(UpcomingQuery { $0.limit = 5 }).items
         guard !starts.isEmpty else { return }
-        session.print("\n" + session.settings.styler.apply(.bold, "NEXT") + "\n")
+        session.print("\n" + styler.apply(.bold, "NEXT") + "\n")
         let jobWidth = starts.map(\.job.sanitized.displayWidth).max() ?? 0
-        let timeWidth = starts.map { absolute($0.scheduledTime, session).displayWidth }.max() ?? 0
+        let timeWidth = starts.map { absolute($0.scheduledTime).displayWidth }.max() ?? 0
         for start in starts {
-            var cells = [absolute(start.scheduledTime, session).rightPadded(to: timeWidth)]
-            if session.times.isRelative {
-                cells.append(session.times.relative(start.scheduledTime).rightPadded(to: 8))
+            var cells = [absolute(start.scheduledTime).rightPadded(to: timeWidth)]
+            if times.isRelative {
+                cells.append(times.relative(start.scheduledTime).rightPadded(to: 8))
             }
             cells += [
                 start.job.sanitized.rightPadded(to: jobWidth),
-                scheduleText(of: start.content, session).sanitized,
+                scheduleText(of: start.content).sanitized,
             ]
             session.print("  \(cells.joined(separator: "  "))\n")
         }
     }
 
     /// Returns the next starts that match the options, and whether all jobs were scanned.
-    private static func soonest(
-        of limit: Int,
-        _ session: Session
+    private func soonest(
+        of limit: Int
     ) async throws(Failure) -> (starts: [Encoded<Start>], isComplete: Bool) {
-        let given = session.invocation
         var query = UpcomingQuery()
         query.limit = limit
-        query.until = try session.time(end)
-        query.listsEveryStart = given.has(isEach)
+        query.until = try session.time(Self.end)
+        query.listsEveryStart = given.has(Self.isEach)
         let queries = [query]
-            .varying(\.text, over: given.texts(matching))
-            .varying(\.label, over: given.texts(labelled))
-            .varying(\.node, over: given.texts(onNode).map(NodeName.init))
+            .varying(\.text, over: given.texts(Self.matching))
+            .varying(\.label, over: given.texts(Self.labelled))
+            .varying(\.node, over: given.texts(Self.onNode).map(NodeName.init))
         var starts: [Encoded<Start>] = []
         var seen: Set<String> = []
         var isComplete = true
         for query in queries {
-            let response = try await soonest(query, session)
+            let response = try await soonest(query)
             if !response.isComplete { isComplete = false }
             starts += response.items.filter {
                 seen.insert("\($0.job) \($0.scheduledTime)").inserted
@@ -123,14 +120,11 @@ enum Upcoming {
     /// Returns the next starts of all jobs, soonest first.
     ///
     /// When first queried, a master scans only a few thousand jobs per request.
-    private static func soonest(
-        _ query: UpcomingQuery,
-        _ session: Session
-    ) async throws(Failure) -> UpcomingView {
+    private func soonest(_ query: UpcomingQuery) async throws(Failure) -> UpcomingView {
         var response = UpcomingView()
         var scanned: Int?
-        for _ in 0..<requestLimit {
-            response = try await session.api.get(Endpoints.upcoming(query: query)).content
+        for _ in 0..<Self.requestLimit {
+            response = try await api.get(Endpoints.upcoming(query: query)).content
             guard !response.isComplete, response.jobs != scanned else { break }
             scanned = response.jobs
             session.printNote("\(response.jobs.counted("job")) scanned so far")
@@ -138,8 +132,8 @@ enum Upcoming {
         return response
     }
 
-    private static func table(_ starts: [Start], _ session: Session) -> TextTable {
-        let isWide = session.settings.format == .wide
+    private func table(_ starts: [Start]) -> TextTable {
+        let isWide = format == .wide
         var table = TextTable(
             [.fixed("NEXT"), .fixed("LEFT"), .fixed("NODE")] + (isWide ? [.fixed("THEN")] : [])
                 + [.elastic("JOB"), .elastic("WHEN")]
@@ -147,31 +141,26 @@ enum Upcoming {
         for start in starts {
             let others = start.nodes.dropFirst().map(\.text).joined(separator: ",")
             var row = [
-                Cell(absolute(start.scheduledTime, session)),
-                Cell(TimeText.short(session.times.now.duration(to: start.scheduledTime))),
+                Cell(absolute(start.scheduledTime)),
+                Cell(TimeText.short(times.now.duration(to: start.scheduledTime))),
                 start.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning),
             ]
             if isWide { row.append(Cell(others.isEmpty ? "-" : others)) }
-            table.rows.append(
-                row + [Cell(start.job, .bold), Cell(scheduleText(of: start, session))]
-            )
+            table.rows.append(row + [Cell(start.job, .bold), Cell(scheduleText(of: start))])
         }
         return table
     }
 
-    private static func oneJob(
-        _ name: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
+    private func oneJob(_ name: String) async throws(Failure) {
         var query = InstantsQuery()
-        query.count = session.invocation.number(RotaTable.limit) ?? 5
-        query.to = try session.time(end)
+        query.count = given.number(RotaTable.limit) ?? 5
+        query.to = try session.time(Self.end)
         let job = try await session.job(name)
-        let due = try await session.api.get(Endpoints.scheduledTimesOfJob(name, query: query))
-        if session.printDocument(due.value, as: ["job/\(name)"]) { return .done }
+        let due = try await api.get(Endpoints.scheduledTimesOfJob(name, query: query))
+        if session.printDocument(due.value, as: ["job/\(name)"]) { return }
         guard !due.items.isEmpty else {
             session.printNote("Nothing is due.")
-            return .done
+            return
         }
         let times = session.times(in: job.spec.read().timeZone)
         var table = TextTable([.fixed("NEXT"), .fixed("LEFT")])
@@ -182,14 +171,13 @@ enum Upcoming {
             ]
         }
         session.print(table)
-        return .done
     }
 
-    private static func scheduleText(of start: Start, _ session: Session) -> String {
-        session.times.schedule(start.scheduleDescription, in: start.timeZone)
+    private func scheduleText(of start: Start) -> String {
+        times.schedule(start.scheduleDescription, in: start.timeZone)
     }
 
-    private static func absolute(_ time: Instant, _ session: Session) -> String {
-        session.times.isRelative ? session.times.withWeekday(time) : session.times.iso(time)
+    private func absolute(_ time: Instant) -> String {
+        times.isRelative ? times.withWeekday(time) : times.iso(time)
     }
 }

@@ -7,7 +7,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// Sets, shows, cancels and retries the timers of a job.
-enum Timers {
+struct Timers: CommandHandler {
     static let job = Noun.job.argument("The job that the timer starts")
     static let key = Argument("KEY", "Your name for the timer, such as an order's number")
     static let keys = Argument(
@@ -38,15 +38,16 @@ enum Timers {
             "at"
         )
 
-    static func set(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
+    let session: Session
+
+    func set() async throws(Failure) {
         var body = TimerRequest()
-        body.at = try session.time(time)
-        body.delay = given.duration(delay)
+        body.at = try session.time(Self.time)
+        body.delay = given.duration(Self.delay)
         guard (body.at == nil) != (body.delay == nil) else {
             throw .usage("Give either --in, as in --in 30m, or --at")
         }
-        if let text = given.text(payload) {
+        if let text = given.text(Self.payload) {
             guard JSON.portable(text) != nil else {
                 do throws(DocumentError) { _ = try JSON.parse(rounding: Array(text.utf8)) } catch {
                     if case .duplicateKey(let name, _) = error.kind {
@@ -61,34 +62,28 @@ enum Timers {
         }
         let parameters = try given.assignments(StartCommands.parameter)
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
-        if given.has(replace) { body.existing = OpenEnum(.replace) }
-        body.latest = try session.time(latest).map { .at($0) }
+        if given.has(Self.replace) { body.existing = OpenEnum(.replace) }
+        body.latest = try session.time(Self.latest).map { .at($0) }
         let question = Endpoints.setTimer(
-            try path(given.value(key), of: given.value(job)),
+            try path(given.value(Self.key), of: given.value(Self.job)),
             body: body
         )
-        let view = try await session.api.changeOnce(question).response
+        let view = try await api.changeOnce(question).response
         for warning in view.warnings { session.warn(warning.text.sanitized) }
-        let due = view.due.map(session.times.withWeekday) ?? ""
+        let due = view.due.map(times.withWeekday) ?? ""
         let summary =
             view.result.known == .kept
             ? "already exists and is still \(view.state?.text ?? ""); use --replace to replace it"
             : "is due \(due)"
         session.report("timer \(view.key.sanitized) \(summary)", object: view.value, as: view.key)
-        return .done
     }
 
-    static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        try await show(session.invocation.value(key), of: session.invocation.value(job), session)
+    func show() async throws(Failure) {
+        try await show(given.value(Self.key), of: given.value(Self.job))
     }
 
-    static func show(
-        _ key: String,
-        of job: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        let timer = try await session.api.get(Endpoints.timer(try path(key, of: job)))
-        let times = session.times
+    func show(_ key: String, of job: String) async throws(Failure) {
+        let timer = try await api.get(Endpoints.timer(try path(key, of: job)))
         var facts = FactSheet(columns(times.withWeekday).dropLast(), of: timer.content)
         facts.add("not after", timer.latest.map(times.withWeekday))
         let written = timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self) }
@@ -100,9 +95,7 @@ enum Timers {
             facts.add("fix", "rota timer retry \(job) \(key.shellQuoted)")
         }
         session.print(timer.value, as: timer.key, facts: facts)
-        guard session.settings.format.isForPeople, let runs = timer.runs, !runs.isEmpty else {
-            return .done
-        }
+        guard format.isForPeople, let runs = timer.runs, !runs.isEmpty else { return }
         let columns: [ListColumn<RunView>] = [
             ListColumn(.fixed("RUN")) { $0.id.text },
             ListColumn(.fixed("ATTEMPT")) { "\($0.attempt)" },
@@ -111,51 +104,45 @@ enum Timers {
         ]
         session.print("\n")
         session.print(TextTable(columns, of: runs))
-        return .done
     }
 
-    static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let query = TimersQuery { $0.state = given.text(state).map(OpenEnum.init(text:)) }
-        let question = Endpoints.timers(given.value(job), query: query)
-        let timers = try await session.api.list(
-            question,
-            limit: given.number(RotaTable.limit) ?? 50
-        )
+    func list() async throws(Failure) {
+        let query = TimersQuery { $0.state = given.text(Self.state).map(OpenEnum.init(text:)) }
+        let question = Endpoints.timers(given.value(Self.job), query: query)
+        let timers = try await api.list(question, limit: given.number(RotaTable.limit) ?? 50)
         try session.list(
             timers,
             as: \.key,
             ifEmpty: "There are no such timers.",
-            columns: columns(session.times.relative)
+            columns: columns(times.relative)
         )
-        guard session.settings.format.isForPeople, !timers.isEmpty else { return .done }
-        let counts = try await session.api.get(question.adding(PageQuery(limit: 1))).more.counts
+        guard format.isForPeople, !timers.isEmpty else { return }
+        let counts = try await api.get(question.adding(PageQuery(limit: 1))).more.counts
         let summary = TimerState.words.compactMap { word in
             counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
         }
         session.printNote("Total: " + summary.joined(separator: ", "))
-        return .done
     }
 
     /// Warns of the number of unsettled timers that deleting `job` would discard, if any.
-    static func warnOfDeleting(_ job: String, _ session: Session) async throws(Failure) {
+    func warnOfDeleting(_ job: String) async throws(Failure) {
         let question = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
-        let counts = try await session.api.get(question).more.counts
+        let counts = try await api.get(question).more.counts
         let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
         guard case let count = open.reduce(0, +), count > 0 else { return }
         session.printWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
     }
 
-    static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
-        try await change(.cancel, choosingBy: cancelState, session)
+    func cancel() async throws(Failure) {
+        try await change(.cancel, choosingBy: Self.cancelState)
     }
 
-    static func retry(_ session: Session) async throws(Failure) -> ExitCode {
-        try await change(.retry, choosingBy: retryState, session)
+    func retry() async throws(Failure) {
+        try await change(.retry, choosingBy: Self.retryState)
     }
 
     /// Returns a timer's path, validating `key` first: a key of dots would reach another route.
-    private static func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
+    private func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
         guard TimerKey(checking: key) != nil else {
             throw .usage(
                 """
@@ -167,19 +154,17 @@ enum Timers {
         return TimerPath(key, of: job)
     }
 
-    private static func change(
+    private func change(
         _ operation: TimerItem.Operation,
-        choosingBy option: Option,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let name = given.value(job)
-        let chosen = given.values(keys)
+        choosingBy option: Option
+    ) async throws(Failure) {
+        let name = given.value(Self.job)
+        let chosen = given.values(Self.keys)
         guard chosen.isEmpty == given.has(option) else {
             throw .usage("Give either keys, or --state")
         }
         if let word = given.text(option) {
-            return try await change(operation, all: word, of: name, session)
+            return try await change(operation, all: word, of: name)
         }
         var report = ChangeReport(of: chosen.count, session)
         defer { report.finish() }
@@ -188,7 +173,7 @@ enum Timers {
         for key in chosen {
             let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
             do throws(Failure) {
-                let view = try await session.api.change(endpoint(TimerPath(key, of: name))).response
+                let view = try await api.change(endpoint(TimerPath(key, of: name))).response
                 for warning in view.warnings { session.warn(warning.text.sanitized) }
                 let summary =
                     operation == .cancel
@@ -200,18 +185,16 @@ enum Timers {
             }
         }
         if let refusal { throw refusal }
-        return .done
     }
 
     /// Applies `operation` page by page to the timers in a state, up to their initial count.
-    private static func change(
+    private func change(
         _ operation: TimerItem.Operation,
         all word: String,
-        of job: String,
-        _ session: Session
-    ) async throws(Failure) -> ExitCode {
+        of job: String
+    ) async throws(Failure) {
         let question = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })
-        var page = try await session.api.get(question.adding(PageQuery(limit: PageLimits.items)))
+        var page = try await api.get(question.adding(PageQuery(limit: PageLimits.items)))
         let total = page.more.counts[word] ?? 0
         if total > 0, operation == .cancel {
             try session.confirm("Cancel \(total.counted("\(word) timer")) of job/\(job)")
@@ -222,8 +205,7 @@ enum Timers {
             let body = TimerBatchRequest {
                 $0.items = page.items.prefix(left).map { TimerItem(operation, $0.key) }
             }
-            for item in try await session.api.change(Endpoints.changeTimers(job, body: body))
-                .response
+            for item in try await api.change(Endpoints.changeTimers(job, body: body)).response
                 .items
             {
                 results[item.result.text, default: 0] += 1
@@ -232,7 +214,7 @@ enum Timers {
             left -= body.items.count
             session.showProgress("\(total - left) of \(total)")
             guard let cursor = page.next else { break }
-            page = try await session.api.get(
+            page = try await api.get(
                 question.adding(PageQuery(limit: PageLimits.items, cursor: cursor))
             )
         }
@@ -243,10 +225,9 @@ enum Timers {
         let done = operation == .cancel ? "cancelled" : "will be tried again"
         let summary = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
         session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
-        return .done
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TimerView>] {
+    private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TimerView>] {
         [
             ListColumn(.elastic("KEY")) { $0.key },
             ListColumn(.fixed("STATE").of(TimerState.words)) { $0.state.cell },
