@@ -57,7 +57,6 @@ struct ForeignImport: CommandHandler {
     }
 
     private func reconcileWithCluster(_ jobs: inout [ImportedJob]) async throws(Failure) {
-        let kind = kind()
         var target = try await target()
         // XXL-JOB ids must be checked against all jobs, whatever their prefix.
         let query = JobsQuery(containing: kind == .xxlJob ? "" : given.text("prefix") ?? "")
@@ -77,9 +76,7 @@ struct ForeignImport: CommandHandler {
         await NodeNotice.warnIfUnknown(try SpecDocument.selector(given), session)
     }
 
-    private func kind() -> ImportKind {
-        ImportKind(rawValue: given.path[2]) ?? .systemd
-    }
+    private var kind: ImportKind { ImportKind(rawValue: given.path[2]) ?? .systemd }
 
     /// Marks jobs that the cluster would reject, say over a quota, so that the rest can be applied.
     ///
@@ -120,8 +117,7 @@ struct ForeignImport: CommandHandler {
         let path = given.argument("FILE") ?? "-"
         let shown = path == "-" ? "standard input" : path.sanitized
         let disk = session.world.files
-        let kind = kind()
-        let options = try options(kind)
+        let options = try options()
         var files = UnitFiles()
         if path != "-" {
             files.text = { path in ifSuccessful { try TextFileDecoder.read(disk.read(path)) } }
@@ -170,7 +166,7 @@ struct ForeignImport: CommandHandler {
         return FileStore.realPath(folder.isEmpty ? "." : folder).map { "\($0)/\(name)" } ?? path
     }
 
-    private func options(_ kind: ImportKind) throws(Failure) -> ImportKind.Options {
+    private func options() throws(Failure) -> ImportKind.Options {
         var options = ImportKind.Options()
         options.prefix = given.text("prefix") ?? ""
         options.zone = try session.zones.validated(given.text("tz"))

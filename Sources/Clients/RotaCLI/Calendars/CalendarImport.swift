@@ -24,7 +24,7 @@ struct CalendarImport: CommandHandler {
         try ObjectNoun.validate(name: name)
         let file = given.argument("FILE") ?? ""
         let source = try read(file)
-        let classifier = try classify(source, given, today: session.today)
+        let classifier = try classify(source)
         for text in classifier.unmatched {
             session.printNote("note: no event has the text \(text.quoted)")
         }
@@ -65,11 +65,7 @@ struct CalendarImport: CommandHandler {
         return try await ManifestCommands(session: session).apply([calendar.encoded])
     }
 
-    private func classify(
-        _ source: ICalendar,
-        _ given: Invocation,
-        today: CivilDate
-    ) throws(Failure) -> EventClassifier {
+    private func classify(_ source: ICalendar) throws(Failure) -> EventClassifier {
         let (texts, daysOff) = (given.texts("include-matching"), given.texts("exclude-matching"))
         let defaultMode = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
         let isWorkCalendar = given.text("as") ?? defaultMode == "exclude"
@@ -81,7 +77,7 @@ struct CalendarImport: CommandHandler {
             isWorkCalendar: isWorkCalendar,
             including: texts,
             daysOff: daysOff,
-            today: today
+            today: session.today
         )
     }
 

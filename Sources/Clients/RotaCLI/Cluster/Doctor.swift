@@ -13,7 +13,7 @@ struct Doctor: CommandHandler {
         let isLocal = given.flag("local") || given.flag("config-folder")
         let results = isLocal ? try checkThisHost() : try await checkCluster()
         let text = format.text(ofAll: results) { "check/\($0.check.text)" }
-        session.print(text ?? report(results.map(\.content), session.settings))
+        session.print(text ?? report(results.map(\.content)))
         return results.contains { $0.status == .fail } ? .failed : .done
     }
 
@@ -55,7 +55,7 @@ struct Doctor: CommandHandler {
     }
 
     /// Formats the findings, with one line for all members that share a finding.
-    private func report(_ results: [FindingView], _ settings: Settings) -> String {
+    private func report(_ results: [FindingView]) -> String {
         var lines: [String] = []
         var counts: [String] = []
         // The worst comes last, where it stays on the screen.
@@ -65,14 +65,12 @@ struct Doctor: CommandHandler {
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
                 let names = group.map { $0.member.sanitized }.filter { !$0.isEmpty }
-                let isBrief = status == .ok && names.count > 3 && settings.format != .wide
+                let isBrief = status == .ok && names.count > 3 && format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
-                    settings.styler.apply(status.style, status.word.rightPadded(to: 6))
+                    styler.apply(status.style, status.word.rightPadded(to: 6))
                     + words[0].rightPadded(to: 13)
-                lines.append(
-                    head + words[1] + (who.isEmpty ? "" : settings.styler.apply(.dim, " (\(who))"))
-                )
+                lines.append(head + words[1] + (who.isEmpty ? "" : styler.apply(.dim, " (\(who))")))
                 if !words[2].isEmpty { lines.append("".rightPadded(to: 19) + "Try: " + words[2]) }
             }
             counts.append("\(groups.count) \(status.word)")

@@ -27,7 +27,6 @@ struct Nodes: CommandHandler {
     }
 
     func show() async throws(Failure) {
-        let name = name()
         let nodes = try await api.list(Endpoints.nodes())
         guard let node = nodes.first(where: { $0.name == name }) else {
             throw Noun.node.missing(name.text)
@@ -39,7 +38,6 @@ struct Nodes: CommandHandler {
     }
 
     func drain() async throws(Failure) {
-        let name = name()
         // Validate first, so that the user is not asked to confirm an invalid command.
         let end = try session.time(Self.deadline)
         if let end, end < times.now {
@@ -61,13 +59,11 @@ struct Nodes: CommandHandler {
     }
 
     func undrain() async throws(Failure) {
-        let name = name()
         let change = try await api.change(Endpoints.undrainNode(name))
         session.report("node/\(name)", "runs jobs again", change)
     }
 
     func remove() async throws(Failure) {
-        let name = name()
         try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
         if session.canPrompt { session.printNote("Closing its runs and rotating the keys …") }
         let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).response
@@ -104,9 +100,7 @@ struct Nodes: CommandHandler {
         }
     }
 
-    private func name() -> NodeName {
-        NodeName(given.value(Self.node))
-    }
+    private var name: NodeName { NodeName(given.value(Self.node)) }
 }
 
 extension MemberView {

@@ -80,7 +80,7 @@ struct Status: CommandHandler {
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, cluster.attention).map { name, item in
-            let annotations = annotations(of: item, times).joined(separator: "; ").sanitized
+            let annotations = annotations(of: item).joined(separator: "; ").sanitized
             let other = cluster.tenant == "*" ? item.tenant : given.text(GlobalOption.tenant)
             let hint = item.hint.sanitized.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
@@ -92,7 +92,7 @@ struct Status: CommandHandler {
         }.joined()
     }
 
-    private func annotations(of item: AttentionView, _ times: TimeText) -> [String] {
+    private func annotations(of item: AttentionView) -> [String] {
         let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,

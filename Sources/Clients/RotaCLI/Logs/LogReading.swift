@@ -32,8 +32,7 @@ struct LogReading: CommandHandler {
         }
         if given.flag("follow") {
             let deadline = Deadline(nil, session.world.clock)
-            let follower = LogFollower(run: id, session: session, deadline: deadline)
-            try await follower.follow(writer, lines == nil ? .unreached : .reached)
+            try await follow(id, to: writer, lines == nil ? .unreached : .reached, until: deadline)
         }
         writer.finish()
         if given.flag("follow") { try await followSuccessors(of: RunID(id)) }
@@ -49,11 +48,8 @@ struct LogReading: CommandHandler {
             .successor
         {
             id = next
-            let writer = LogWriter(session, tailLimit: nil, LogForm(format))
-            try await LogFollower(run: id.text, session: session, deadline: deadline).follow(
-                writer,
-                .reached
-            )
+            let writer = LogWriter(session, LogForm(format))
+            try await follow(id.text, to: writer, .reached, until: deadline)
             writer.finish()
         }
     }
@@ -65,7 +61,7 @@ struct LogReading: CommandHandler {
         query.text = text
         query.limit = Self.hitLimit
         let response = try await api.get(Endpoints.searchLog(RunID(id), query: query))
-        let writer = LogWriter(session, tailLimit: nil, LogForm(format))
+        let writer = LogWriter(session, LogForm(format))
         let hits = response.hits
         writer.write(response.content)
         writer.finish()
@@ -130,18 +126,15 @@ struct LogReading: CommandHandler {
             }
         }
     }
-}
 
-/// Follows one run's log to its end, reconnecting if the connection drops.
-struct LogFollower: Sendable {
-    let run: String
-    let session: Session
-    let deadline: Deadline
-
-    /// Prints the log to its end, giving up after too many consecutive attempts with no new line.
+    /// Follows the log of `run` to its end, reconnecting if the connection drops.
+    ///
+    /// It gives up after too many consecutive attempts with no new line.
     func follow(
-        _ writer: LogWriter,
-        _ beginning: RetryBudget.Reachability
+        _ run: String,
+        to writer: LogWriter,
+        _ beginning: RetryBudget.Reachability,
+        until deadline: Deadline
     ) async throws(Failure) {
         var budget = RetryBudget(beginning)
         while true {

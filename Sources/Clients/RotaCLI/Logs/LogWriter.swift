@@ -54,7 +54,7 @@ final class LogWriter: Sendable {
 
     /// Creates a writer that, given `tailLimit`, keeps only that many last lines until
     /// ``release()``.
-    init(_ session: Session, tailLimit: Int?, _ form: LogForm) {
+    init(_ session: Session, tailLimit: Int? = nil, _ form: LogForm) {
         self.session = session
         self.form = form
         isTerminal = session.world.terminal.isTerminal(form == .errors ? .errors : .output)

@@ -53,7 +53,7 @@ struct Incidents: CommandHandler {
             incidents.count == 1
             ? format.text(of: first.value, as: [first.title])
             : format.text(ofAll: incidents, as: \.title)
-        let pages = incidents.map { facts(of: $0.content, times).text(styler: styler) }
+        let pages = incidents.map { facts(of: $0.content).text(styler: styler) }
         session.print(document ?? pages.joined(separator: "\n"))
     }
 
@@ -94,7 +94,7 @@ struct Incidents: CommandHandler {
         ]
     }
 
-    private func facts(of incident: IncidentView, _ times: TimeText) -> FactSheet {
+    private func facts(of incident: IncidentView) -> FactSheet {
         var facts = FactSheet(columns(times.inFull), of: incident)
         facts.add("silenced until", (incident.silence?.until).map(times.inFull))
         facts.add("unstable", incident.isUnstable ? "it keeps resolving and reopening" : nil)

@@ -91,7 +91,7 @@ struct MessageCommands: CommandHandler {
         query.state = given.text(Self.stateFilter).map(OpenEnum.init(text:))
         query.searchText = given.text(Self.search) ?? ""
         let since = try session.time(Self.start) ?? .epoch
-        let table = { TextTable(columns(times), of: $0) }
+        let table = { TextTable(columns, of: $0) }
         let messages = try await api.list(
             Endpoints.messages(query: query),
             limit: given.number(RotaTable.limit) ?? 50,
@@ -111,7 +111,7 @@ struct MessageCommands: CommandHandler {
         )
     }
 
-    private func columns(_ times: TimeText) -> [ListColumn<MessageView>] {
+    private var columns: [ListColumn<MessageView>] {
         [
             ListColumn(.fixed("WHEN")) { times.relative($0.created) },
             ListColumn(.fixed("MESSAGE")) { $0.id },

@@ -80,7 +80,7 @@ struct ManifestWriter: ObjectWriter {
     func save(
         _ spec: Value,
         as name: String,
-        basedOn version: Version? = nil,
+        basedOn version: Version?,
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
         var manifest = Manifest(.object(kind), name: name, spec: spec)

@@ -45,17 +45,17 @@ struct Users: CommandHandler {
     }
 
     func show() async throws(Failure) {
-        let user = try await api.get(Endpoints.user(name()))
+        let user = try await api.get(Endpoints.user(name))
         var facts = FactSheet(Self.columns, of: user.content)
         facts.add("language", user.language)
         facts.add("zone", user.zone)
         facts.add("sessions", user.sessions?.count.description)
-        session.print(user.value, as: title(), facts: facts)
+        session.print(user.value, as: title, facts: facts)
     }
 
     func sessions() async throws(Failure) {
         session.print(
-            try await api.get(Endpoints.user(name())).sessions ?? [],
+            try await api.get(Endpoints.user(name)).sessions ?? [],
             as: { "session/\($0.id)" },
             under: ["SINCE", "FROM", "BROWSER"],
             ifEmpty: "No session is open.",
@@ -65,14 +65,14 @@ struct Users: CommandHandler {
 
     func add() async throws(Failure) {
         var body = NewUserRequest()
-        body.name = name()
+        body.name = name
         body.fields = fields()
         let user = try await api.change(Endpoints.addUser(body: body)).response
         session.print(
             alone: user.link ?? "",
             of: user.value,
-            as: title(),
-            message: "✓ \(title()) is \(user.rights.summary). \(Self.linkHint)"
+            as: title,
+            message: "✓ \(title) is \(user.rights.summary). \(Self.linkHint)"
         )
     }
 
@@ -81,11 +81,10 @@ struct Users: CommandHandler {
         guard body != UserChangeRequest() else {
             throw .usage(
                 "give at least one option to change",
-                next: "rota user set \(name().sanitized) --role editor"
+                next: "rota user set \(name.sanitized) --role editor"
             )
         }
-        let title = title()
-        let user = try await api.change(Endpoints.changeUser(name(), body: body)).response
+        let user = try await api.change(Endpoints.changeUser(name, body: body)).response
         if user.isUnchanged, format.isForPeople {
             session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
             return
@@ -105,19 +104,19 @@ struct Users: CommandHandler {
     }
 
     func link() async throws(Failure) {
-        let response = try await api.change(Endpoints.linkUser(name())).response
-        session.print(alone: response.link, of: response.value, as: title(), message: Self.linkHint)
+        let response = try await api.change(Endpoints.linkUser(name)).response
+        session.print(alone: response.link, of: response.value, as: title, message: Self.linkHint)
     }
 
     func signOut() async throws(Failure) {
-        _ = try await api.change(Endpoints.signUserOut(name()))
-        session.report("\(title()) is signed out everywhere", as: title())
+        _ = try await api.change(Endpoints.signUserOut(name))
+        session.report("\(title) is signed out everywhere", as: title)
     }
 
     func remove() async throws(Failure) {
         // Check that the user exists before asking for confirmation.
         if !given.has(RotaTable.confirmed) {
-            _ = try await api.get(Endpoints.user(name()))
+            _ = try await api.get(Endpoints.user(name))
         }
         let isRevoking = given.flag("revoke-tokens")
         let elsewhere = try await rightsElsewhere()
@@ -127,16 +126,16 @@ struct Users: CommandHandler {
         ].compactMap { $0 }
         let query = UserRemovalQuery { $0.revokesTokens = isRevoking }
         let tokens = try await session.delete(
-            title(),
+            title,
             with: belongings.isEmpty ? nil : belongings.joined(separator: " and "),
-            by: Endpoints.removeUser(name(), query: query)
+            by: Endpoints.removeUser(name, query: query)
         ).tokens
         if let elsewhere {
-            session.printNote("\(name().sanitized) is no longer \(elsewhere) either.")
+            session.printNote("\(name.sanitized) is no longer \(elsewhere) either.")
         }
         guard !tokens.isEmpty else { return }
         let outcome = isRevoking ? "are revoked" : "still work; revoke one with rota token rm ID"
-        session.printNote("These tokens created by \(name().sanitized) \(outcome):")
+        session.printNote("These tokens created by \(name.sanitized) \(outcome):")
         for token in tokens {
             let scope = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
             let role = token.role?.text ?? ""
@@ -147,18 +146,18 @@ struct Users: CommandHandler {
     /// Describes the user's roles outside `--tenant`; `nil` without that option or such roles.
     private func rightsElsewhere() async throws(Failure) -> String? {
         guard let tenant = given.text(GlobalOption.tenant) else { return nil }
-        var rights = try await api.get(Endpoints.user(name())).rights
+        var rights = try await api.get(Endpoints.user(name)).rights
         rights.roles[tenant] = nil
         return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
     private static let linkHint = "Send this link; it works once, and expires in three days:"
 
-    private func name() -> String {
+    private var name: String {
         given.argument("USER") ?? ""
     }
 
-    private func title() -> String { "user/\(name())" }
+    private var title: String { "user/\(name)" }
 
     private func fields() -> UserChangeRequest {
         /// Returns the option's value, mapping `none` to a request to clear the field.

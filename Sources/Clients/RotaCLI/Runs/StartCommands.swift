@@ -161,11 +161,10 @@ struct StartCommands: CommandHandler {
         while true {
             session.printNote("run \(id) started")
             if given.has(Self.follow) {
-                let follower = LogFollower(run: id.text, session: session, deadline: deadline)
                 // In machine-readable formats, stdout carries the run, so the log goes to stderr.
                 let form: LogForm = format.isForPeople ? .output : .errors
-                let writer = LogWriter(session, tailLimit: nil, form)
-                try await follower.follow(writer, .reached)
+                try await LogReading(session: session)
+                    .follow(id.text, to: LogWriter(session, form), .reached, until: deadline)
             }
             let run = try await waitForEnd(of: id, deadline)
             let isShard = run.origin.cause?.isShard == true

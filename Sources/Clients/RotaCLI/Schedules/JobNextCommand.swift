@@ -145,7 +145,7 @@ struct JobNextCommand: CommandHandler {
 
     /// The schedule that an expression and its options describe.
     func schedule(_ text: String) throws(Failure) -> Schedule {
-        let jitter = try jitter(given)
+        let jitter = try jitter()
         try session.refuseCityAsZone()
         session.warnOfDisplayZone()
         var bounds = ScheduleBounds()
@@ -161,7 +161,7 @@ struct JobNextCommand: CommandHandler {
                 zone: given.text(Self.zoneOption) ?? "UTC",
                 in: session.zones,
                 seed: "example",
-                clockChanges: policy(given),
+                clockChanges: policy(),
                 jitter: jitter
             ).within(bounds)
         }
@@ -193,7 +193,7 @@ struct JobNextCommand: CommandHandler {
         print(found, times)
     }
 
-    private func policy(_ given: Invocation) -> ClockChangePolicy {
+    private func policy() -> ClockChangePolicy {
         ClockChangePolicy(
             gap: given.text(Self.gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:)),
             overlap: given.text(Self.overlapOption).flatMap(
@@ -212,7 +212,7 @@ struct JobNextCommand: CommandHandler {
         return bound
     }
 
-    private func jitter(_ given: Invocation) throws(Failure) -> Duration {
+    private func jitter() throws(Failure) -> Duration {
         let jitter = given.duration(Self.jitterOption) ?? .zero
         guard jitter <= ScheduleRules.jitterLimit else {
             throw .usage("--jitter cannot be \(DurationText.format(jitter)). The maximum is 1d")

@@ -5,7 +5,7 @@ package import CommandTable
 package import CronEval
 internal import Fields
 internal import Platform
-package import Vocabulary
+internal import Vocabulary
 
 /// The arguments, settings and API client available to a running command.
 package struct Session: Sendable {
