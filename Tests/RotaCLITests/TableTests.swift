@@ -1,7 +1,8 @@
 import CommandTable
-@testable import RotaCLI
 import TestSupport
 import Testing
+
+@testable import RotaCLI
 
 @Suite struct TableTests {
     let table = RotaTable.table

@@ -70,7 +70,7 @@ extension ObjectNoun {
         return chosen
     }
 
-    /// Fetches the objects that `arguments` and the ``selectors`` select, and throws if any is missing.
+    /// Fetches the objects that `arguments` and the ``selectors`` select; all must exist.
     func objects(
         calledBy arguments: [String],
         _ session: Session

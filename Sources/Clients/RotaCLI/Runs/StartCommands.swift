@@ -253,7 +253,7 @@ struct StartCommands: CommandHandler {
         var poller = RetryingPoller(session, deadline)
         var hasPrinted = false
         while true {
-            // The search finds no endpoint if the job was deleted, or the master is too old.
+            // There is no result if the job was deleted, or the master is too old to list starts.
             let result = try await ifFound { try await search.searchRunsAndStarts(&poller) }
             switch result ?? .notFound {
             case .run(let id): return id
