@@ -11,7 +11,7 @@ func fuzzTemplates(_ bytes: [UInt8]) {
     let text = String(decoding: parts.first ?? [], as: UTF8.self)
     let value = String(decoding: parts.dropFirst().first ?? [], as: UTF8.self)
     let template: TaskTemplate
-    do throws(TaskTemplate.ValidationError) {
+    do throws(ValidationError) {
         template = try MessageTemplate.parse(text)
     } catch {
         check(text.utf8.contains("{{".utf8), "a text without braces is refused: \(error)")

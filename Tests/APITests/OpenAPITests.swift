@@ -100,7 +100,7 @@ import Vocabulary
         let problem = Problem(
             .quota,
             .relaying("Too many."),
-            errors: [Problem.Fault(pointer: "#/name", Reasons.validation.fieldMissing(nil))],
+            errors: [Problem.FieldDetail(pointer: "#/name", Reasons.validation.fieldMissing(nil))],
             extra: ["limit": 3, "unlisted": 1_004]
         )
         let expected: Value = [

@@ -32,7 +32,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Hands over the whole copy, as `JobListLoader` does: what it says counts, also if that is
+    /// Hands over the whole copy, as `JobListFollower` does: what it says counts, also if that is
     /// older than what is known, and jobs that are not in it are gone.
     func loadAll() {
         known = [:]

@@ -271,7 +271,7 @@ extension SimulatedNode {
         }
     }
 
-    private func refuse(_ grant: Grant, _ why: DispatchMachine.Refusal) {
+    private func refuse(_ grant: Grant, _ why: DispatchMachine.NotStartedReason) {
         let isMistaken =
             switch why {
             case .notInList, .ownerAway: false

@@ -55,7 +55,7 @@ import Vocabulary
             ]),
             language: .english
         )
-        #expect(throws: TaskTemplate.ValidationError.self) {
+        #expect(throws: ValidationError.self) {
             try template.document(["parameters.id": ".."])
         }
         for id in ["7", ""] {
@@ -65,8 +65,8 @@ import Vocabulary
     }
 
     @Test func `have no json names, since channels escape by themselves`() {
-        #expect(throws: TaskTemplate.ValidationError.self) { try Channel.parse("{{json.job}}") }
-        #expect(throws: TaskTemplate.ValidationError.self) {
+        #expect(throws: ValidationError.self) { try Channel.parse("{{json.job}}") }
+        #expect(throws: ValidationError.self) {
             try MessageTemplate.parse("{{json.job}}")
         }
     }

@@ -272,7 +272,7 @@ extension AlertMachine {
         var task = MessageTask(channel: "ops", template: ["text": "{{row.n}}"])
         task.key = "2026"
         let mailing = try Mailing(task, in: "acme", rules: rules([:]))
-        #expect(throws: TaskTemplate.ValidationError.self) {
+        #expect(throws: ValidationError.self) {
             try mailing.messages(
                 from: "",
                 on: "",

@@ -19,7 +19,7 @@ import Vocabulary
             ObjectKey(tenant: "acme", kind: .channel, name: "ops"),
             body: ["spec": ["type": "webhook"]]
         )
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             let messages = try Mailing(task, in: "acme", rules: rules).messages(
                 from: "li",
                 on: "now",

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct `Activities that fail` {
     @Test func `share a finding if they have the same error`() {
-        let refused = ActivityHealth.Fault.failing(error: "wrong password")
+        let refused = ActivityHealth.Failure.failing(error: "wrong password")
         let findings = CheckResult.all(of: [
             .loop("prune"): refused, .loop("windows"): refused, .loop("self-check"): .hanging,
             .storeCall("renew(_:)"): refused, .storeCall("pulse()"): refused,

@@ -93,7 +93,7 @@ import Vocabulary
 
     @Test func `is refused with the advice of the rule's owner`() throws {
         let rule = try HostRuleReader.read("advice ask the database team", path: "r")
-        let refusal = #expect(throws: HostRefusal.self) {
+        let refusal = #expect(throws: HostDeniedError.self) {
             try rule.narrowed(to: "a").permit(task.site)
         }
         #expect(refusal?.description.hasSuffix("prod/default: ask the database team") == true)

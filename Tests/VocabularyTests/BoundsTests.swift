@@ -60,7 +60,7 @@ import Vocabulary
     @Test func `are not filled beyond the limit`() throws {
         let template = try TaskTemplate(Self.text(20_000))
         var filledIn = 0
-        #expect(throws: TaskTemplate.ValidationError.exceeding(4 << 20)) {
+        #expect(throws: ValidationError.exceeding(4 << 20)) {
             try template.filled(with: Self.values) { value in
                 filledIn += 1
                 return value
@@ -101,7 +101,7 @@ import Vocabulary
 
 @Suite struct `A refusal` {
     @Test func `tells a hundred faults, and that there are more`() {
-        let faults = (0..<500).map { Problem.Fault(pointer: "#/a/\($0)", .relaying("wrong")) }
+        let faults = (0..<500).map { Problem.FieldDetail(pointer: "#/a/\($0)", .relaying("wrong")) }
         let problem = Problem(.fieldInvalid, .relaying("Wrong."), errors: faults).rebased(
             from: "#/a",
             to: "#/b"
@@ -115,7 +115,7 @@ import Vocabulary
 
     @Test func `quotes only the beginning of what is long`() {
         let long = String(repeating: "ä", count: 50_000)
-        let fault = Problem.Fault(pointer: long, .relaying(long))
+        let fault = Problem.FieldDetail(pointer: long, .relaying(long))
         let problem = Problem(.fieldInvalid, .relaying(long), hint: long, errors: [fault])
         for text in [problem.detail, problem.hint, fault.pointer, fault.detail] {
             #expect(text.utf8.count <= 4_096 && text.hasSuffix("ä…"))

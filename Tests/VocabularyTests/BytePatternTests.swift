@@ -42,14 +42,14 @@ import Vocabulary
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))
-        #expect(throws: BytePattern.ValidationError.self) {
+        #expect(throws: ValidationError.self) {
             try BytePattern("((a{100}){100}){100}")
         }
-        #expect(throws: BytePattern.ValidationError.self) {
+        #expect(throws: ValidationError.self) {
             try BytePattern("((((){1000}){1000}b){1000}){9}")
         }
         let deep = String(repeating: "(", count: 50) + String(repeating: ")", count: 50)
-        #expect(throws: BytePattern.ValidationError.self) { try BytePattern(deep) }
+        #expect(throws: ValidationError.self) { try BytePattern(deep) }
     }
 
     @Test func `what is no pattern is a flaw with its place`() {
@@ -57,7 +57,7 @@ import Vocabulary
             "(", ")", "[", "[a", "*", "a**", "a{", "a{x}", "a{3,2}", "\\", "\\q", "[z-a]", "[ä]",
             "(?=a)", "a{2}{3}", "|*",
         ] {
-            let validationError = #expect(throws: BytePattern.ValidationError.self, "\(text)") {
+            let validationError = #expect(throws: ValidationError.self, "\(text)") {
                 try BytePattern(text)
             }
             #expect(validationError?.detail.hasPrefix("character ") == true, "\(text)")
@@ -70,9 +70,9 @@ import Vocabulary
         #expect(try template.filled(with: values) == "a {{run}}/T {{x}} s")
         #expect(template.secrets == ["P"] && !template.isPlain)
         #expect(try TaskTemplate("plain } { }}").filled(with: [:]) == "plain } { }}")
-        #expect(throws: TaskTemplate.ValidationError.self) { try template.filled(with: [:]) }
+        #expect(throws: ValidationError.self) { try template.filled(with: [:]) }
         for text in ["{{", "{{nope}}", "{{secret.}}", "{{}}", "x {{job"] {
-            #expect(throws: TaskTemplate.ValidationError.self, "\(text)") { try TaskTemplate(text) }
+            #expect(throws: ValidationError.self, "\(text)") { try TaskTemplate(text) }
         }
         let url = try TaskTemplate("/x/{{job}}?a=b")
         let escaped = try url.filled(

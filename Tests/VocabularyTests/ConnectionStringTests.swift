@@ -3,7 +3,7 @@ import Vocabulary
 
 @Suite struct ConnectionStringTests {
     private func detail(_ text: String, template: Bool = false) -> String? {
-        do throws(ConnectionString.ValidationError) {
+        do throws(ValidationError) {
             _ = template ? try ConnectionString(template: text) : try ConnectionString(text)
             return nil
         } catch {

@@ -11,7 +11,7 @@ import Vocabulary
 
     @Test func `does not make a refusal long`() throws {
         let name = "a" + String(repeating: "\u{301}", count: 5_000)
-        let validationError = try #require(throws: TaskTemplate.ValidationError.self) {
+        let validationError = try #require(throws: ValidationError.self) {
             try TaskTemplate("{{\(name)}}")
         }
         #expect(validationError.detail.utf8.count < 400)

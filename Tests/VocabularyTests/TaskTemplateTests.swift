@@ -3,7 +3,7 @@ import Vocabulary
 
 @Suite struct `A value in a URL` {
     private func url(_ text: String, _ value: String, mayBeEmpty: Bool = false) -> String {
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             let values = ["parameters.id": value, "job": "."]
             return try TaskTemplate(text).filledURL(with: values) { _ in mayBeEmpty }
         } catch {
@@ -61,7 +61,7 @@ import Vocabulary
         #expect(template.names == ["after.load.rows", "node"])
         #expect(template.inputs == ["after.load.rows"])
         #expect(template.secrets == ["S"])
-        let validationError = #expect(throws: TaskTemplate.ValidationError.self) {
+        let validationError = #expect(throws: ValidationError.self) {
             try template.filled(with: [:])
         }
         #expect(validationError?.detail.hasSuffix("print it with ::set") == true)
@@ -69,7 +69,7 @@ import Vocabulary
 
     @Test(arguments: ["json.", "json.nothing", "json.json.job", "json.open", "json.secret."])
     func `is refused unless that name is known`(name: String) {
-        #expect(throws: TaskTemplate.ValidationError.self) { try TaskTemplate("{{\(name)}}") }
+        #expect(throws: ValidationError.self) { try TaskTemplate("{{\(name)}}") }
     }
 
     @Test func `leaves the templates of other programs alone`() {

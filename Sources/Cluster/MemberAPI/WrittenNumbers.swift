@@ -89,7 +89,7 @@ enum WrittenNumbers {
                     ? spelling : said.replacing(valuePrefix + parsed, with: valuePrefix + spelling)
             }
             if reason.text.hasSuffix(fieldError.detail) { reason = reason.mappingTexts(asWritten) }
-            return Problem.Fault(
+            return Problem.FieldDetail(
                 pointer: fieldError.pointer,
                 fieldError.reason.mappingTexts(asWritten)
             )

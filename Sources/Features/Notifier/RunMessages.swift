@@ -52,7 +52,7 @@ package struct RunMessages: Sendable {
                         $0.state == .withdrawn && $0.needsResend(in: values["run"] ?? "")
                     }
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
-            } catch let validationError as TaskTemplate.ValidationError {
+            } catch let validationError as ValidationError {
                 return (false, "nothing was sent: " + validationError.detail)
             } catch let problem as Problem where problem.kind == .quota {
                 return (false, "nothing was sent: " + problem.detail)

@@ -9,7 +9,7 @@ extension Value {
             .prefix(Problem.errorLimit + 1)
         guard !unknown.isEmpty else { return }
         let errors = unknown.map { name in
-            Problem.Fault(
+            Problem.FieldDetail(
                 pointer: "\(pointer)/\(name.pointerEscaped)",
                 Problems.manifests.noSuchField(name.nearest(among: known))
             )

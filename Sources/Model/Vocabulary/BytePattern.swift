@@ -21,8 +21,6 @@ package struct BytePattern: Equatable, Sendable {
         case either(Int, Int)
     }
 
-    package typealias ValidationError = Vocabulary.ValidationError
-
     private let steps: [Step]
     /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.
     package let usesNewerSyntax: Bool

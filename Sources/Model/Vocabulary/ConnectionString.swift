@@ -13,9 +13,6 @@ package struct ConnectionString: Hashable, Sendable {
         package let value: String
     }
 
-    /// The reason why a string is invalid, with a suggested fix; it never quotes a value.
-    package typealias ValidationError = Vocabulary.ValidationError
-
     package let pairs: [Pair]
 
     /// Parses a connection string whose template variables are already filled in.

@@ -27,7 +27,7 @@ package struct Problem: Error, Equatable, Sendable {
     }
 
     /// One error in a request.
-    package struct Fault: Equatable, Sendable {
+    package struct FieldDetail: Equatable, Sendable {
         /// A JSON pointer, such as `#/spec/schedule`.
         package let pointer: String
         package let reason: Reason
@@ -44,14 +44,17 @@ package struct Problem: Error, Equatable, Sendable {
     package static let errorLimit = 100
     /// The size limit in bytes for each string of a refusal, since it may quote the request.
     package static let textBytes = 4_096
-    private static let moreErrors = Fault(pointer: "#", Reasons.validation.moreErrors(errorLimit))
+    private static let moreErrors = FieldDetail(
+        pointer: "#",
+        Reasons.validation.moreErrors(errorLimit)
+    )
 
     package let kind: Kind
     /// The explanation of the refusal, including the values involved.
     package let reason: Reason
     /// A suggested command or fix; empty if there is none.
     package let hint: String
-    package let errors: [Fault]
+    package let errors: [FieldDetail]
     /// Extension members, such as the current version of an object that has changed.
     package let extra: [String: Value]
 
@@ -60,7 +63,7 @@ package struct Problem: Error, Equatable, Sendable {
         _ kind: Kind,
         _ reason: Reason,
         hint: String = "",
-        errors: [Fault] = [],
+        errors: [FieldDetail] = [],
         extra: [String: Value] = [:]
     ) {
         self.kind = kind
@@ -78,13 +81,13 @@ package struct Problem: Error, Equatable, Sendable {
 
 extension Problem {
     /// Returns a copy with its errors replaced.
-    package func with(errors: [Fault]) -> Self {
+    package func with(errors: [FieldDetail]) -> Self {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
     /// Returns a copy with one error at `pointer`; `cause` defaults to the refusal's own reason.
     package func at(_ pointer: String, _ cause: Reason? = nil) -> Self {
-        with(errors: [Fault(pointer: pointer, cause ?? reason)])
+        with(errors: [FieldDetail(pointer: pointer, cause ?? reason)])
     }
 
     /// Returns a copy with its extension members replaced.
@@ -98,7 +101,10 @@ extension Problem {
         with(
             errors: errors.map { cause in
                 guard cause.pointer.hasPrefix(prefix) else { return cause }
-                return Fault(pointer: other + cause.pointer.dropFirst(prefix.count), cause.reason)
+                return FieldDetail(
+                    pointer: other + cause.pointer.dropFirst(prefix.count),
+                    cause.reason
+                )
             }
         )
     }

@@ -20,8 +20,6 @@ package struct TaskTemplate: Hashable, Sendable {
     /// The unrecognized names in double braces in application data, which are kept as literal text.
     package private(set) var unknownNames: [String] = []
 
-    package typealias ValidationError = Vocabulary.ValidationError
-
     /// Parses `text`; `extraNames` lists additional allowed names, where one that ends in a dot is
     /// a prefix.
     package init(_ text: String, allowing extraNames: [String] = []) throws(ValidationError) {

@@ -247,7 +247,7 @@ extension DispatchMachine {
                 grant.inputs[InputName.parameter(name)] = parameter.defaultValue
             }
             if let why = isTrusted
-                ? (grant.digest == definition.digest ? nil : .differs) : Refusal.untrusted
+                ? (grant.digest == definition.digest ? nil : .differs) : NotStartedReason.untrusted
             {
                 actions += refuse(grant, why, at: now)
             } else if let report = definition.spec.failure(ofInputsOf: grant) {

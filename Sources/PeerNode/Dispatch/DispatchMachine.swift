@@ -57,7 +57,7 @@ package struct DispatchMachine: Sendable {
         /// Tell the runner that ``RunOrder/successorAt`` has changed.
         case successor(of: RunID, at: Instant)
         /// Report why a run that was won is not started; its `finish` follows.
-        case refuse(Grant, Refusal)
+        case refuse(Grant, NotStartedReason)
         case finish(EndedRun)
         case readCursors([UID])
         /// Ask the store where these jobs last ran.
@@ -78,7 +78,7 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Why a run that was won is not started.
-    package enum Refusal: String, Sendable {
+    package enum NotStartedReason: String, Sendable {
         case notInList = "the job is not in this node's job list"
         case ownerAway = "its node did not claim this shard within start_deadline"
         case differs = "this node's copy of the job differs from the store's"
@@ -273,7 +273,7 @@ package struct DispatchMachine: Sendable {
         for case .start(let grant) in decisions { open(grant) }
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
-        var refused: [(grant: Grant, why: Refusal)] = []
+        var refused: [(grant: Grant, why: NotStartedReason)] = []
         var inputFailures: [RunReport] = []
         for decision in decisions {
             switch decision {
@@ -472,7 +472,7 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
-    private func refusal(of grant: Grant, at now: MonotonicInstant) -> Refusal? {
+    private func refusal(of grant: Grant, at now: MonotonicInstant) -> NotStartedReason? {
         guard let known = granted[grant.key.job] else { return .notInList }
         if case .shard(let owner?) = grant.cause, owner != me { return .ownerAway }
         // Forged or stale gossip starts nothing: the store names the body that may run.
@@ -483,7 +483,7 @@ package struct DispatchMachine: Sendable {
     /// Gives back a granted run that was never started.
     mutating func refuse(
         _ grant: Grant,
-        _ why: Refusal,
+        _ why: NotStartedReason,
         at now: Moment
     ) -> [Action] {
         // No other node can run the shard of an unavailable node, and `store_loss: skip` forbids a

@@ -8,7 +8,7 @@ package enum SecretFile {
     package static let byteLimit = 65_536
 
     /// The reason that a secret's file is rejected.
-    package enum Refusal: Error, Equatable, Sendable {
+    package enum ReadError: Error, Equatable, Sendable {
         case unreadable(SystemError)
         /// The file is outside the allowed folders; the value is its path after any link
         /// resolution.
@@ -33,7 +33,7 @@ package enum SecretFile {
         _ path: String,
         below folders: [String],
         reserved: [String] = []
-    ) throws(Refusal) -> String {
+    ) throws(ReadError) -> String {
         // Check first, since merely opening can rewind a tape, mount a folder or feed a watchdog.
         try check(path, below: folders, reserved: reserved)
         // Without NONBLOCK, opening a pipe would wait for a writer.
@@ -66,7 +66,7 @@ package enum SecretFile {
         _ path: String,
         below folders: [String],
         reserved: [String]
-    ) throws(Refusal) {
+    ) throws(ReadError) {
         let steps = path.split(separator: "/").filter { $0 != "." }
         func depth(among folders: [String]) -> Int? {
             folders.map { $0.split(separator: "/").filter { $0 != "." } }
@@ -79,7 +79,7 @@ package enum SecretFile {
     }
 
     /// The secret that a file with these `bytes` holds.
-    package static func text(in bytes: ArraySlice<UInt8>) throws(Refusal) -> String {
+    package static func text(in bytes: ArraySlice<UInt8>) throws(ReadError) -> String {
         let value = Self.value(in: bytes)
         guard value.count <= byteLimit else { throw .tooLong }
         guard !value.starts(with: [0xFF, 0xFE]), !value.starts(with: [0xFE, 0xFF]) else {
@@ -101,7 +101,7 @@ package enum SecretFile {
         return value
     }
 
-    private static func linkTarget(_ path: String) throws(Refusal) -> String {
+    private static func linkTarget(_ path: String) throws(ReadError) -> String {
         var bytes = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = unsafe readlink(path, &bytes, bytes.count)
         guard count > 0 else { throw .unreadable(.last(while: "read the link \(path)")) }

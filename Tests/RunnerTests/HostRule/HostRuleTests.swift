@@ -20,7 +20,7 @@ import Vocabulary
     ) -> String? {
         var task = program.map { ShellTask(program: $0) } ?? ShellTask(command: "true")
         change(&task)
-        do throws(HostRefusal) {
+        do throws(HostDeniedError) {
             _ = try rule.permit(task, own: own)
             return nil
         } catch {
@@ -113,7 +113,7 @@ import Vocabulary
         }
         // A secret is a variable as well, and its name is the list's.
         let task = ShellTask(command: "true")
-        let error = #expect(throws: HostRefusal.self) {
+        let error = #expect(throws: HostDeniedError.self) {
             try rule.permit(task, secrets: ["DB", "LD_PRELOAD"], own: "rota")
         }
         #expect(error?.description.contains("the variable LD_PRELOAD") == true)

@@ -47,7 +47,7 @@ import Vocabulary
         let own = try host.serving(tenant)
         var task = ShellTask(command: "true")
         task.user = user
-        do throws(HostRefusal) {
+        do throws(HostDeniedError) {
             return try own.rule.permit(task, own: own.taskUser ?? "").user
         } catch {
             return error.description

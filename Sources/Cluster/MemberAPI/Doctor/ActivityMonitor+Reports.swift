@@ -11,7 +11,7 @@ extension ActivityMonitor {
 
 extension CheckResult {
     /// Returns one finding per failing activity, merging those that fail with the same error.
-    package static func all(of failures: [Activity: ActivityHealth.Fault]) -> [CheckResult] {
+    package static func all(of failures: [Activity: ActivityHealth.Failure]) -> [CheckResult] {
         var groups: [(isLoop: Bool, error: String?, names: [String])] = []
         for (activity, failure) in failures.sorted(by: { $0.key < $1.key }) {
             let error: String? = if case .failing(let error) = failure { error } else { nil }

@@ -448,7 +448,7 @@ package actor GossipDriver {
         switch cipher.decrypt(bytes) {
         case .refused(let refusal): recordRejection(refusal, from: address)
         case .packet(let plain, let key):
-            do throws(GossipCodecError) {
+            do throws(UnreadableValue) {
                 let frames = try PacketCodec.decode(plain) { machine.isNew($0) }
                 let filtered = PacketFilter.sanitized(frames, from: address)
                 if let unreachable = filtered.unreachable {

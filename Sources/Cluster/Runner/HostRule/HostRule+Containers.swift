@@ -57,8 +57,9 @@ extension HostRule {
     ///
     /// `own` is the default user for tasks.
     ///
-    /// - Throws: ``HostRefusal`` naming what is not allowed, and the line that would allow it.
-    func permit(container task: ContainerTask, own: String) throws(HostRefusal) -> ContainerTask {
+    /// - Throws: ``HostDeniedError`` naming what is not allowed, and the line that would allow it.
+    func permit(container task: ContainerTask, own: String) throws(HostDeniedError) -> ContainerTask
+    {
         try check(user: task.user ?? own, own: own)
         guard images.contains(where: { $0.allows(task.image) }) else {
             throw refusal(

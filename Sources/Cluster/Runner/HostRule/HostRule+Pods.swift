@@ -40,7 +40,7 @@ extension HostRule {
         clusters[name] ?? (name == PodSite.defaultName ? .inCluster : nil)
     }
 
-    func permit(_ site: PodSite) throws(HostRefusal) -> KubernetesCluster {
+    func permit(_ site: PodSite) throws(HostDeniedError) -> KubernetesCluster {
         guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
             throw refusal(
                 "Pods in \(site)",

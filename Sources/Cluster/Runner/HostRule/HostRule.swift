@@ -63,8 +63,8 @@ package struct HostRule: Equatable, Sendable {
 
     /// The rule as it holds for the tasks of `tenant`.
     ///
-    /// - Throws: ``HostRefusal`` if this host does not serve it.
-    package func narrowed(to tenant: String) throws(HostRefusal) -> Self {
+    /// - Throws: ``HostDeniedError`` if this host does not serve it.
+    package func narrowed(to tenant: String) throws(HostDeniedError) -> Self {
         guard served.contains(tenant) else {
             throw refusal(
                 "tasks of the tenant \(tenant)",
@@ -94,7 +94,7 @@ package struct HostRule: Equatable, Sendable {
 }
 
 /// Why a host does not start a task, as a sentence.
-package struct HostRefusal: Error, Equatable, Sendable, CustomStringConvertible {
+package struct HostDeniedError: Error, Equatable, Sendable, CustomStringConvertible {
     package let description: String
 }
 
@@ -106,12 +106,12 @@ extension HostRule {
     ///   - secrets: The names of the variables that it gets besides its own.
     ///   - own: The default user for tasks.
     /// - Returns: The command, the user and the limits.
-    /// - Throws: ``HostRefusal`` naming what is not allowed, and what is.
+    /// - Throws: ``HostDeniedError`` naming what is not allowed, and what is.
     package func permit(
         _ task: ShellTask,
         secrets: [String] = [],
         own: String
-    ) throws(HostRefusal) -> Permit {
+    ) throws(HostDeniedError) -> Permit {
         let user = task.user ?? own
         try check(user: user, own: own)
         let command = try checkedCommand(of: task)
@@ -127,7 +127,7 @@ extension HostRule {
     }
 
     /// Returns the command for `task` if it is allowed; for a script, that is its interpreter.
-    private func checkedCommand(of task: ShellTask) throws(HostRefusal) -> [String] {
+    private func checkedCommand(of task: ShellTask) throws(HostDeniedError) -> [String] {
         guard let script = task.script else {
             try check(program: task.executable)
             return [task.executable] + task.arguments
@@ -139,7 +139,7 @@ extension HostRule {
     }
 
     /// Throws unless tasks may run as `user`; `own` is the default user for tasks.
-    func check(user: String, own: String) throws(HostRefusal) {
+    func check(user: String, own: String) throws(HostDeniedError) {
         guard !reservedUsers.contains(user) else {
             throw refusal(
                 "tasks as the user \(user), which belongs to another tenant",
@@ -156,7 +156,7 @@ extension HostRule {
     }
 
     /// Throws unless `program` is allowed; `fix` replaces the default hint about shells and `argv`.
-    func check(program: String, fix: String? = nil) throws(HostRefusal) {
+    func check(program: String, fix: String? = nil) throws(HostDeniedError) {
         guard let programs else { return }
         let isAllowed =
             Self.isNormalized(program)
@@ -174,7 +174,7 @@ extension HostRule {
     /// Rejects a job's own files unless they are allowed.
     ///
     /// Programs load code from their working and home directories, which a job can choose.
-    private func check(files: [TaskFile]) throws(HostRefusal) {
+    private func check(files: [TaskFile]) throws(HostDeniedError) {
         let isAllowed = allowsJobFiles ?? (programs == nil)
         guard !isAllowed, !files.isEmpty else { return }
         throw refusal(
@@ -184,7 +184,7 @@ extension HostRule {
     }
 
     /// Rejects variables that load code, since they would bypass the list of allowed programs.
-    private func check(variables: [String]) throws(HostRefusal) {
+    private func check(variables: [String]) throws(HostDeniedError) {
         guard programs != nil else { return }
         let forbidden = variables.first(where: UnsafeVariables.loadsCode)
         guard let forbidden else { return }
@@ -200,7 +200,7 @@ extension HostRule {
     /// it, so only the host's own data sources are allowed.
     func refusal(ofConnection text: String) -> String? {
         let connection: ConnectionString
-        do throws(ConnectionString.ValidationError) {
+        do throws(ValidationError) {
             connection = try ConnectionString(text)
         } catch {
             return "connection: \(error.detail)"
@@ -219,7 +219,7 @@ extension HostRule {
         return nil
     }
 
-    private func check(directory: String?) throws(HostRefusal) {
+    private func check(directory: String?) throws(HostDeniedError) {
         guard let directories else { return }
         let all = directories.joined(separator: ", ")
         guard let directory else {
@@ -234,7 +234,7 @@ extension HostRule {
         throw refusal("the directory \(directory)", "use a directory under \(all)")
     }
 
-    func check(_ requested: TaskLimits) throws(HostRefusal) {
+    func check(_ requested: TaskLimits) throws(HostDeniedError) {
         let sizes = [
             ("memory", requested.memory, limits.memory),
             ("file_size", requested.fileSize, limits.fileSize),
@@ -260,9 +260,9 @@ extension HostRule {
         }
     }
 
-    func refusal(_ what: String, _ fix: String) -> HostRefusal {
+    func refusal(_ what: String, _ fix: String) -> HostDeniedError {
         let whose = origin.map { "this host's rule, \($0)," } ?? "this host, which has no rule,"
-        return HostRefusal(description: "\(whose) does not allow \(what): \(advice ?? fix)")
+        return HostDeniedError(description: "\(whose) does not allow \(what): \(advice ?? fix)")
     }
 
     /// Whether `path` is absolute and normalized; `..` could escape any folder.

@@ -64,14 +64,14 @@ package struct SecretResolver: Equatable, Sendable {
 
     /// Reads the secret file at `path`; an error message starts with `name`.
     func value(of path: String, called name: String) throws(Failure) -> String {
-        do throws(SecretFile.Refusal) {
+        do throws(SecretFile.ReadError) {
             return try SecretFile.read(path, below: folders, reserved: reserved)
         } catch {
             throw Failure(description: "\(name): \(message(for: error, path))")
         }
     }
 
-    private func message(for refusal: SecretFile.Refusal, _ path: String) -> String {
+    private func message(for refusal: SecretFile.ReadError, _ path: String) -> String {
         let allowed = folders.joined(separator: ", ")
         switch refusal {
         case .unreadable(let error): return "\(error)"

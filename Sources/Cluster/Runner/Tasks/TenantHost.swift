@@ -186,7 +186,7 @@ extension SpawnError {
     /// Returns the result of `body`, converting its error to ``forbidden(_:)``.
     static func forbidding<Result>(_ body: () throws -> Result) throws(Self) -> Result {
         do { return try body() } catch {
-            throw .forbidden((error as? TaskTemplate.ValidationError)?.detail ?? "\(error)")
+            throw .forbidden((error as? ValidationError)?.detail ?? "\(error)")
         }
     }
 }

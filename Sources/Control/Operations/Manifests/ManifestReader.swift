@@ -71,7 +71,7 @@ struct ManifestReader {
             refusals[index].map { refusal in
                 refusal.errors.isEmpty
                     ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.errors
-            } ?? [Problem.Fault]()
+            } ?? [Problem.FieldDetail]()
         }
         let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys
             .sorted()

@@ -35,7 +35,7 @@ package struct MessageService: OperationService {
         let rules = try await messageRules(caller)
         let mailing: Mailing
         var made: [Message]
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             mailing = try Mailing(task, in: caller.tenant, rules: rules)
             made = try mailing.messages(
                 from: caller.name,

@@ -26,7 +26,7 @@ struct BackfilledRange {
     }
 
     func writes(for job: ObjectRecord) -> [LedgerWrite] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for time in [scheduledTimes.lowerBound, scheduledTimes.upperBound, requestedAt] {
             writer.put(time)
         }
@@ -62,7 +62,7 @@ struct BackfilledRange {
 
 extension BackfilledRange {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         let first = try reader.instant()
         scheduledTimes = first...max(first, try reader.instant())
         requestedAt = try reader.instant()

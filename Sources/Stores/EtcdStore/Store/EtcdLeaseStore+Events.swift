@@ -11,14 +11,14 @@ struct EventsValue: Equatable {
 
 extension EventsValue {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(at)
         writer.put(events.bytes)
         return writer.bytes
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         at = try reader.instant()
         events = try [RunEvent](try reader.data())
     }
@@ -46,14 +46,14 @@ struct ClaimsValue {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(at)
         for run in runs { writer.put(run.text) }
         return writer.bytes
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         at = try reader.instant()
         while !reader.isAtEnd { runs.append(RunID(try reader.text())) }
     }

@@ -41,7 +41,7 @@ extension EtcdLeaseStore {
 
     private func readerPositions() async throws(StoreError) -> [EventPosition] {
         let stored = try await ledger(keys: [Self.notifierKey, Self.totalsKey])
-        var totals = CompactReader(stored[Self.totalsKey] ?? [])
+        var totals = ByteReader(stored[Self.totalsKey] ?? [])
         var notifier = GatewayScanner(stored[Self.notifierKey] ?? [])
         let summed = ifValid {
             try EventPosition(epoch: UInt32(clamping: totals.number()), commit: totals.number())

@@ -64,7 +64,7 @@ extension EtcdLeaseStore {
     }
 
     func countBytes(_ count: Int64) -> [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(count)
         return writer.bytes
     }
@@ -72,7 +72,7 @@ extension EtcdLeaseStore {
     func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
         guard let entry else { return 0 }
         return try decoding("the count of sessions") {
-            var reader = CompactReader(entry.value)
+            var reader = ByteReader(entry.value)
             return try reader.number()
         }
     }

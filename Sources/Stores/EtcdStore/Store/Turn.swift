@@ -19,7 +19,7 @@ struct Reservation: Equatable {
 
     /// Parses a reservation; one with an unreadable value blocks no other call.
     init(_ entry: KeyEntry) {
-        var reader = CompactReader(entry.value)
+        var reader = ByteReader(entry.value)
         let jobs = ifValid { try reader.texts() } ?? []
         let ledgerKeys = ifValid { try reader.texts() } ?? []
         key = entry.key
@@ -28,7 +28,7 @@ struct Reservation: Equatable {
     }
 
     static func bytes(for group: JobGroup) -> [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: Array(group.jobs.sorted().prefix(limit))) { $0.put($1.text) }
         // Keep the last keys, because those of pools and quotas sort after those of steps.
         writer.put(each: Array(group.ledgerKeys.sorted().suffix(limit))) { $0.put($1) }

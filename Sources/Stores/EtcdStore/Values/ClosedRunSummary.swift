@@ -19,7 +19,7 @@ extension ClosedRunSummary {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(scheduledTime)
         writer.put(finishedAt)
         if isFailure { writer.put(true) }
@@ -27,7 +27,7 @@ extension ClosedRunSummary {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         scheduledTime = try reader.instant()
         finishedAt = try reader.instant()
         isFailure = reader.isAtEnd ? false : try reader.flag()

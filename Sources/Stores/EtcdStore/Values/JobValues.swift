@@ -85,7 +85,7 @@ extension JobCursor {
 
 extension GateValue {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(name.tenant)
         writer.put(name.name)
         writer.put(revision)
@@ -118,7 +118,7 @@ extension GateValue {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         let tenant = try reader.text()
         name = ObjectKey(tenant: tenant, kind: .job, name: try reader.text())
         revision = try reader.revision()
@@ -157,7 +157,7 @@ extension GateValue {
 
 extension CursorValue {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(at)
         writer.put(fence.rawValue)
         writer.put(Int64(open.count))
@@ -168,7 +168,7 @@ extension CursorValue {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         at = try reader.instant()
         fence = FencingToken(try reader.number())
         let count = Int(try reader.number())

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 extension ChangeBatch {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(previous)
         writer.put(position)
         writer.put(each: records) { writer, record in
@@ -16,7 +16,7 @@ extension ChangeBatch {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         self.init(
             previous: try reader.position(),
             position: try reader.position(),
@@ -38,7 +38,7 @@ struct HeadValue: Equatable {
     var fenceFloor = FencingToken(0)
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(UInt64(epoch))
         writer.put(head)
         writer.put(prunedThrough)
@@ -49,7 +49,7 @@ struct HeadValue: Equatable {
 
 extension HeadValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         guard let epoch = UInt32(exactly: try reader.unsigned()) else { throw UnreadableValue() }
         self.epoch = epoch
         head = try reader.position()
@@ -65,7 +65,7 @@ struct CounterValue: Equatable {
     var killPulse: Int64 = 0
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(triggers)
         writer.put(triggerPulse)
         writer.put(killPulse)
@@ -75,7 +75,7 @@ struct CounterValue: Equatable {
 
 extension CounterValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         triggers = try reader.number()
         triggerPulse = try reader.number()
         killPulse = try reader.number()
@@ -91,7 +91,7 @@ struct IdentityValue: Equatable {
     var schema = Self.schema
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(Self.marker)
         writer.put(schema)
         writer.put(id)
@@ -101,7 +101,7 @@ struct IdentityValue: Equatable {
 
 extension IdentityValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         guard try reader.text() == Self.marker else { throw UnreadableValue() }
         schema = try reader.number()
         // Ignore any fields that a newer release writes after this one.
@@ -125,7 +125,7 @@ struct SessionValue: Equatable {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(node.name.text)
         writer.put(node.bootID)
         writer.put(Int64(node.processID))
@@ -156,7 +156,7 @@ struct SessionValue: Equatable {
 
 extension SessionValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         node = NodeIdentity(
             name: NodeName(try reader.text()),
             bootID: try reader.text(),

@@ -14,7 +14,7 @@ enum RequestOutcomeValue: Equatable {
     case moved([UInt8])
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         switch self {
         case .claim(let outcomes):
             writer.put(UInt64(0))
@@ -42,7 +42,7 @@ enum RequestOutcomeValue: Equatable {
 
 extension RequestOutcomeValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         switch try reader.unsigned() {
         case 0:
             self = .claim(
@@ -92,7 +92,7 @@ extension RememberedOutcome {
     }
 }
 
-extension CompactWriter {
+extension ByteWriter {
     fileprivate mutating func put(_ outcome: RememberedOutcome) {
         switch outcome {
         case .won(let digest, let granted):
@@ -119,7 +119,7 @@ extension CompactWriter {
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     fileprivate mutating func outcome() throws(UnreadableValue) -> RememberedOutcome {
         switch try unsigned() {
         case 0:

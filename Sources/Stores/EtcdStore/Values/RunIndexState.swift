@@ -37,7 +37,7 @@ struct RunIndexState {
 
 extension RunIndexState {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(revision)
         writer.put(resumeKey)
         return writer.bytes
@@ -45,7 +45,7 @@ extension RunIndexState {
 
     /// A state that is missing or unreadable stands for an index that has to be built.
     init(_ response: RangeResponse) {
-        var reader = CompactReader(response.entries.first?.value ?? [])
+        var reader = ByteReader(response.entries.first?.value ?? [])
         let state = ifValid {
             try Self(
                 revision: reader.number(),

@@ -11,7 +11,7 @@ package enum Activity: Hashable, Comparable, Sendable {
 
 /// A pure tracker that distinguishes persistent failures from transient ones.
 package struct ActivityHealth: Sendable {
-    package enum Fault: Equatable, Sendable {
+    package enum Failure: Equatable, Sendable {
         case failing(error: String)
         case hanging
     }
@@ -58,8 +58,8 @@ package struct ActivityHealth: Sendable {
         )
     }
 
-    package func failures(at now: MonotonicInstant) -> [Activity: Fault] {
-        var failures: [Activity: Fault] = [:]
+    package func failures(at now: MonotonicInstant) -> [Activity: Failure] {
+        var failures: [Activity: Failure] = [:]
         for activity in streaks.keys {
             guard let streak = streak(of: activity, at: now),
                 streak.first.duration(to: streak.last) >= threshold

@@ -20,7 +20,7 @@ package final class ActivityMonitor: Sendable {
         self.log = log
     }
 
-    package var failures: [Activity: ActivityHealth.Fault] {
+    package var failures: [Activity: ActivityHealth.Failure] {
         health.withLock { $0.failures(at: SystemClock.monotonic) }
     }
 

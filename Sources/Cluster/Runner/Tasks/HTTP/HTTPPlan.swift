@@ -29,8 +29,8 @@ struct HTTPPlan {
         identity: HTTPIdentity,
         callback: String?,
         addresses: AddressRule
-    ) throws(TaskTemplate.ValidationError) {
-        func filled(_ text: String) throws(TaskTemplate.ValidationError) -> String {
+    ) throws(ValidationError) {
+        func filled(_ text: String) throws(ValidationError) -> String {
             try TaskTemplate(text).filled(with: values)
         }
         var task = task

@@ -78,7 +78,7 @@ final class HTTPRun: ProcesslessTask {
             loop.call { self.finish(.failed(why)) }
             return
         }
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             let plan = try HTTPPlan(
                 task,
                 for: order,
