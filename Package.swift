@@ -391,6 +391,7 @@ let package = Package(
 
         // What tests of several modules need.
         module("TestSupport", in: .tests, on: ["Platform", "Vocabulary"]),
+        module("ReferencePages", in: .tests, on: ["CommandTable", "Vocabulary"]),
         module("StoreFixtures", in: .tests, on: ["LockLease", "Vocabulary"]),
         module("LogFixtures", in: .tests, on: ["LogSink", "Platform", "Vocabulary"]),
         module(
@@ -469,14 +470,17 @@ let package = Package(
         tests(of: "HTTPClient", on: ["HTTPService"]),
         tests(of: "Sealing", on: ["Vocabulary"]),
         tests(of: "Documents", on: ["Vocabulary"], exclude: ["Golden"]),
-        tests(of: "CommandTable", on: ["Vocabulary"], exclude: ["Golden"]),
+        tests(of: "CommandTable", on: ["ReferencePages", "Vocabulary"], exclude: ["Golden"]),
         tests(of: "CronEval", on: ["CronProof", "Vocabulary", "Platform"], exclude: ["Golden"]),
         tests(
             of: "SignIn",
             on: ["CommandTable", "Documents", "HostSetup", "Operations", "Sealing", "Vocabulary"]
         ),
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
-        tests(of: "HostSetup", on: ["CommandTable", "LockLease", "Platform", "Vocabulary"]),
+        tests(
+            of: "HostSetup",
+            on: ["CommandTable", "LockLease", "Platform", "ReferencePages", "Vocabulary"]
+        ),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
         tests(
             of: "ClusterSimulator",
@@ -547,7 +551,8 @@ let package = Package(
             on: [
                 "API", "Certificates", "CommandTable", "Documents", "Fields", "Gossip",
                 "HTTPClient", "HTTPService", "JobList", "ListFixtures", "LockLease", "LogFixtures",
-                "LogSink", "Manifests", "Membership", "Platform", "StoreFixtures", "Vocabulary",
+                "LogSink", "Manifests", "Membership", "Platform", "ReferencePages", "StoreFixtures",
+                "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
@@ -556,8 +561,9 @@ let package = Package(
             on: [
                 "API", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup", "JobList",
                 "ListFixtures", "LockLease", "LogFixtures", "LogSink", "Manifests", "MemberAPI",
-                "Membership", "Messages", "Notifier", "Operations", "Platform", "Runner",
-                "RunnerFixtures", "Scheduler", "StoreFixtures", "StoreOpening", "Vocabulary",
+                "Membership", "Messages", "Notifier", "Operations", "Platform", "ReferencePages",
+                "Runner", "RunnerFixtures", "Scheduler", "StoreFixtures", "StoreOpening",
+                "Vocabulary",
             ]
         ),
         tests(
@@ -566,8 +572,8 @@ let package = Package(
                 "API", "CommandTable", "Compat", "CronEval", "Crontab", "Documents", "Fields",
                 "Gossip", "HTTPClient", "HTTPService", "HostSetup", "JobIndex", "JobList",
                 "LockLease", "Manifests", "MemberAPI", "Membership", "Messages", "Operations",
-                "PeerNode", "Platform", "RotaCLI", "Sealing", "SignIn", "StoreOpening", "Verdicts",
-                "Vocabulary", "Workers",
+                "PeerNode", "Platform", "ReferencePages", "RotaCLI", "Sealing", "SignIn",
+                "StoreOpening", "Verdicts", "Vocabulary", "Workers",
             ],
             exclude: ["Golden"]
         ),
@@ -575,7 +581,7 @@ let package = Package(
             of: "RotaCLI",
             on: [
                 "API", "ClusterAccess", "CommandTable", "CronEval", "Documents", "Fields",
-                "Manifests", "Platform", "Vocabulary",
+                "Manifests", "Platform", "ReferencePages", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),

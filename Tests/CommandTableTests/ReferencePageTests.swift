@@ -1,3 +1,4 @@
+import ReferencePages
 import CommandTable
 import Testing
 

@@ -1,3 +1,4 @@
+import ReferencePages
 import HostSetup
 import Master
 import TestSupport
@@ -5,7 +6,7 @@ import Testing
 
 @Suite struct `The reference of rota-master` {
     @Test func `is what its table says`() throws {
-        let page = MemberProgram.master.referencePage(of: MasterCommand.table)
+        let page = MasterCommand.table.daemonReferencePage
         try expectGolden(page, named: "../../../docs/reference/rota-master.md")
     }
 }

@@ -1,3 +1,4 @@
+import StoreFixtures
 import HTTPService
 import LockLease
 import Manifests

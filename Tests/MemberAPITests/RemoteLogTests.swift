@@ -1,5 +1,6 @@
 // What a member says of a log that it reads from a copy.
 
+import StoreFixtures
 import Gossip
 import HTTPService
 import LockLease

@@ -1,5 +1,6 @@
 // The feed of several topics, without HTTP.
 
+import StoreFixtures
 import API
 import Documents
 import HTTPService

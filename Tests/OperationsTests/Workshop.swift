@@ -1,5 +1,6 @@
 // Operations on a store in memory, with a clock that stands and nodes that only listen.
 
+import StoreFixtures
 import CronEval
 import Gossip
 import JobList

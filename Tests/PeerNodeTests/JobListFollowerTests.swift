@@ -1,5 +1,6 @@
 // What a node's scheduler is told of the list, also when the list has to be read again.
 
+import ListFixtures
 import CronEval
 import Foundation
 import JobList

@@ -1,5 +1,6 @@
 // How a node hands copies of its logs to a neighbour, and what the neighbour keeps.
 
+import LogFixtures
 import Documents
 import Foundation
 import HTTPService

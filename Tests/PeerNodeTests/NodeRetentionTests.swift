@@ -1,3 +1,4 @@
+import LogFixtures
 import LogSink
 import Testing
 import Vocabulary

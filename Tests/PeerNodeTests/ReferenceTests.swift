@@ -1,3 +1,4 @@
+import ReferencePages
 import HostSetup
 import PeerNode
 import TestSupport
@@ -5,7 +6,7 @@ import Testing
 
 @Suite struct `The reference of rota-node` {
     @Test func `is what its table says`() throws {
-        let page = MemberProgram.node.referencePage(of: NodeCommand.table)
+        let page = NodeCommand.table.daemonReferencePage
         try expectGolden(page, named: "../../../docs/reference/rota-node.md")
     }
 }

@@ -1,5 +1,6 @@
 // A manager with what it needs, and orders for it.
 
+internal import LogFixtures
 internal import Foundation
 internal import HTTPClient
 internal import LockLease

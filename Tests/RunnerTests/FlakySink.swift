@@ -1,5 +1,6 @@
 // A log store that is away when a test says so.
 
+import LogFixtures
 import LogSink
 import Synchronization
 import Vocabulary

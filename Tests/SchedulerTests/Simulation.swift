@@ -1,5 +1,6 @@
 // A cluster's schedulers in one process, under a seed: virtual time, real cores, a model store.
 
+import StoreFixtures
 import CronEval
 import GossipSimulator
 import LockLease

@@ -119,7 +119,7 @@ package struct Argument: Equatable, Sendable {
     var isRequired: Bool { count == .one || count == .several }
     var takesRest: Bool { count == .any || count == .several }
 
-    var usage: String {
+    package var usage: String {
         switch count {
         case .one: name
         case .optional: "[\(name)]"
@@ -162,7 +162,7 @@ package struct Option: Equatable, Sendable {
     package private(set) var source = ValueSource.anything
     /// If not empty, at least one of these options must be given with this one.
     private(set) var requiredOptions: [String] = []
-    private(set) var excluded: [String] = []
+    package private(set) var excluded: [String] = []
 
     package static func flag(_ name: String, short: Character? = nil, _ summary: String) -> Self {
         Self(name: name, short: short, kind: .flag, valueName: "", summary: summary)
@@ -237,7 +237,7 @@ package struct Option: Equatable, Sendable {
     }
 
     /// The required options, formatted as `--a or --b`; `nil` if there are none.
-    var requiredOptionsText: String? {
+    package var requiredOptionsText: String? {
         requiredOptions.isEmpty ? nil : requiredOptions.map { "--" + $0 }.joined(separator: " or ")
     }
 
@@ -250,7 +250,7 @@ package struct Option: Equatable, Sendable {
     }
 
     /// The help label, such as `-o, --output FORMAT`, padded if there is no short form.
-    var usage: String {
+    package var usage: String {
         let start = short.map { "-\($0), " } ?? "    "
         return start + "--\(name)" + (takesValue ? " \(valueName)" : "")
     }

@@ -111,12 +111,12 @@ package struct CommandTable: Equatable, Sendable {
         commands.contains { $0.path.count > path.count && $0.path.starts(with: path) }
     }
 
-    func summary(of path: [String]) -> String {
+    package func summary(of path: [String]) -> String {
         command(at: path)?.summary ?? groups.first { $0.path == path }?.summary ?? ""
     }
 
     /// Returns the full name of a command, such as `rota job add`.
-    func name(of path: [String]) -> String {
+    package func name(of path: [String]) -> String {
         ([program] + path).joined(separator: " ")
     }
 }
@@ -133,9 +133,9 @@ package enum Request: Equatable, Sendable {
 package struct Invocation: Equatable, Sendable {
     package let path: [String]
     /// The values of each argument in the order given, keyed by argument name.
-    let arguments: [String: [String]]
+    package let arguments: [String: [String]]
     /// The values of each option, keyed by option name; a flag has one empty value.
-    let options: [String: [String]]
+    package let options: [String: [String]]
     var reads = OptionReads()
 
     /// The names of the options that were given but have not been read yet.

@@ -56,20 +56,20 @@ extension CommandTable {
         return sections.joined(separator: "\n\n") + "\n"
     }
 
-    func usage(of command: Command) -> String {
+    package func usage(of command: Command) -> String {
         var words = [name(of: command.path)] + command.arguments.map(\.usage)
         if !command.options.isEmpty || !globalOptions.isEmpty { words.append("[OPTIONS]") }
         return words.joined(separator: " ")
     }
 
-    var globalRows: [(left: String, right: String)] {
+    package var globalRows: [(left: String, right: String)] {
         globalOptions.map { (left: $0.usage, right: Self.summary(of: $0)) } + [
             (left: "-h, --help", right: "Show this help"),
             (left: "-V, --version", right: "Show the version"),
         ]
     }
 
-    static func summary(of option: Option) -> String {
+    package static func summary(of option: Option) -> String {
         var text = option.summary
         if case .choices(let choices) = option.source {
             text += " (\(choices.joined(separator: ", ")))"

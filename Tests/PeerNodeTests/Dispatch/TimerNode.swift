@@ -1,5 +1,6 @@
 // A node's dispatcher before a store in memory, with one job that has timers.
 
+import StoreFixtures
 import CronEval
 import JobList
 import LockLease

@@ -1,5 +1,6 @@
 // Generates a program's Markdown reference page from the command table.
 
+package import CommandTable
 internal import Vocabulary
 
 extension CommandTable {
@@ -21,6 +22,16 @@ extension CommandTable {
         parts += ["## Commands", MarkdownTable.text(["command", "what it does"], index)]
         for command in listed { parts += section(of: command) + notes(command) }
         return parts.joined(separator: "\n\n") + "\n"
+    }
+
+    /// The commands of a daemon in Markdown.
+    package var daemonReferencePage: String {
+        referencePage(introduction: [
+            "This page is generated from the program's command definitions. The daemon's options "
+                + "can also be set in its [settings file](settings.md).",
+            "Every command exits with 0 on success, 1 on failure, and 2 if its command line is "
+                + "invalid. `doctor` exits with 1 if a check fails.",
+        ])
     }
 
     /// Returns a Markdown table of `options` in settings file syntax.
@@ -47,7 +58,7 @@ extension CommandTable {
 
     private static func table(of rows: [(left: String, right: String)]) -> String {
         MarkdownTable.text(
-            ["word", "what it is"],
+            ["name", "what it is"],
             rows.map { ["`\($0.left.trimmed)`", $0.right.markdown] }
         )
     }
