@@ -1,3 +1,4 @@
+import StoreFixtures
 import LockLease
 import Testing
 import Vocabulary

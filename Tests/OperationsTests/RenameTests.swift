@@ -1,3 +1,4 @@
+import StoreFixtures
 import API
 import JobList
 import LockLease

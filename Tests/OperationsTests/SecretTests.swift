@@ -1,3 +1,4 @@
+import StoreFixtures
 import Documents
 import JobList
 import LockLease

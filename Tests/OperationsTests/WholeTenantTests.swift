@@ -1,3 +1,4 @@
+import StoreFixtures
 import JobList
 import LockLease
 import Manifests

@@ -1,3 +1,4 @@
+import StoreFixtures
 import CronEval
 import LockLease
 import Scheduler

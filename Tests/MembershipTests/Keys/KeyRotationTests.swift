@@ -153,7 +153,7 @@ struct `Changing keys` {
             return ObjectEdit(
                 key: key,
                 expecting: .absent,
-                uid: KeyManager.newUID(),
+                uid: UID(Hashing.digest(SecureRandom.bytes(16)).description),
                 change: change
             )
         }
@@ -185,7 +185,7 @@ struct `Changing keys` {
                 ObjectEdit(
                     key: key,
                     expecting: .any,
-                    uid: KeyManager.newUID(),
+                    uid: UID(Hashing.digest(SecureRandom.bytes(16)).description),
                     change: .put(body: Array("{}".utf8), gate: nil)
                 )
             ])
@@ -417,7 +417,7 @@ struct `Changing keys` {
                 ObjectEdit(
                     key: EncryptedRing.key,
                     expecting: .any,
-                    uid: KeyManager.newUID(),
+                    uid: UID(Hashing.digest(SecureRandom.bytes(16)).description),
                     change: .put(body: record.body, gate: nil)
                 )
             ],
