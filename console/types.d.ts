@@ -4,9 +4,9 @@
 // prettier-ignore
 declare namespace API {
   interface Admission {
-    /** What members share. */
+    /** The secrets that the cluster's members share. */
     secrets: AdmissionSecrets;
-    /** By which the host knows the right store. */
+    /** The store's id, with which the host verifies that it reached the right store. */
     store_id: string;
     /** The address that the request came from. */
     seen_at: string;
@@ -18,587 +18,587 @@ declare namespace API {
     store: string;
     /** The certificates to trust, in PEM. */
     authority: string;
-    /** In PEM; null for a node. */
+    /** The CA's private key, in PEM; null for a node. */
     authority_key: string | null;
   }
   interface Agenda {
-    /** At most 1,000, by their first start; those with none last. */
+    /** Up to 1,000 jobs, ordered by first start; jobs with no start come last. */
     items: Array<AgendaJob>;
-    /** All with an end to come, but for those of windows. */
+    /** The pauses that end in the future, except maintenance windows. */
     pauses: Array<AgendaSharedPause>;
-    /** False if something is left out for want of time or room. */
+    /** False if a time or size limit truncated the result. */
     complete: boolean;
   }
   interface AgendaJob {
-    /** Its name. */
+    /** The job's name. */
     job: string;
-    /** That of its schedule. */
+    /** The time zone of the job's schedule. */
     time_zone: string;
-    /** How often it will start. */
+    /** The number of starts in the range. */
     starts: number;
-    /** The first 50 of those starts. */
+    /** The first 50 scheduled times. */
     instants: Array<string>;
-    /** How many more there would be without pauses. */
+    /** The number of starts that pauses suppress. */
     taken_out: number;
-    /** The median of the good ones among its last ten runs. */
+    /** The median duration of the successful runs among the last ten. */
     usual_ms: number | null;
-    /** The jobs that run after it if all succeeds. */
+    /** The downstream jobs that run if every run succeeds. */
     followers: Array<string>;
   }
   interface AgendaSharedPause {
-    /** When it begins, or has begun for the first of them. */
+    /** When the pause begins, or began for the first of its jobs. */
     from: string;
-    /** When it ends. */
+    /** When the pause ends. */
     until: string;
-    /** Why. */
+    /** The reason that was given. */
     reason: string;
-    /** The jobs that have it, by name. */
+    /** The names of the paused jobs. */
     jobs: Array<string>;
   }
   interface App {
-    /** That of the application. */
+    /** The application's name. */
     name: string;
     /** The names of all its jobs. */
     jobs: Array<string>;
   }
   interface Applied {
-    /** The revision of the list that has it all. */
+    /** The job list revision that includes all the changes. */
     rev: string;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run: boolean;
-    /** That of the request; a master that knows no sets leaves it out. */
+    /** The set named in the request; omitted by masters that do not support sets. */
     set?: string;
-    /** One for each manifest, and for each object that is pruned. */
+    /** One result for each manifest and each pruned object. */
     results: Array<AppliedResult>;
     /** How many results have each action. */
     summary: Record<string, number>;
   }
   interface AppliedResult {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** That of the object, or of the tenant. */
+    /** The name of the object or tenant. */
     name: string;
-    /** What is done to it. */
+    /** The action taken on the object. */
     action: 'create' | 'update' | 'unchanged' | 'delete';
-    /** What changes, a line for each field. */
+    /** The changes, one line per field. */
     diff: Array<string>;
-    /** Of the first 20 changed jobs, and of all with notes on their schedule. */
+    /** A schedule preview, for the first 20 changed jobs and any job with schedule notes. */
     preview?: Schedule;
-    /** What the spec may say, and probably should not. */
+    /** Warnings about settings that are valid but probably unintended. */
     warnings?: Array<string>;
     /** Each of `warnings` with its code and values. */
     warnings_coded?: Array<Reason>;
   }
   interface Attention {
-    /** What sort of trouble it is. */
+    /** The category of the problem. */
     kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore' | 'sealed' | 'waiting' | 'approval' | 'worker' | 'store' | 'timers';
-    /** The job that has it; empty if it is of none. */
+    /** The affected job; empty if the problem is not about a job. */
     job: string;
-    /** The trouble in words. */
+    /** A description of the problem. */
     what: string;
     /** `what` with its code and values, if it has any. */
     what_coded?: Reason;
-    /** What to type next. */
+    /** The suggested next command. */
     hint: string;
-    /** The run that has failed, or holds its job up. */
+    /** The run that failed or is blocking its job. */
     run?: string;
-    /** What keeps all nodes out. */
+    /** Why no node can run the job. */
     obstacle?: string;
-    /** The member that has the trouble. */
+    /** The affected member. */
     name?: string;
-    /** That member's state. */
+    /** The affected member's state. */
     state?: 'alive' | 'suspect' | 'failed' | 'left';
-    /** In `/v1/attention`: failures in a row, as its incident counts them. */
+    /** The incident's number of consecutive failures; only in `/v1/attention`. */
     count?: number;
-    /** The last line of the failed run. */
+    /** The last output line of the failed run. */
     said?: string | null;
     /** The failed run. */
     last?: Run;
-    /** Whose it is, unless it is everybody's. */
+    /** The affected tenant; omitted for cluster-wide problems. */
     tenant?: string;
     /** The id of its incident. */
     incident?: string;
-    /** The kinds of all its incidents, that one's first. */
+    /** The kinds of all related incidents, starting with that of `incident`. */
     troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
-    /** Who has taken it on, or has asked for quiet. */
+    /** The acknowledgement or silence that covers the problem. */
     silence?: Silence;
-    /** Whether it comes and goes. */
+    /** Whether the problem is flapping. */
     unstable?: boolean;
     /** Whether its job is paused. */
     paused?: boolean;
-    /** If it has been well for too short a time. */
+    /** When the problem cleared, if too recently to count as resolved. */
     well_since?: string;
-    /** In `/v1/attention`, as the rest: when it began. */
+    /** When the problem began; this and the following fields are only in `/v1/attention`. */
     since?: string;
-    /** Who was told, and who is next, if that is known. */
+    /** Who has been notified and who is next, if known. */
     notices?: Array<AttentionNotice>;
-    /** How many jobs after it have not run for it. */
+    /** The number of downstream jobs that did not run as a result. */
     not_run?: number;
-    /** What it waits for, if that is a person. */
+    /** The approval that the job is waiting for, if any. */
     approval?: RunApproval;
   }
   interface AttentionList {
-    /** Troubles of members come first, and failures last. */
+    /** The problems, with those of members first and failed jobs last. */
     items: Array<Attention>;
-    /** How many there are in all. */
+    /** The total number of problems. */
     total: number;
-    /** For a role in the whole cluster: how many things need somebody in other tenants. */
+    /** The number of problems in each other tenant; only for cluster-wide roles. */
     elsewhere?: Record<string, number>;
   }
   interface AttentionNotice {
-    /** By which way. */
+    /** The channel used for the notification. */
     channel: string;
-    /** Who there, if the channel needs to know. */
+    /** The recipient, if the channel requires one. */
     to?: string;
-    /** When it was written, or will be. */
+    /** When the message was or will be created. */
     at: string;
-    /** Its message's; `refused` also while that is tried again. */
+    /** The message's state; it is also `refused` while delivery is being retried. */
     state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn' | 'planned';
     /** The id of its message. */
     message?: string;
   }
   interface Audience {
-    /** The soonest first; none if nobody is told. */
+    /** The notifications, earliest first; empty if no one is notified. */
     items: Array<AudienceItem>;
   }
   interface AudienceItem {
-    /** Its name. */
+    /** The policy's name. */
     policy: string;
-    /** By which way. */
+    /** The channel used for the notification. */
     channel: string;
-    /** Who there; none where the channel needs none. */
+    /** The recipients; empty if the channel requires none. */
     to: Array<string>;
-    /** How long after the first alert; 0: at once. */
+    /** The delay after the first alert; 0 means immediately. */
     after_ms: number;
-    /** How many runs in a row must have failed. */
+    /** The number of consecutive failed runs that triggers the alert. */
     failures: number;
   }
   interface AuditEntry {
-    /** Grows with every entry. */
+    /** The entry's id, which increases with every entry. */
     id: number;
-    /** When. */
+    /** When the action took place. */
     at: string;
-    /** Who. */
+    /** Who performed the action. */
     by: string;
-    /** From where. */
+    /** The client's address. */
     address: string;
-    /** How they were signed in. */
+    /** How the caller authenticated. */
     via: string;
-    /** The member that has done it. */
+    /** The member that handled the request. */
     master: string;
-    /** What was done. */
+    /** The action performed. */
     action: string;
-    /** To what. */
+    /** The target of the action. */
     subject: string;
-    /** Whose that is; `*` for the cluster's own. */
+    /** The subject's tenant; `*` for cluster-wide actions. */
     tenant: string;
-    /** What has changed, a line each. */
+    /** The changes, one per line. */
     diff: Array<string>;
   }
   interface AuditEntryPageWithHead {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<AuditEntry>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** The highest id that was looked at; `after` goes on from there. */
+    /** The highest id examined; pass it as `after` to get newer entries. */
     head: number;
   }
   interface Backfill {
     /** The name of its job. */
     job: string;
-    /** True if nothing was started. */
+    /** True for a dry run, which starts nothing. */
     plan: boolean;
-    /** As it was asked for. */
+    /** The start of the requested range. */
     from: string;
-    /** As it was asked for. */
+    /** The end of the requested range. */
     to: string;
-    /** How many of the instants run. */
+    /** The number of scheduled times that will run. */
     starts: number;
-    /** How many instants have each outcome. */
+    /** The number of scheduled times with each outcome. */
     counts: Record<string, number>;
-    /** The instants, oldest first. */
+    /** The scheduled times, oldest first. */
     items: Array<BackfillItem>;
-    /** The `from` to go on with, if `limit` has cut the stretch. */
+    /** The `from` for the next request, if `limit` truncated the range. */
     next: string | null;
-    /** Names an earlier run that may still be alive. */
+    /** Warnings about an earlier run that may still be running. */
     warnings?: Array<Reason>;
-    /** The job's pause, during which none of them starts. */
+    /** The job's pause, during which no backfill run starts. */
     paused: Pause | null;
-    /** By which it is listed, if anything starts. */
+    /** The backfill's id; omitted if nothing starts. */
     id?: string;
-    /** Of a chain: whether these instants take turns in it. */
+    /** For a chain: whether it runs these scheduled times one at a time. */
     serial?: boolean;
-    /** The later jobs at which each instant will stop, since they are paused. */
+    /** The paused downstream jobs at which the chain will stop. */
     paused_followers?: Array<string>;
-    /** The jobs by whose ends each instant is judged. */
+    /** The upstream jobs whose outcomes decide whether each scheduled time runs. */
     preconditions?: Array<string>;
   }
   interface BackfillItem {
-    /** When it was due. */
+    /** The scheduled time. */
     instant: string;
-    /** It runs for `start` and `start-again` only. */
+    /** The decision for this time; only `start` and `start-again` lead to a run. */
     outcome: 'start' | 'start-again' | 'has-run' | 'under-way' | 'to-come' | 'unknown';
   }
   interface BackfillStatus {
-    /** By which it is shown and cancelled. */
+    /** The backfill's id, used to show or cancel it. */
     id: string;
     /** The name of its job. */
     job: string;
-    /** Who has asked for it. */
+    /** The user who requested the backfill. */
     by: string;
-    /** When. */
+    /** When the backfill was requested. */
     created: string;
-    /** Its first instant. */
+    /** The first scheduled time. */
     from: string;
-    /** Its last instant. */
+    /** The last scheduled time. */
     to: string;
-    /** Whether its instants take turns in the chain. */
+    /** Whether the chain runs the scheduled times one at a time. */
     serial: boolean;
-    /** `failed` once it is over and an instant has failed, was cut or was not run. */
+    /** The overall state; `failed` if it finished and a scheduled time failed, was stopped by a pause or was not run. */
     state: 'running' | 'succeeded' | 'failed' | 'cancelled';
-    /** Who has cancelled it. */
+    /** The user who cancelled the backfill. */
     cancelled_by: string | null;
-    /** How many instants it has. */
+    /** The number of scheduled times. */
     instants: number;
-    /** How many of them are in each state. */
+    /** The number of scheduled times in each state. */
     counts: Record<string, number>;
-    /** Of a single backfill: its instants, oldest first. */
+    /** The scheduled times, oldest first; omitted in lists. */
     items?: Array<BackfillStatusItem>;
   }
   interface BackfillStatusItem {
-    /** When it was due. */
+    /** The scheduled time. */
     instant: string;
-    /** How it stands in the whole chain. */
+    /** The state of this scheduled time across the whole chain. */
     state: 'waiting' | 'running' | 'succeeded' | 'failed' | 'cut' | 'not-run' | 'unknown';
-    /** The job of `run`, or the one whose pause has cut it. */
+    /** The job of `run`, or the paused job at which the chain stopped. */
     job: string | null;
-    /** The run that is under way or has gone wrong; else the last. */
+    /** The running or failed run; otherwise the last run. */
     run: string | null;
   }
   interface BackfillStatusPageWithRest {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<BackfillStatus>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** Whether there are more than these. */
+    /** Whether more items exist than were returned. */
     more: boolean;
   }
   interface Backup {
-    /** What is to be kept as it is, and handed back in a restore. */
+    /** The page; save it unchanged and send it back during a restore. */
     page: BackupPage;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface BackupContentsMissingLog {
-    /** Whose log it is. */
+    /** The run that the log belongs to. */
     run: string;
-    /** What was in the way. */
+    /** Why the log could not be fetched. */
     why: string;
   }
   interface BackupMark {
-    /** By which the steps of its restore name it. */
+    /** The backup's id, used in restore requests. */
     id: string;
-    /** When it was begun. */
+    /** When the backup started. */
     made: string;
-    /** That of the list at that time. */
+    /** The job list's revision when the backup started. */
     revision: string;
   }
   interface BackupPage {
-    /** Which backup it is. */
+    /** The backup's id, time and revision. */
     backup?: BackupMark;
-    /** Rises when an older master could not restore it. */
+    /** The format version; it increases when older masters could not restore the backup. */
     format?: number;
-    /** The release that has made it. */
+    /** The release that created the backup. */
     release?: string;
-    /** Objects of the list, packed. */
+    /** Jobs and other objects, in an opaque encoding. */
     objects?: string;
-    /** Entries of the ledger, packed. */
+    /** Ledger entries, in an opaque encoding. */
     ledger?: string;
-    /** Runs or skips, packed. */
+    /** Runs or skips, in an opaque encoding. */
     past?: string;
-    /** Timers, packed; restore them after their jobs. */
+    /** Timers, in an opaque encoding; restore them after their jobs. */
     timers?: string;
-    /** Parts of the logs of those runs. */
+    /** Chunks of the runs' logs. */
     logs?: Array<any>;
-    /** The logs that it lacks. */
+    /** The logs that could not be fetched completely. */
     missing?: Array<BackupContentsMissingLog>;
-    /** How many it has of each kind of thing. */
+    /** The number of items in the page, by kind. */
     counts?: Record<string, number>;
   }
   interface Calendar {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: CalendarSpec;
-    /** Why this master cannot read all of the spec, as when a later release has written it. */
+    /** Why this master cannot fully read the spec, for example because a newer release wrote it. */
     unreadable?: string;
-    /** Who goes by it; null in lists. */
+    /** The jobs that use the calendar; null in lists. */
     status: CalendarStatus | null;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
   interface CalendarPageWithListRevision {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Calendar>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** That of the list; a watch goes on from it by `since`. */
+    /** The job list revision; pass it as `since` to watch for later changes. */
     rev: string;
   }
   type CalendarSpec = Record<string, any>;
   interface CalendarStatus {
-    /** How many jobs name it. */
+    /** The number of jobs that use the calendar. */
     job_count: number;
-    /** The first 5 of them. */
+    /** The first 5 jobs that use the calendar. */
     jobs: Array<string>;
   }
   interface Caller {
-    /** As the audit log has it. */
+    /** The caller's name, as it appears in the audit log. */
     name: string;
-    /** What has signed in. */
+    /** The kind of caller. */
     kind: 'user' | 'token' | 'member';
-    /** The tenant that the request is about. */
+    /** The tenant that the request applies to. */
     tenant: string;
-    /** In that tenant. */
+    /** The caller's role in that tenant. */
     role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
-    /** By tenant. */
+    /** The role in each tenant. */
     roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
-    /** Counts in every tenant, and for the cluster. */
+    /** The cluster-wide role, which also applies in every tenant. */
     cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
-    /** The one application that a token reaches. */
+    /** For a token: the application that it is limited to. */
     app: string | null;
-    /** When a token runs out. */
+    /** For a token: when it expires. */
     expires: string | null;
-    /** That of this request. */
+    /** The id of the current session. */
     session: string | null;
-    /** Of a user: their address. */
+    /** For a user: their email address. */
     mail?: string | null;
-    /** Of a user: that of their console. */
+    /** For a user: their console language. */
     language?: string | null;
-    /** Of a user: where they see times. */
+    /** For a user: the time zone in which times are shown. */
     zone?: string | null;
-    /** Of a user: who they are to the provider. */
+    /** For a user: their identity at the single sign-on provider. */
     subject?: string | null;
   }
   interface Cancelled {
-    /** Those that are taken back. */
+    /** The cancelled starts. */
     items: Array<Trigger>;
-    /** For a job: how many still wait. */
+    /** For a job: the number of starts still waiting. */
     left?: number;
   }
   interface ChangedKey {
     /** From 1 to 255. */
     id: number;
-    /** Tells it from others. */
+    /** The key's fingerprint. */
     fingerprint: string;
-    /** Whether members will seal with it, do, or did. */
+    /** Whether the key is not yet in use, active, or retired. */
     state: 'waiting' | 'used' | 'retired';
-    /** Grows with every change of the keys. */
+    /** The key ring's version, which increases with every change. */
     version: number;
-    /** Whether this request has made it. */
+    /** Whether this request created the key. */
     new: boolean;
   }
   interface ChangedObject {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** That of its kind; left out if it is deleted, or cannot be read. */
+    /** The object's spec; omitted if the object is deleted or unreadable. */
     spec?: CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
     /** A job's pause, as it is stored. */
     pause?: any;
-    /** Of a channel that lacks secrets: which ones. */
+    /** For a channel: the secrets that are missing, if any. */
     status?: any;
-    /** True if it is gone. */
+    /** True if the object was deleted. */
     deleted?: boolean;
   }
   interface Channel {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: ChannelSpec;
-    /** What the cluster has to say of it, if anything. */
+    /** The object's current status, if it has one. */
     status?: ObjectStatus;
   }
   interface ChannelPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Channel>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   type ChannelSpec = Record<string, any>;
   interface ChannelUse {
-    /** The policies that name it. */
+    /** The policies that use the channel. */
     policies: Array<string>;
-    /** The first 20 jobs that name it. */
+    /** The first 20 jobs that use the channel. */
     jobs: Array<string>;
-    /** Its newest message among the tenant's last thousand. */
+    /** The channel's latest message, if it is among the tenant's last 1,000. */
     last: Message | null;
-    /** A first policy for it; null if there is one, or none fits. */
+    /** A suggested first policy for the channel; null if one exists or none is suitable. */
     offer: PolicySpec | null;
   }
   interface Cluster {
-    /** Whose jobs and runs are counted. */
+    /** The tenant whose jobs and runs are counted. */
     tenant: string;
-    /** That of the answering master's list. */
+    /** The job list revision on the responding master. */
     revision: string;
-    /** The beginning of the digest of its history. */
+    /** A prefix of the digest of the job list's history. */
     digest: string;
     /** How many nodes are in each state. */
     nodes: Record<string, number>;
-    /** The living nodes whose list differs from that. */
+    /** The live nodes whose job list differs from the master's. */
     behind: Array<string>;
-    /** How many there are. */
+    /** The number of jobs. */
     jobs: number;
-    /** How many runs are under way. */
+    /** The number of runs in progress. */
     running: number;
-    /** How many are alive. */
+    /** The number of live masters. */
     masters: number;
-    /** What needs somebody. */
+    /** The problems that need attention. */
     attention: Array<Attention>;
-    /** For a role in the whole cluster: how many things need somebody in other tenants. */
+    /** The number of problems in each other tenant; only for cluster-wide roles. */
     elsewhere?: Record<string, number>;
-    /** The master has not read all jobs yet. */
+    /** True if the master is still loading jobs. */
     reading?: boolean;
   }
   interface Crontab {
-    /** In the order of the crontab. */
+    /** The result for each line, in crontab order. */
     lines: Array<CrontabLine>;
-    /** Those of its jobs. */
+    /** The manifests of the imported jobs. */
     items: Array<Manifest>;
-    /** How many lines cannot become jobs. */
+    /** The number of lines that cannot be imported. */
     refused: number;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
   interface CrontabLine {
-    /** Its number, from 1. */
+    /** The line number, from 1. */
     line: number;
-    /** As it stands there. */
+    /** The line as it appears in the crontab. */
     text: string;
-    /** What is done to its job, or that it has none. */
+    /** The action taken on the line's job; `note` or `refuse` if there is no job. */
     action: 'create' | 'update' | 'unchanged' | 'note' | 'refuse';
     /** The name of its job. */
     job?: string;
-    /** When that is due. */
+    /** The job's schedule in plain language. */
     words?: string;
-    /** The next starts of a new or changed job, with notes. */
+    /** The next scheduled times of a new or changed job, with notes. */
     preview?: Schedule;
-    /** What differs from cron, or why it is refused. */
+    /** Differences from cron's behaviour, or why the line was rejected. */
     notes: Array<string>;
   }
   interface Days {
-    /** The days that are in. */
+    /** The days that the calendar includes. */
     items: Array<string>;
   }
   interface Deleted {
-    /** What it was called. */
+    /** The name of the deleted object. */
     name: string;
     /** Always true. */
     deleted: boolean;
-    /** The revision of the list that has deleted it. */
+    /** The job list revision that includes the deletion. */
     rev?: string;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
   interface Drain {
     /** The member's name, which is unique in its cluster. */
     name: string;
-    /** Whether it is to take no more runs. */
+    /** Whether the node is draining, and so accepts no new runs. */
     draining: boolean;
-    /** The revision of the list that says so. */
+    /** The job list revision that includes this change. */
     rev: string;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
   interface Empty {
   }
   interface Event {
-    /** After a `reset` the feed ends, and the reader lists again. */
+    /** The event type; after `reset` the feed ends, and the client must list again. */
     type: 'put' | 'delete' | 'bookmark' | 'lagging' | 'reset';
-    /** What `since` takes to go on from here. */
+    /** The position to pass as `since` to resume after this event. */
     rev?: string;
-    /** That of an object, or `run`, `skip` or `node`. */
+    /** The object's kind, or `run`, `skip` or `node`. */
     kind?: string;
-    /** What was put or deleted, by its `kind`. */
+    /** The object that was written or deleted; its schema depends on `kind`. */
     object?: ChangedObject | Run | SkipEvent | MemberNews | GoneNode;
-    /** Of `lagging`: by how many revisions the reader is. */
+    /** For `lagging`: the number of revisions that the client is behind. */
     behind?: number;
-    /** Of `lagging` and `reset`: the newest revision. */
+    /** For `lagging` and `reset`: the latest revision. */
     head?: string;
-    /** Of `reset`; `epoch` says that the store was restored. */
+    /** For `reset`: the cause; `epoch` means that the store was restored. */
     reason?: 'compacted' | 'epoch' | 'future';
-    /** The same as a sentence. */
+    /** A human-readable explanation of `reason`. */
     detail?: string;
   }
   interface Filled {
-    /** As a channel for plain text sends it. */
+    /** The message as a plain-text channel would send it. */
     text: string;
-    /** Its parts. */
+    /** The message in structured form. */
     document: MessageDocument;
   }
   interface Finding {
-    /** Where; empty for the cluster as a whole. */
+    /** The member that was checked; empty for cluster-wide checks. */
     member: string;
-    /** What was checked. */
+    /** The name of the check. */
     check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background';
-    /** With `WARN` jobs run, but somebody should look. */
+    /** The result; `WARN` means that jobs still run, but you should investigate. */
     status: 'OK' | 'WARN' | 'FAIL';
-    /** What was found. */
+    /** A description of the result. */
     detail: string;
-    /** What to type on the member's host; empty if all is well. */
+    /** The fix to run on the member's host; empty if the check passed. */
     mend: string;
     /** `detail` with its code and values, if it has any. */
     detail_coded?: Reason;
@@ -606,7 +606,7 @@ declare namespace API {
     mend_coded?: Reason;
   }
   interface FindingPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Finding>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -616,133 +616,133 @@ declare namespace API {
     name: string;
   }
   interface Graph {
-    /** What the states are of; null if the chain never began. */
+    /** The scheduled time shown; null if the chain has never started. */
     instant: string | null;
-    /** The last hundred instants of the chain, oldest first. */
+    /** The chain's last 100 scheduled times, oldest first. */
     instants: Array<string>;
-    /** True if no job of the chain waits or runs at this instant. */
+    /** True if no job in the chain is waiting or running for this scheduled time. */
     over: boolean;
-    /** The jobs, each behind those that it comes after. */
+    /** The jobs in dependency order, upstream first. */
     items: Array<GraphStep>;
   }
   interface GraphParts {
-    /** How many there are. */
+    /** The number of shards. */
     count: number;
-    /** How many of them are over. */
+    /** The number of finished shards. */
     ended: number;
-    /** How many of those have not gone well. */
+    /** The number of finished shards that were unsuccessful. */
     failed: number;
   }
   interface GraphStep {
-    /** That of the job. */
+    /** The job's name. */
     name: string;
-    /** How each job before it must end. */
+    /** The required outcome of each upstream job. */
     after: Record<string, 'succeeded' | 'failed' | 'ended'>;
-    /** The job with which its chain begins. */
+    /** The first job in its chain. */
     first: string | null;
-    /** Its own, if it has one. */
+    /** The job's own schedule, if it has one. */
     schedule: string | null;
-    /** Where to draw it, from 0 at the left. */
+    /** The job's column in the drawing, from 0 at the left. */
     column: number;
-    /** Where to draw it, from 0 at the top. */
+    /** The job's row in the drawing, from 0 at the top. */
     row: number;
-    /** How far it is at the instant. */
+    /** The job's state for this scheduled time. */
     state?: 'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run';
-    /** What it waits for, or why it was not run. */
+    /** Why the job is waiting or was not run. */
     note?: string;
     /** Each of `note` with its code and values. */
     note_coded?: Array<Reason>;
-    /** Its newest run then; of parts, one that ended as the whole. */
+    /** The latest run for this scheduled time; if sharded, a shard with the overall outcome. */
     run?: Run | null;
-    /** What `::set` has said. */
+    /** The results that the task printed with `::set`. */
     results?: Record<string, string>;
-    /** How far its parts are, if it has any. */
+    /** The progress of the job's shards, if it has any. */
     parts?: GraphParts;
-    /** When it was passed over because it was paused. */
+    /** When the job was skipped because it was paused. */
     cut_at?: string;
   }
   interface Grid {
-    /** Oldest first. */
+    /** The scheduled times, oldest first. */
     instants: Array<string>;
-    /** The jobs, each behind those that it comes after. */
+    /** The jobs in dependency order, upstream first. */
     items: Array<GridRow>;
   }
   interface GridRow {
-    /** That of the job. */
+    /** The job's name. */
     name: string;
-    /** One for each instant; null if the store was too slow to tell. */
+    /** The job's state at each scheduled time; null if the store timed out. */
     states: Array<'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run' | null>;
   }
   interface Hook {
     /** Only `accepted` starts the job. */
     result: 'accepted' | 'repeated' | 'ignored';
-    /** The key of its timer. */
+    /** The key of the timer that starts the job. */
     timer: string | null;
   }
   interface ICalendar {
-    /** Its days as `include` and `exclude`. */
+    /** The file's days as `include` and `exclude`. */
     spec: CalendarSpec;
-    /** What of the file was passed over, for people. */
+    /** Human-readable notes on anything in the file that was ignored. */
     notes: Array<string>;
   }
   interface Incident {
-    /** By which it is acknowledged. */
+    /** The incident's id, used to acknowledge it. */
     id: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** What is wrong. */
+    /** The kind of incident. */
     kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
-    /** The job, app, channel or member. */
+    /** The affected job, app, channel or member. */
     subject: string;
     /** When it began. */
     since: string;
-    /** What templates can print of it. */
+    /** The incident details available to templates. */
     facts: Record<string, string>;
-    /** Those of its job. */
+    /** The affected job's labels. */
     labels?: Array<string>;
-    /** How often it has occurred in a row. */
+    /** The number of consecutive occurrences. */
     count: number;
-    /** How often it was told. */
+    /** The number of notification rounds so far. */
     rounds: number;
-    /** How far each policy has come with it. */
+    /** The escalation progress of each policy. */
     policies: Record<string, IncidentEscalation>;
-    /** Who has heard of it, and so hears of its end. */
+    /** The recipients who were notified, and will be again when it is resolved. */
     told?: Array<IncidentListener>;
-    /** Whose message of this round is not written yet. */
+    /** The recipients whose message for this round has not been created yet. */
     untold?: Array<IncidentListener>;
-    /** Whether somebody was left out for want of room. */
+    /** Whether a recipient was left out because a limit was reached. */
     full?: boolean;
     /** The silence or acknowledgement that covers it. */
     silence: Silence | null;
-    /** Whether it comes and goes. */
+    /** Whether the incident is flapping. */
     unstable?: boolean;
-    /** Whether its job is paused, which holds escalation. */
+    /** Whether its job is paused, which suspends escalation. */
     paused?: boolean;
-    /** If it has been well for too short a time. */
+    /** When the problem cleared, if too recently to count as resolved. */
     well_since?: string;
-    /** The incident by which lists name its job, if that is another. */
+    /** The incident under which the job is listed, if not this one. */
     listed_as?: string;
-    /** The open incident that explains it; whoever is told of that one is spared this. */
+    /** The open incident that caused this one; its recipients are not also notified of this one. */
     cause?: string;
   }
   interface IncidentEscalation {
-    /** How many of its levels have been told. */
+    /** The number of escalation levels notified so far. */
     levels: number;
-    /** When it last told anybody. */
+    /** When the policy last sent a notification. */
     at: string;
   }
   interface IncidentListener {
-    /** By which channel. */
+    /** The channel used for the notification. */
     channel: string;
-    /** Who, if not the channel's own. */
+    /** The recipient, if not the channel's default. */
     to?: string;
-    /** By which policy. */
+    /** The policy that selected this recipient. */
     policy: string;
-    /** Since when. */
+    /** When the recipient was added to the incident. */
     at: string;
   }
   interface IncidentPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Incident>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -752,11 +752,11 @@ declare namespace API {
     version: string;
     /** The version of the API. */
     api: string;
-    /** By name; sizes end in `_bytes`. */
+    /** The server's limits by name; names of sizes end in `_bytes`. */
     limits: Record<string, number>;
-    /** The method and path of each. */
+    /** The method and path of each route. */
     routes: Array<string>;
-    /** What may be said to each route. */
+    /** The parameters and body fields that each route accepts. */
     takes: Record<string, IndexInput>;
   }
   interface IndexInput {
@@ -766,172 +766,172 @@ declare namespace API {
     body?: Array<string>;
   }
   interface Instants {
-    /** The instants of its schedule, whether it is paused or not. */
+    /** The job's scheduled times, even if it is paused. */
     items: Array<string>;
-    /** When it is due, for people. */
+    /** A human-readable description of the schedule. */
     words: string;
-    /** That of its schedule, if it has one. */
+    /** The time zone of the job's schedule, if any. */
     time_zone?: string;
-    /** Its pause, if one lasts. */
+    /** The job's current pause, if any. */
     paused: Pause | null;
   }
   interface Invitation {
-    /** Secret, unless it is a client's. */
+    /** The invitation; keep it secret unless it is for a client. */
     invitation: string;
-    /** What the host becomes. */
+    /** The role of the invited host. */
     role: 'node' | 'master' | 'client';
-    /** What to run there. */
+    /** The command to run on the invited host. */
     command: string;
-    /** When it runs out; null for a client's. */
+    /** When the invitation expires; null for a client invitation. */
     expires: string | null;
-    /** Whether the store is one that no other host reaches. */
+    /** Whether the store is local to one host, so that other hosts cannot reach it. */
     one_host: boolean;
   }
   interface Job {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: JobSpec;
-    /** Why this master cannot read all of the spec, as when a later release has written it. */
+    /** Why this master cannot fully read the spec, for example because a newer release wrote it. */
     unreadable?: string;
-    /** What the cluster says of it now. */
+    /** The job's current status. */
     status: JobStatus;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
   interface JobBriefRun {
-    /** That of the run. */
+    /** The run's id. */
     id: string;
-    /** What has become of it. */
+    /** The run's state. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
     /** When it was started. */
     claimed: string;
-    /** From start to end. */
+    /** The run's duration. */
     duration_ms: number | null;
-    /** Of a part: when it was due. */
+    /** For a shard: its scheduled time. */
     instant?: string;
-    /** Of a part: which one. */
+    /** For a shard: its number and the shard count. */
     shard?: string;
   }
   interface JobPageWithJobCount {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Job>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** That of the list; a watch goes on from it by `since`. */
+    /** The job list revision; pass it as `since` to watch for later changes. */
     rev: string;
     /** With `filter`, `sort` or `count`: how many jobs match. */
     total?: number;
   }
   type JobSpec = Record<string, any>;
   interface JobStats {
-    /** One for every day, oldest first. */
+    /** The totals for each day, oldest first. */
     days: Array<Totals>;
-    /** The changes of its spec in that time, oldest first. */
+    /** The edits to the job's spec in this period, oldest first. */
     edits: Array<JobStatsEdit>;
-    /** The median of its last ten good runs. */
+    /** The median duration of the last ten successful runs. */
     usual_ms: number | null;
-    /** Null if there are too few runs, or little has changed. */
+    /** The duration trend; null if there are too few runs or little has changed. */
     trend: JobStatsTrend | null;
-    /** The job has timers, whose runs are not in it. */
+    /** True if the job has timers, whose runs are not included. */
     omits_timers?: boolean;
   }
   interface JobStatsEdit {
-    /** The version that it has made. */
+    /** The version that the edit created. */
     version: number;
-    /** When. */
+    /** When the job was edited. */
     at: string;
-    /** Who. */
+    /** Who edited the job. */
     by: string;
   }
   interface JobStatsTrend {
-    /** Since which; null: in the last week. */
+    /** The version since which durations changed; null for a change in the last week. */
     version: number | null;
-    /** How much longer they take; below 0, shorter. */
+    /** The change in run duration, in percent; negative if runs became faster. */
     percent: number;
   }
   interface JobStatus {
-    /** When it is due, for people. */
+    /** A human-readable description of the schedule. */
     words: string;
     /** `words` with its code and values, if it has any. */
     words_coded?: Reason;
-    /** When it is next due; null while it is paused, or if never. */
+    /** The next scheduled time; null if the job is paused or has none. */
     next: string | null;
-    /** Its pause, if one lasts. */
+    /** The job's active pause, if any. */
     paused: Pause | null;
-    /** Its pauses that are still to begin. */
+    /** The pauses that have not started yet. */
     planned_pauses?: Array<Pause>;
-    /** In the answer to a resume: the instants of its chain that the pause has cut. */
+    /** In the response to a resume: the scheduled times at which the pause stopped the chain. */
     cut?: Array<string>;
-    /** How many of its runs are under way. */
+    /** The number of the job's runs in progress. */
     open_runs: number;
-    /** When a ping told of a start that has no end yet. */
+    /** When a start ping arrived, if no finish ping has followed yet. */
     ping_started?: string;
-    /** Its newest run; of parts, one that says why they failed. */
+    /** The latest run; if shards failed, one of the failed shards. */
     last: Run | null;
-    /** With the parameter `runs`: the newest, newest first. */
+    /** With the parameter `runs`: the most recent runs, newest first. */
     runs?: Array<JobBriefRun>;
-    /** The jobs that come after it. */
+    /** The jobs that run after this one. */
     followers?: Array<string>;
-    /** In the answer to a pause: all jobs that wait for it, directly or not. */
+    /** In the response to a pause: all jobs that depend on this one, directly or indirectly. */
     holds_up?: Array<string>;
-    /** In the answer to a save: its next starts, and notes on its schedule. */
+    /** In the response to a save: the next scheduled times, and notes on the schedule. */
     preview?: Schedule;
-    /** What the spec may say, and probably should not. */
+    /** Warnings about settings that are valid but probably unintended. */
     warnings?: Array<string>;
     /** Each of `warnings` with its code and values. */
     warnings_coded?: Array<Reason>;
   }
   interface JobVersion {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** What it said; a deletion has none. */
+    /** The job's spec in this version; omitted for a deletion. */
     spec?: JobSpec;
-    /** The pause that it had. */
+    /** The job's pause in this version. */
     pause?: { reason?: string; since: string; until?: string; parts?: Array<{ owner?: 'user' | 'client' | 'app' | 'code' | 'window'; name?: string; reason?: string; until?: string; catches_up?: boolean; }>; };
-    /** True if this edit has deleted it. */
+    /** True if this edit deleted the job. */
     deleted?: boolean;
-    /** What changes, a line for each field. */
+    /** The changes, one line per field. */
     diff: Array<string>;
   }
   interface JobVersionPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<JobVersion>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -939,509 +939,509 @@ declare namespace API {
   interface Key {
     /** From 1 to 255. */
     id: number;
-    /** Tells it from others. */
+    /** The key's fingerprint. */
     fingerprint: string;
-    /** Whether members will seal with it, do, or did. */
+    /** Whether the key is not yet in use, active, or retired. */
     state: 'waiting' | 'used' | 'retired';
-    /** When; null for the cluster's first key. */
+    /** When the key was added; null for the cluster's first key. */
     added: string | null;
-    /** Who has added it. */
+    /** The user who added the key. */
     by: string;
-    /** The members that have it. */
+    /** The members that have the key. */
     held_by: Array<string>;
-    /** Those that have not, or did not answer. */
+    /** The members that lack the key or did not respond. */
     lacking: Array<string>;
-    /** Those that seal with it. */
+    /** The members that encrypt with the key. */
     sealing: Array<string>;
   }
   interface KeyPageWithKeyRing {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Key>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
     /** The cluster's fingerprint. */
     cluster: string;
-    /** Grows with every change of the keys. */
+    /** The key ring's version, which increases with every change. */
     version: number;
-    /** The key that members are to seal with. */
+    /** The id of the key that members should encrypt with. */
     use: number;
   }
   interface Link {
-    /** To be opened in a browser. */
+    /** The link to open in a browser. */
     link: string;
   }
   interface LogEnd {
-    /** The `offset` at which to read on. */
+    /** The `offset` at which to continue reading. */
     next: number;
-    /** Whether nothing more will be printed. */
+    /** Whether the log is complete. */
     complete: boolean;
-    /** Where the log ends now; with `follow`, whether it has ended. */
+    /** The log's current length; with `follow`, whether the log has ended. */
     end: number | boolean;
-    /** From which byte and up to which the log's limit has dropped output. */
+    /** The byte range that was dropped because of the log's size limit. */
     missing?: Array<number>;
   }
   interface LogHits {
-    /** The first of them. */
+    /** The first matching lines. */
     hits: Array<LogLine>;
-    /** How many there are in all that is kept. */
+    /** The number of matching lines in the retained log. */
     count: number;
-    /** Where the log ended when it was searched, in bytes. */
+    /** The log's length in bytes at the time of the search. */
     end: number;
-    /** From which byte and up to which the log's limit has dropped output. */
+    /** The byte range that was dropped because of the log's size limit. */
     missing?: Array<number>;
   }
   interface LogLine {
-    /** Where it begins in the log, in bytes. */
+    /** The line's byte offset in the log. */
     o: number;
     /** When it was printed. */
     t: string;
-    /** Standard output, standard error, or a note of Rota's own. */
+    /** The source: standard output, standard error, or a note from Rota. */
     s: 'out' | 'err' | 'note';
     /** Its text, without the newline. */
     l: string;
-    /** Text that is no UTF-8, once more in base64. */
+    /** The line in base64, if it is not valid UTF-8. */
     b?: string;
     /** True if no newline followed. */
     open?: boolean;
   }
   interface Manifest {
-    /** What it is: `job` if not given. */
+    /** The kind of object; `job` by default. */
     kind?: 'tenant' | 'calendar' | 'pool' | 'secret' | 'channel' | 'template' | 'policy' | 'job';
     /** The only tenant that it may be applied to; any if it is empty. */
     name?: string;
-    /** That of its kind, such as JobSpec for a job. */
+    /** The spec for the manifest's kind, such as JobSpec for a job. */
     spec: TenantSpec | CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
     /** The only tenant that it may be applied to. */
     tenant?: string;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     uid?: any;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     rev?: any;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     created?: any;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     updated?: any;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     updated_by?: any;
-    /** The cluster writes this; it is passed over. */
+    /** Set by the cluster; ignored on input. */
     status?: any;
-    /** The set that it is in, as with `rota apply --set`. */
+    /** The set that the object belongs to, as with `rota apply --set`. */
     set?: string;
-    /** It is changed only if it still has this version; 0: only if it is new. */
+    /** Apply only if the object still has this version; 0 means only if it is new. */
     version?: number;
     /** Pauses the job, unless it is paused already. */
     pause?: { reason?: string; until?: string; };
     /** With `false`, the tenant's defaults add nothing to `spec`. */
     tenant_defaults?: boolean;
-    /** Its former name. That job is renamed, unless this one exists. */
+    /** The job's former name. That job is renamed, unless the new name already exists. */
     renamed_from?: string;
   }
   interface ManifestDraft {
-    /** Anything; it is answered as it is. */
+    /** The manifest's kind; returned without validation. */
     kind?: any;
-    /** Anything; it is answered as it is. */
+    /** The manifest's name; returned without validation. */
     name?: any;
-    /** Anything, too. */
+    /** The manifest's spec; returned without validation. */
     spec?: any;
   }
   interface Member {
     /** The member's name, which is unique in its cluster. */
     name: string;
-    /** Nodes run jobs, and masters serve people. */
+    /** The member's role: nodes run jobs, and masters serve the API and console. */
     role: 'node' | 'master';
-    /** What gossip believes of it. */
+    /** The member's state according to gossip. */
     state: 'alive' | 'suspect' | 'failed' | 'left';
-    /** Whether it is to take no more runs. */
+    /** Whether the node is draining, and so accepts no new runs. */
     draining: boolean;
-    /** Whether its list is too old to decide by. */
+    /** Whether its copy of the job list is too outdated for scheduling. */
     stale: boolean;
-    /** Where it serves HTTP. */
+    /** The member's HTTP address. */
     address: string;
-    /** Without those about other tenants. */
+    /** The member's tags, except those about other tenants. */
     tags: Record<string, string>;
     /** The release of Rota that it runs. */
     version: string;
     /** The release of its time zone data. */
     zone_data: string;
-    /** Null for a member that has no slots. */
+    /** The member's load; null if it has no slots. */
     load: MemberLoad | null;
-    /** When its drain kills the runs that are left. */
+    /** The drain deadline, when any remaining runs are killed. */
     deadline: string | null;
-    /** Where it gossips. */
+    /** The member's gossip address. */
     gossip: string;
-    /** That of its copy of the list. */
+    /** The revision of the member's copy of the job list. */
     revision: string;
-    /** Whether that is the same as this master's. */
+    /** Whether its job list matches this master's. */
     is_current: boolean;
-    /** By how many revisions; null if of another history. */
+    /** The number of revisions it is behind; null if its history differs. */
     behind: number | null;
     /** How many runs its session holds in the store. */
     open_runs: number;
     /** The id of its live session in the store. */
     session: number | null;
-    /** The key that it was last seen to seal with. */
+    /** The id of the key that it was last seen to encrypt with. */
     key: number | null;
-    /** How far it is ahead of this master's clock. */
+    /** How far its clock is ahead of this master's. */
     clock_offset_ms: number | null;
-    /** What that means; empty before it is known. */
+    /** The status of its clock; empty until measured. */
     clock: 'ok' | 'skewed' | 'out' | '';
-    /** From this master to it and back. */
+    /** The round-trip time from this master to the member. */
     round_trip_ms: number | null;
-    /** How much it doubts its own health, from 0 to 8. */
+    /** The member's self-reported health score, from 0 (healthy) to 8. */
     burden: number;
-    /** What is wrong with it, in sentences. */
+    /** Descriptions of the member's problems. */
     troubles: Array<string>;
     /** Each of `troubles` with its code and values. */
     troubles_coded?: Array<Reason>;
   }
   interface MemberLoad {
-    /** How many runs are under way. */
+    /** The number of runs in progress. */
     running: number;
-    /** How many it may have at once. */
+    /** The maximum number of concurrent runs. */
     slots: number;
   }
   interface MemberNews {
     /** The member's name, which is unique in its cluster. */
     name: string;
-    /** Nodes run jobs, and masters serve people. */
+    /** The member's role: nodes run jobs, and masters serve the API and console. */
     role: 'node' | 'master';
-    /** What gossip believes of it. */
+    /** The member's state according to gossip. */
     state: 'alive' | 'suspect' | 'failed' | 'left';
-    /** Whether it is to take no more runs. */
+    /** Whether the node is draining, and so accepts no new runs. */
     draining: boolean;
-    /** Whether its list is too old to decide by. */
+    /** Whether its copy of the job list is too outdated for scheduling. */
     stale: boolean;
-    /** Where it serves HTTP. */
+    /** The member's HTTP address. */
     address: string;
-    /** Without those about other tenants. */
+    /** The member's tags, except those about other tenants. */
     tags: Record<string, string>;
     /** The release of Rota that it runs. */
     version: string;
     /** The release of its time zone data. */
     zone_data: string;
-    /** Null for a member that has no slots. */
+    /** The member's load; null if it has no slots. */
     load: MemberLoad | null;
   }
   interface MemberPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Member>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface MemberPageWithObserver {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Member>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** The master that answers. */
+    /** The responding master. */
     seen_by: string;
     /** The cluster's fingerprint. */
     cluster: string;
-    /** That of its copy of the list. */
+    /** The revision of the master's copy of the job list. */
     revision: string;
     /** The release of its time zone data. */
     zone_data: string;
     /** The release of Rota that it runs. */
     release: string;
-    /** The key that members are to seal with. */
+    /** The id of the key that members should encrypt with. */
     use: number;
-    /** How far its clock is off the others'. */
+    /** The offset of the master's clock from the other members' clocks. */
     clock_offset_ms: number | null;
-    /** By which it judges clocks. */
+    /** The thresholds for clock offsets. */
     limits: ObserverLimits;
-    /** How many all members have, on all pages. */
+    /** The total number of problems of all members, across all pages. */
     troubles: number;
   }
   interface Message {
-    /** The same for the same key. */
+    /** The message's id; the same idempotency key gives the same id. */
     id: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
     /** The channel that sends it. */
     channel: string;
-    /** Who gets it, if not the channel's own. */
+    /** The recipient, if not the channel's default. */
     to?: string;
-    /** When it was written. */
+    /** When the message was created. */
     created: string;
-    /** `policy/NAME`, `job/NAME` or a person. */
+    /** The sender: `policy/NAME`, `job/NAME` or a user. */
     source?: string;
     /** The job that it is about or from. */
     job?: string;
     /** The run that it is about or from. */
     run?: string;
-    /** What it tells of an incident. */
+    /** The incident that the message reports. */
     alert?: MessageAlert;
-    /** Whether the end of its run's log is added. */
+    /** Whether the tail of the run's log is included. */
     output?: boolean;
-    /** Whether the log leaves its text out. */
+    /** Whether the text is omitted from the message log. */
     private?: boolean;
-    /** Whether it is the test of a channel. */
+    /** Whether this is a test message for a channel. */
     test?: boolean;
-    /** How far it has come. */
+    /** The delivery state. */
     state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn';
-    /** While it waits: when it is tried next. */
+    /** The time of the next attempt, if the message is waiting. */
     due?: string;
-    /** How often it was tried. */
+    /** The number of delivery attempts. */
     tries: number;
-    /** Whether an earlier try may have arrived. */
+    /** Whether an earlier attempt may have been delivered. */
     possibly_sent_before?: boolean;
-    /** The answer to the last try. */
+    /** The response to the last attempt. */
     answer?: string;
-    /** That of its document. */
+    /** The message's title. */
     title: string;
-    /** What it says, without its table. */
+    /** The message's content, without its table. */
     document: MessageDocument;
     /** How many rows its table has. */
     rows: number;
-    /** Every try, the oldest first. */
+    /** All delivery attempts, oldest first. */
     attempts: Array<MessageTry>;
-    /** What the provider has said of its delivery. */
+    /** The provider's delivery receipt. */
     receipt: MessageReceipt | null;
   }
   interface MessageAlert {
-    /** Its id. */
+    /** The incident's id. */
     incident: string;
-    /** What is wrong. */
+    /** The kind of incident. */
     kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
-    /** The job or member. */
+    /** The affected job or member. */
     subject: string;
-    /** Whether it tells of the end. */
+    /** Whether the message reports that the incident has ended. */
     recovered: boolean;
-    /** Of an end: how it has come. */
+    /** How the incident ended, if it has. */
     ending?: 'recovered' | 'ended' | 'paused' | 'deleted';
   }
   interface MessageDocument {
-    /** Its first line. */
+    /** The message's title. */
     title?: string;
-    /** Its body. */
+    /** The message's body. */
     text?: string;
-    /** Facts with their labels. */
+    /** Labelled values shown with the message. */
     fields?: Array<MessageDocumentPair>;
-    /** Shown as it was printed. */
+    /** Preformatted text, shown verbatim. */
     code?: string;
-    /** Addresses with their labels. */
+    /** Links with their labels. */
     links?: Array<MessageDocumentPair>;
-    /** Whom a chat is to call by name. */
+    /** The people to mention in a chat message. */
     people?: Array<string>;
-    /** The header, and then the rows. */
+    /** The table's header, followed by its rows. */
     table?: Array<Array<string>>;
-    /** The file that the table is attached as. */
+    /** The file name under which the table is attached. */
     attach?: string;
   }
   interface MessageDocumentPair {
     /** The label. */
     name: string;
-    /** The text or the address. */
+    /** The text or URL. */
     value: string;
   }
   interface MessagePage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Message>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface MessageReceipt {
-    /** In the provider's word. */
+    /** The delivery status, as reported by the provider. */
     status: string;
-    /** When it came. */
+    /** When the receipt arrived. */
     at: string;
   }
   interface MessageTry {
-    /** When. */
+    /** When the attempt began. */
     at: string;
-    /** The node that has tried. */
+    /** The node that made the attempt. */
     node: string;
-    /** How it has ended. */
+    /** The outcome of the attempt. */
     outcome: 'sent' | 'later' | 'refused' | 'unknown';
-    /** What the provider said, or why it did not. */
+    /** The provider's response, or why there was none. */
     answer?: string;
-    /** For how long the provider wants to be left alone. */
+    /** How long the provider asked Rota to wait before retrying. */
     pause?: string;
     /** The provider's id of the message. */
     provider_id?: string;
-    /** Of a test: what was sent, without secrets. */
+    /** For a test: the request that was sent, without secrets. */
     request?: string;
   }
   interface ObjectStatus {
-    /** The fields whose sealed values this cluster lacks; it is of no use without them. */
+    /** The fields whose encrypted values this cluster lacks; the object is unusable without them. */
     missing_secrets?: Array<string>;
-    /** When its sealed value was last another one. */
+    /** When the encrypted value last changed. */
     value_set?: string;
   }
   interface ObserverLimits {
-    /** Beyond it a clock is skewed. */
+    /** The offset above which a clock is reported as `skewed`. */
     clock_warn_ms: number;
-    /** Beyond it a clock is out. */
+    /** The offset above which a clock is reported as `out`. */
     clock_out_ms: number;
   }
   interface Oversize {
-    /** Empty if all fits. */
+    /** The items that are too large; empty if everything fits. */
     too_large: Array<OversizePiece>;
-    /** What to do about it; empty if all fits. */
+    /** How to fix the problem; empty if everything fits. */
     hint: string;
   }
   interface OversizePiece {
-    /** What it is. */
+    /** The name of the object or ledger entry. */
     name: string;
-    /** How large it is. */
+    /** The size in bytes. */
     bytes: number;
   }
   interface Pause {
-    /** When it began. */
+    /** When the pause began. */
     since: string;
-    /** Why, a line for each part. */
+    /** The reasons, one line for each pause. */
     reason?: string;
-    /** When its last part ends; null: when it is resumed. */
+    /** When the last pause ends; null if it lasts until the job is resumed. */
     until?: string | null;
-    /** The pauses that it is made of, oldest first. */
+    /** The individual pauses, oldest first. */
     parts?: Array<PausePart>;
   }
   interface PausePart {
-    /** By which it is resumed alone. */
+    /** The reason, which can be used to end only this pause. */
     reason: string;
-    /** When it ends by itself; null: when it is resumed. */
+    /** When the pause ends; null if it lasts until the job is resumed. */
     until: string | null;
-    /** Who has paused the job. */
+    /** Who or what paused the job. */
     owner?: 'user' | 'client' | 'app' | 'code' | 'window';
   }
   interface Policy {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: PolicySpec;
-    /** What the cluster has to say of it, if anything. */
+    /** The object's current status, if it has one. */
     status?: ObjectStatus;
   }
   interface PolicyPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Policy>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   type PolicySpec = Record<string, any>;
   interface Pool {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: PoolSpec;
-    /** What the cluster has to say of it, if anything. */
+    /** The object's current status, if it has one. */
     status?: PoolStatus;
   }
   interface PoolPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Pool>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   type PoolSpec = Record<string, any>;
   interface PoolStatus {
-    /** How many runs of its jobs are under way. */
+    /** The number of runs in progress in the pool. */
     running: number;
-    /** How many starts of its jobs wait, timers aside. */
+    /** The number of starts waiting in the pool, excluding timers. */
     waiting: number;
-    /** Of the timer of its jobs that has waited longest to start. */
+    /** The due time of the pool's longest-waiting timer. */
     timers_due_since?: string;
   }
   interface PoolUse {
-    /** The runs that hold a place, oldest first. */
+    /** The runs that hold a slot, oldest first. */
     running: Array<Run>;
-    /** The starts that wait, in the order of their turns. */
+    /** The waiting starts, in queue order. */
     waiting: Array<Trigger>;
   }
   interface Problem {
-    /** The kind of refusal; programs go by this. */
+    /** The machine-readable problem type. */
     type: '/problems/not-signed-in' | '/problems/not-allowed' | '/problems/not-found' | '/problems/method' | '/problems/bad-request' | '/problems/conflict' | '/problems/rev-expired' | '/problems/changed' | '/problems/too-large' | '/problems/media-type' | '/problems/field-invalid' | '/problems/schedule-invalid' | '/problems/name-taken' | '/problems/precondition-needed' | '/problems/node-down' | '/problems/unavailable' | '/problems/storage-full' | '/problems/range' | '/problems/quota' | '/problems/rate-limited';
-    /** The same in words. */
+    /** A human-readable name for the type. */
     title: string;
-    /** That of the answer. */
+    /** The HTTP status of the response. */
     status: number;
     /** What happened. */
     detail: string;
-    /** One of those in the reference of reasons. */
+    /** The reason code, as listed in the reference. */
     code: string;
-    /** What the sentence names. */
+    /** The values of the message's placeholders. */
     values: Record<string, any>;
     /** What to write or type next. */
     hint?: string;
-    /** The faults in the body, up to 100. */
+    /** The errors in the request body, up to 100. */
     errors?: Array<ProblemFault>;
-    /** Only a proxy adds it. */
+    /** The request id, if a proxy adds one. */
     request_id?: string;
-    /** After how many seconds to ask again. */
+    /** The number of seconds to wait before retrying. */
     retry_after?: number;
-    /** The tenant that was not made. */
+    /** The tenant that was not created. */
     new_tenant?: string;
-    /** The tenant that it is about. */
+    /** The affected tenant. */
     tenant?: string;
     /** The quota that is used up. */
     quota?: string;
-    /** What that quota allows. */
+    /** The quota's limit. */
     limit?: number;
-    /** How much of it is used. */
+    /** The quota's current usage. */
     used?: number;
     /** With 412: the object as it is now. */
     current?: any;
     /** With 412: its version. */
     current_version?: number;
-    /** Of a feed: the newest revision. */
+    /** For a change feed: the latest revision. */
     head?: string;
-    /** The members that do not have a key yet. */
+    /** The members that do not have the key yet. */
     lacking?: Array<string>;
-    /** The members that still seal with a key. */
+    /** The members that still encrypt with the key. */
     sealing?: Array<string>;
   }
   interface ProblemFault {
-    /** Where it is in the body. */
+    /** The error's location in the request body. */
     pointer: string;
     /** What is wrong. */
     detail: string;
-    /** As a refusal has it. */
+    /** The error's reason code. */
     code?: string;
-    /** Likewise. */
+    /** The values that the message names. */
     values?: Record<string, any>;
   }
   interface Reason {
-    /** One of those in the reference of reasons. */
+    /** The reason code, as listed in the reference. */
     code: string;
-    /** What the sentence names. */
+    /** The values of the message's placeholders. */
     values: Record<string, any>;
-    /** The sentence in English. */
+    /** The message in English. */
     text: string;
   }
   interface Release {
@@ -1449,11 +1449,11 @@ declare namespace API {
     version: string;
   }
   interface RemovedKey {
-    /** The number that it had. */
+    /** The id of the removed key. */
     id: number;
-    /** Grows with every change of the keys. */
+    /** The key ring's version, which increases with every change. */
     version: number;
-    /** The key that members are to seal with. */
+    /** The id of the key that members should encrypt with. */
     use: number;
   }
   interface RemovedMember {
@@ -1463,161 +1463,161 @@ declare namespace API {
     removed: boolean;
     /** How many of its runs were closed as lost. */
     lost_runs: number;
-    /** The new key, which it has not got. */
+    /** The id of the new key, which the removed member does not have. */
     key: number;
-    /** Absent members of its host, which still get keys. */
+    /** Offline members on the same host, which still receive keys. */
     same_host: Array<string>;
-    /** Whether it had the authority's key. */
+    /** Whether the member had the CA's private key. */
     knew_authority: boolean;
   }
   interface RemovedUser {
-    /** What it was called. */
+    /** The name of the deleted object. */
     name: string;
     /** Always true. */
     deleted: boolean;
-    /** The revision of the list that has deleted it. */
+    /** The job list revision that includes the deletion. */
     rev?: string;
-    /** True if this was a trial, and nothing is changed. */
+    /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
-    /** Those that they have made, whether taken back or not. */
+    /** The tokens that the user created, whether revoked or not. */
     tokens: Array<Token>;
   }
   interface Restored {
-    /** The revision of the list that has all of the backup. */
+    /** The job list revision that includes the whole backup. */
     rev: string;
   }
   interface RestoredPage {
-    /** Objects that are not restored, since this cluster has its own of that name. */
+    /** Objects that were not restored because their names already exist in this cluster. */
     taken: Array<string>;
   }
   interface RetryPlan {
-    /** The instant that all runs would have. */
+    /** The scheduled time that all runs would have. */
     instant: string;
-    /** The jobs that would start at once. */
+    /** The jobs that would start immediately. */
     jobs: Array<string>;
-    /** Of a single job: which attempt it would be. */
+    /** For a single job: the new attempt's number. */
     attempt?: number;
-    /** Of a single job: how many parts would run, if not all. */
+    /** For a single job: the number of shards that would run, if not all. */
     parts?: number;
     /** The jobs that would follow if every run succeeds. */
     following: Array<string>;
-    /** The jobs that would be passed over, since they are paused. */
+    /** The jobs that would be skipped because they are paused. */
     paused: Array<string>;
   }
   interface Run {
-    /** Begins with its time, so that ids sort by age. */
+    /** The run's id; it starts with a timestamp, so ids sort by age. */
     id: string;
     /** The name of its job. */
     job: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** When it was due. */
+    /** The run's scheduled time. */
     instant: string;
-    /** 1, and one more for each retry. */
+    /** The attempt number, starting at 1. */
     attempt: number;
-    /** Which part of how many. */
+    /** The shard number and the shard count. */
     shard: string;
-    /** Such as `schedule`, `manual`, `retry` or `after`. */
+    /** Why the run starts, such as `schedule`, `manual`, `retry` or `after`. */
     cause: string;
-    /** Who has asked, or the run that is retried. */
+    /** The user who requested the run, or the run being retried. */
     cause_detail: string;
-    /** Grows with every run of its job. */
+    /** The fencing token, which increases with every run of the job. */
     fence: number;
     /** The revision of the job that it runs. */
     rev: string;
     /** The node that has claimed it. */
     node: string;
-    /** What has become of it. */
+    /** The run's state. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
     /** When it was started. */
     claimed: string;
     /** When it ended. */
     finished: string | null;
-    /** From start to end. */
+    /** The run's duration. */
     duration_ms: number | null;
     /** How its task ended. */
     exit: RunExit | null;
-    /** Why it ended so, if that needs saying. */
+    /** The reason for the outcome, if any. */
     reason: string;
     /** `reason` with its code and values, if it has any. */
     reason_coded?: Reason;
-    /** The order to end it. */
+    /** The request to kill the run, if any. */
     kill: RunKill | null;
     /** Whether its node's session is gone. */
     lost: boolean;
     /** Its Pod, as `CLUSTER/NAMESPACE/NAME`. */
     pod?: string;
-    /** The run that has taken its Pod over. */
+    /** The run that took over this run's Pod. */
     successor?: string;
-    /** Of a single run: why it may still be at work. */
+    /** Why the run's work may still be running; omitted in lists. */
     unconfirmed?: RunDoubt | null;
-    /** Of a single run: the id of its trace. */
+    /** The run's trace id; omitted in lists. */
     trace_id?: string;
-    /** Of a single run: what `::progress` has said. */
+    /** The progress printed with `::progress`; omitted in lists. */
     progress?: RunProgress;
-    /** Of a single run: what `::set` has said. */
+    /** The results printed with `::set`; omitted in lists. */
     results?: Record<string, string>;
-    /** Of a single run: results that do not reach the next job. */
+    /** The results that were not passed to downstream jobs; omitted in lists. */
     dropped?: Array<RunDroppedResult>;
-    /** Of a single run: the values that it was given. */
+    /** The run's parameter values; omitted in lists. */
     parameters?: Record<string, string>;
-    /** Of a single run: other jobs' results that it was given. */
+    /** The results received from other jobs; omitted in lists. */
     given?: Record<string, string>;
-    /** Of a single run: what its chain was started with. */
+    /** The parameters that the chain was started with; omitted in lists. */
     start_parameters?: Record<string, string>;
-    /** If asked for: its last line. */
+    /** The run's last output line, if requested. */
     said?: string;
-    /** Of a part: how all parts of its instant stand. */
+    /** For a shard: the status of all shards of its scheduled time. */
     parts?: RunParts;
-    /** What it waits for, while it waits for a person. */
+    /** The approval that the run is waiting for, if any. */
     approval?: RunApproval;
-    /** Who has done its instant by hand; lists have it only for that record. */
+    /** Who manually marked this scheduled time as done; in lists, only on the mark's own record. */
     marked?: RunMark;
   }
   interface RunApproval {
-    /** Its job's description. */
+    /** The question to approve, which is the job's description. */
     question: string;
-    /** Who may answer; empty: every operator. */
+    /** The users who may decide; empty means any operator. */
     by: Array<string>;
-    /** Until when it waits. */
+    /** The deadline for the decision. */
     deadline: string;
-    /** What happens then. */
+    /** The action taken if the deadline passes. */
     otherwise: 'refuse' | 'approve' | 'skip';
   }
   interface RunDiff {
-    /** What it is compared with; null if there is no such run. */
+    /** The run used for comparison; null if there is none. */
     other: Run | null;
-    /** What differs in what they were given, and have set. */
+    /** The differences in the runs' inputs and results. */
     changes: Array<RunDiffChange>;
-    /** What differs in their specs. */
+    /** The differences between the runs' job specs. */
     edits: Array<string>;
-    /** The last 50 lines that the other log lacks, numbers aside. */
+    /** The last 50 lines that are not in the other run's log, ignoring numbers. */
     lines: Array<LogLine>;
-    /** False if there are more, or a log was not read in full. */
+    /** False if more lines differ, or a log was not read in full. */
     lines_complete: boolean;
   }
   interface RunDiffChange {
-    /** What sort of value it is. */
+    /** The kind of value that differs. */
     kind: 'version' | 'node' | 'parameter' | 'given' | 'result';
-    /** Empty for the version and the node. */
+    /** The value's name; empty for the version and the node. */
     name: string;
-    /** The other run's; null: none, or no longer known. */
+    /** The value in the other run; null if unset or no longer known. */
     before: string | null;
-    /** This run's, likewise. */
+    /** The value in this run; null if unset or no longer known. */
     after: string | null;
   }
   interface RunDoubt {
-    /** Who has not confirmed the end. */
+    /** Why the end of the run is unconfirmed. */
     cause: 'node-silent' | 'handler-silent' | 'server-silent' | 'survived-kill';
-    /** The same as a sentence. */
+    /** A human-readable explanation of `cause`. */
     detail: string;
-    /** What to do about it. */
+    /** The suggested next step. */
     hint: string;
   }
   interface RunDroppedResult {
-    /** As the task has printed it. */
+    /** The result's name, as the task printed it. */
     name: string;
-    /** What is said of it. */
+    /** Why the result was dropped. */
     why: string;
     /** `why` with its code and values, if it has any. */
     why_coded?: Reason;
@@ -1629,302 +1629,302 @@ declare namespace API {
     value: number;
   }
   interface RunKill {
-    /** Who has ordered it. */
+    /** Who requested the kill. */
     by: string;
-    /** When. */
+    /** When the kill was requested. */
     at: string;
-    /** Between TERM and KILL; null: the job's own. */
+    /** The grace period between TERM and KILL; null means the job's setting. */
     grace: string | null;
   }
   interface RunMark {
-    /** Who. */
+    /** Who marked the run. */
     by: string;
-    /** How it counts. */
+    /** The state that was recorded. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
-    /** The record of the mark. */
+    /** The id of the run that records the mark. */
     run: string;
   }
   interface RunPageWithTrimming {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Run>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** On the last page of one job's runs: the setting by which older ones are gone. */
+    /** On the last page of a job's runs: the retention setting that removed older runs. */
     trimmed_by?: string;
   }
   interface RunParts {
-    /** How many there are. */
+    /** The number of shards. */
     count: number;
-    /** How many of them are over. */
+    /** The number of finished shards. */
     ended: number;
-    /** How many of those have not gone well. */
+    /** The number of finished shards that were unsuccessful. */
     failed: number;
-    /** That of the whole; the worst, once all have ended. */
+    /** The overall state: the worst state of any shard, once all have finished. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
-    /** A part that has not gone well. */
+    /** The run id of an unsuccessful shard. */
     failed_run: string | null;
   }
   interface RunProgress {
     /** From 0 to 100. */
     percent: number;
-    /** What it is at. */
+    /** A description of the current step. */
     text: string;
   }
   interface RunSearch {
-    /** The runs whose logs have the text, newest first. */
+    /** The runs whose logs match, newest first. */
     items: Array<RunSearchItem>;
-    /** The cursor to go on with, also if nothing was found. */
+    /** The cursor for continuing the search, even if nothing was found yet. */
     next: string | null;
-    /** How many runs were looked at. */
+    /** The number of runs searched. */
     searched: number;
-    /** When the oldest of them was started. */
+    /** The start time of the oldest run searched. */
     reached: string | null;
-    /** How many of their logs are gone, or on a node that is away. */
+    /** The number of logs that were deleted or are on an unreachable node. */
     unread: number;
-    /** Of how many logs only a part is kept, and was searched. */
+    /** The number of truncated logs, which could be searched only in part. */
     partial: number;
   }
   interface RunSearchItem {
     /** The run. */
     run: Run;
-    /** The first three lines with the text. */
+    /** The first three matching lines. */
     hits: Array<LogLine>;
-    /** How many lines have it. */
+    /** The number of matching lines. */
     count: number;
   }
   interface Schedule {
-    /** When it is due, for people. */
+    /** A human-readable description of the schedule. */
     words: string;
-    /** The same in full. */
+    /** The full description of the schedule. */
     sentence: string;
-    /** The zone in which its schedule is read. */
+    /** The time zone of the schedule. */
     time_zone: string;
-    /** True if it names no date that exists. */
+    /** True if the schedule matches no existing date. */
     never: boolean;
-    /** What it says that is probably not meant. */
+    /** Likely mistakes in the schedule. */
     warnings: Array<string>;
     /** Each of `warnings` with its code and values. */
     warnings_coded?: Array<Reason>;
-    /** What coming changes of the clocks do to it. */
+    /** How upcoming clock changes affect the schedule. */
     notes: Array<string>;
-    /** The instants at which it is due next. */
+    /** The next scheduled times. */
     items: Array<string>;
   }
   interface Secret {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: SecretSpec;
-    /** What the cluster has to say of it, if anything. */
+    /** The object's current status, if it has one. */
     status?: ObjectStatus;
   }
   interface SecretPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Secret>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   type SecretSpec = Record<string, any>;
   interface Sending {
-    /** The same for the same key. */
+    /** The message's id; the same idempotency key gives the same id. */
     id: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
     /** The channel that sends it. */
     channel: string;
-    /** Who gets it, if not the channel's own. */
+    /** The recipient, if not the channel's default. */
     to?: string;
-    /** When it was written. */
+    /** When the message was created. */
     created: string;
-    /** `policy/NAME`, `job/NAME` or a person. */
+    /** The sender: `policy/NAME`, `job/NAME` or a user. */
     source?: string;
     /** The job that it is about or from. */
     job?: string;
     /** The run that it is about or from. */
     run?: string;
-    /** What it tells of an incident. */
+    /** The incident that the message reports. */
     alert?: MessageAlert;
-    /** Whether the end of its run's log is added. */
+    /** Whether the tail of the run's log is included. */
     output?: boolean;
-    /** Whether the log leaves its text out. */
+    /** Whether the text is omitted from the message log. */
     private?: boolean;
-    /** Whether it is the test of a channel. */
+    /** Whether this is a test message for a channel. */
     test?: boolean;
-    /** How far it has come. */
+    /** The delivery state. */
     state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn';
-    /** While it waits: when it is tried next. */
+    /** The time of the next attempt, if the message is waiting. */
     due?: string;
-    /** How often it was tried. */
+    /** The number of delivery attempts. */
     tries: number;
-    /** Whether an earlier try may have arrived. */
+    /** Whether an earlier attempt may have been delivered. */
     possibly_sent_before?: boolean;
-    /** The answer to the last try. */
+    /** The response to the last attempt. */
     answer?: string;
-    /** That of its document. */
+    /** The message's title. */
     title: string;
-    /** What it says, without its table. */
+    /** The message's content, without its table. */
     document: MessageDocument;
     /** How many rows its table has. */
     rows: number;
-    /** Every try, the oldest first. */
+    /** All delivery attempts, oldest first. */
     attempts: Array<MessageTry>;
-    /** What the provider has said of its delivery. */
+    /** The provider's delivery receipt. */
     receipt: MessageReceipt | null;
-    /** One for each recipient. */
+    /** One message for each recipient. */
     items: Array<Message>;
   }
   interface Session {
-    /** By which it is ended; it signs nobody in. */
+    /** The session's id, used to end it; it cannot be used to sign in. */
     id: string;
     /** When it began. */
     created: string;
-    /** When it ends by itself. */
+    /** When the session expires. */
     expires: string;
-    /** From where it was begun. */
+    /** The address from which the user signed in. */
     address: string;
-    /** As that names itself. */
+    /** The browser's self-reported name. */
     browser: string;
   }
   interface SessionPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Session>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface Silence {
-    /** By which it is ended. */
+    /** The silence's id, used to end it. */
     id: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
     /** The jobs or nodes that it covers. */
     subject?: string;
-    /** Of an acknowledgement: the one incident. */
+    /** For an acknowledgement: the incident that it covers. */
     incident?: string;
     /** When it begins, if it was planned. */
     from?: string;
     /** When it ends. */
     until: string;
-    /** Who has asked for it. */
+    /** The user who created the silence. */
     by: string;
-    /** Why. */
+    /** The reason for the silence. */
     reason: string;
   }
   interface SilencePage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Silence>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface Simulation {
-    /** How many runs were looked at. */
+    /** The number of runs examined. */
     runs: number;
-    /** One for each channel, by name. */
+    /** The counts for each channel, sorted by name. */
     items: Array<SimulationLine>;
-    /** The first 20 jobs of whose failure nobody would be told. */
+    /** The first 20 jobs whose failures would notify no one. */
     unheard: Array<string>;
-    /** How many such jobs there are. */
+    /** The number of jobs whose failures would notify no one. */
     unheard_count: number;
   }
   interface SimulationLine {
-    /** Its name. */
+    /** The channel's name. */
     channel: string;
-    /** How many alerts. */
+    /** The number of alerts. */
     alerts: number;
-    /** The messages that they were grouped into. */
+    /** The number of messages that the alerts were grouped into. */
     messages: number;
   }
   interface SkipEvent {
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
     /** The name of its job. */
     job: string;
-    /** The first of them. */
+    /** The first skipped scheduled time. */
     from: string;
-    /** The last of them. */
+    /** The last skipped scheduled time. */
     through: string;
-    /** How many there are. */
+    /** The number of skipped scheduled times. */
     count: number;
-    /** Why they were left out. */
+    /** The reason for the skip. */
     reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
   }
   interface Start {
-    /** The id under which it waits. */
+    /** The id of the waiting start. */
     trigger: number;
     /** The name of its job. */
     job: string;
-    /** The instant that its run will have. */
+    /** The scheduled time that the run will have. */
     instant: string;
-    /** The attempt that its run will be. */
+    /** The attempt number that the run will have. */
     attempt: number;
     /** The id of its run, if a node claims it within `wait`. */
     run: string | null;
-    /** Names an earlier run that may still be alive. */
+    /** Warnings about an earlier run that may still be running. */
     warnings?: Array<Reason>;
   }
   interface StartLoad {
-    /** The parts, in the order of time. */
+    /** The intervals, in chronological order. */
     items: Array<StartLoadPart>;
     /** False if there was no time to count all jobs. */
     complete: boolean;
   }
   interface StartLoadPart {
-    /** When it begins. */
+    /** The start of the interval. */
     from: string;
-    /** How many starts are due in it. */
+    /** The number of starts due in the interval. */
     starts: number;
-    /** The first of the jobs that start in it. */
+    /** The first few jobs that start in the interval. */
     jobs: Array<string>;
   }
   interface Steered {
-    /** The jobs that it concerns; none if all is done. */
+    /** The affected jobs; empty if there was nothing to do. */
     jobs: Array<string>;
   }
   interface Template {
-    /** As its manifest says it. */
+    /** The object's kind, as in its manifest. */
     kind: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
-    /** Unique among its kind in its tenant. */
+    /** The object's name, unique within its kind and tenant. */
     name: string;
-    /** Differs from that of an earlier object of this name. */
+    /** A unique id; an object re-created with the same name gets a new one. */
     uid: string;
-    /** Counts its own edits; `If-Match` takes it. */
+    /** The object's version, which increases with each edit; use it in `If-Match`. */
     version: number;
-    /** The revision of the list that last changed it. */
+    /** The job list revision that last changed the object. */
     rev: string;
-    /** When it was made. */
+    /** When it was created. */
     created: string;
     /** When it was last changed. */
     updated: string;
     /** Who last changed it. */
     updated_by: string;
-    /** The set of manifests that it is in, if it is in one. */
+    /** The manifest set that the object belongs to, if any. */
     set?: string;
-    /** As it is stored; left out if nothing of it can be read. */
+    /** The stored spec; omitted if it is entirely unreadable. */
     spec?: TemplateSpec;
-    /** What the cluster has to say of it, if anything. */
+    /** The object's current status, if it has one. */
     status?: ObjectStatus;
   }
   interface TemplatePage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Template>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -1933,234 +1933,234 @@ declare namespace API {
   interface Tenant {
     /** Always `tenant`. */
     kind: string;
-    /** As the parameter `tenant` takes it. */
+    /** The tenant's name, as used in the parameter `tenant`. */
     name: string;
-    /** Its settings. */
+    /** The tenant's settings. */
     spec: TenantSpec;
-    /** What it uses. */
+    /** The tenant's resource usage. */
     status: TenantStatus;
   }
   interface TenantPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Tenant>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   type TenantSpec = Record<string, any>;
   interface TenantStatus {
-    /** Of each quota that it has, and of `jobs`, `running` and `tokens`. */
+    /** The usage of each configured quota, and of `jobs`, `running` and `tokens`. */
     used: Record<string, number>;
   }
   interface Timer {
     /** The name of its job. */
     job: string;
-    /** The caller's name for it. */
+    /** The timer's key, chosen by the caller. */
     key: string;
-    /** Where it stands. */
+    /** The timer's current state. */
     state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed';
     /** The time that it was set for. */
     due: string;
-    /** While it waits: when it may start. Else: since when it is in its state. */
+    /** When a waiting timer may start; otherwise, when it entered its state. */
     at: string;
-    /** The time beyond which no replacement moves it. */
+    /** The latest time to which a replacement can postpone it. */
     not_after?: string;
-    /** Of the replacement that follows the run under way. */
+    /** The due time of the replacement that follows the current run. */
     next_due?: string;
-    /** What its task gets. */
+    /** The payload that the task receives. */
     payload?: any;
-    /** The payload as it was sent, if `payload` is written otherwise. */
+    /** The payload as it was sent, if `payload` is formatted differently. */
     payload_text?: string;
-    /** Those that it was given. */
+    /** The parameters set on the timer. */
     parameters?: Record<string, string>;
-    /** How many it has had since it was set. */
+    /** The number of attempts since the timer was set. */
     attempts: number;
-    /** The newest of them. */
+    /** The timer's latest run. */
     run: string | null;
-    /** What has become of it, or what it waits for. */
+    /** The timer's outcome, or what it is waiting for. */
     verdict: string;
     /** Each of `verdict` with its code and values. */
     verdict_coded?: Array<Reason>;
-    /** Of a single timer: its last five runs, the oldest first. */
+    /** The last five runs, oldest first; omitted in lists. */
     runs?: Array<Run>;
   }
   interface TimerBatch {
-    /** One for each change, in their order. */
+    /** One result per change, in request order. */
     items: Array<TimerChange>;
   }
   interface TimerChange {
-    /** The timer's. */
+    /** The timer's key. */
     key: string;
-    /** Of a cancel: `cancelled` if it will never start, and `started` if it has. */
+    /** The outcome. Cancelling gives `cancelled`, or `started` if the timer already has. */
     result: 'created' | 'replaced' | 'kept' | 'cancelled' | 'started' | 'retried' | 'nothing-to-retry' | 'over-quota';
-    /** Where the timer stands now; null if there is none. */
+    /** The timer's current state; null if it does not exist. */
     state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed' | null;
     /** The time that it is set for. */
     due: string | null;
     /** Its newest run, if it has started. */
     run: string | null;
-    /** Names an earlier run that may still be alive, or a payload that was made compact. */
+    /** Warnings that an earlier run may still be running, or that the payload was compacted. */
     warnings?: Array<Reason>;
   }
   interface TimerPageWithTimerCounts {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Timer>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** How many the job has in each state. */
+    /** The number of the job's timers in each state. */
     counts: Record<string, number>;
   }
   interface Token {
     /** Always `token`. */
     kind: string;
-    /** By which it is taken back. */
+    /** The token's id, used to revoke it. */
     id: string;
-    /** Whom or what it is for. */
+    /** A name for the token's owner or purpose. */
     name: string | null;
     /** Its tenant, or `*` for all. */
     tenant: string | null;
-    /** What it may do. */
+    /** The token's role. */
     role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
-    /** The one application that it reaches. */
+    /** The application that the token is limited to. */
     app: string | null;
-    /** When it runs out. */
+    /** When the token expires. */
     expires: string | null;
-    /** When it was made. */
+    /** When the token was created. */
     created: string;
-    /** Who has made it. */
+    /** The user who created the token. */
     created_by: string;
-    /** Its last use that was noted. */
+    /** The token's last recorded use. */
     last_used: TokenUse | null;
-    /** Only when it is made: the token itself. */
+    /** The token's secret value; returned only when it is created. */
     token?: string;
   }
   interface TokenPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Token>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface TokenUse {
-    /** When. */
+    /** When the token was used. */
     at: string;
-    /** From where. */
+    /** The client's address. */
     address: string;
   }
   interface Totals {
-    /** In UTC. */
+    /** The day, in UTC. */
     day: string;
-    /** Whose runs these are; null: those of all jobs. */
+    /** The job that the totals cover; null for all jobs. */
     job: string | null;
-    /** How many have ended. */
+    /** The number of finished runs. */
     runs: number;
-    /** How many of them have failed, timed out or been lost. */
+    /** The number of runs that failed, timed out or were lost. */
     failures: number;
-    /** How many instants were not run. */
+    /** The number of skipped scheduled times. */
     skipped: number;
     /** How long the runs took. */
     duration_ms: TotalsTimes;
-    /** How late the runs of a schedule have started. */
+    /** How late scheduled runs started. */
     late_ms: TotalsTimes;
   }
   interface TotalsPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Totals>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface TotalsTimes {
-    /** Of all runs together, in milliseconds. */
+    /** The total over all runs, in milliseconds. */
     sum: number;
-    /** Of the average run, in milliseconds. */
+    /** The mean per run, in milliseconds. */
     mean: number;
-    /** Of the longest, in milliseconds. */
+    /** The maximum, in milliseconds. */
     max: number;
   }
   interface Trigger {
-    /** By which it is cancelled. */
+    /** The start's id, used to cancel it. */
     id: number;
     /** The name of its job. */
     job: string;
-    /** Whose it is. */
+    /** The tenant that it belongs to. */
     tenant: string;
     /** Always `waiting`. */
     state: string;
-    /** The instant that its run will have. */
+    /** The scheduled time that the run will have. */
     instant: string;
-    /** The attempt that its run will be. */
+    /** The attempt number that the run will have. */
     attempt: number;
-    /** Such as `schedule`, `manual`, `retry` or `after`. */
+    /** Why the run starts, such as `schedule`, `manual`, `retry` or `after`. */
     cause: string;
-    /** Who has asked, or the run that is retried. */
+    /** The user who requested the run, or the run being retried. */
     cause_detail: string;
-    /** When it may start at the earliest. */
+    /** The earliest time at which the run may start. */
     not_before: string;
-    /** What it waits for. */
+    /** Why the start is waiting. */
     waits: string;
     /** `waits` with its code and values, if it has any. */
     waits_coded?: Reason;
   }
   interface TriggerPageWithRest {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Trigger>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** Whether there are more than these. */
+    /** Whether more items exist than were returned. */
     more: boolean;
   }
   interface Upcoming {
-    /** The soonest first. */
+    /** The upcoming starts, soonest first. */
     items: Array<UpcomingStart>;
-    /** How many jobs the master has looked at so far. */
+    /** The number of jobs that the master has indexed so far. */
     jobs: number;
-    /** False if jobs not yet looked at may come before these. */
+    /** False if jobs not yet indexed may start before these. */
     complete: boolean;
-    /** When the master has answered. */
+    /** The time of the master's response. */
     now: string;
   }
   interface UpcomingStart {
     /** The name of its job. */
     job: string;
-    /** When it is due. */
+    /** The scheduled time. */
     instant: string;
-    /** When it is due, for people. */
+    /** A human-readable description of the schedule. */
     words: string;
-    /** The zone in which its schedule is read. */
+    /** The time zone of the schedule. */
     time_zone: string;
-    /** The node that goes first; null if none can run it. */
+    /** The preferred node; null if no node can run the job. */
     node: string | null;
-    /** The first five that can run it, in their order. */
+    /** The first five eligible nodes, in order of preference. */
     nodes: Array<string>;
-    /** Why none of the nodes can run it, or empty. */
+    /** Why no node can run the job; empty if one can. */
     not: string;
   }
   interface User {
     /** Always `user`. */
     kind: string;
-    /** By which they sign in. */
+    /** The user's sign-in name. */
     name: string;
-    /** Their address. */
+    /** The user's email address. */
     mail: string | null;
-    /** That of their console. */
+    /** The user's console language. */
     language: string | null;
-    /** The zone in which they see times. */
+    /** The time zone in which the user sees times. */
     zone: string | null;
-    /** By tenant. */
+    /** The role in each tenant. */
     roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
-    /** Counts in every tenant, and for the cluster. */
+    /** The cluster-wide role, which also applies in every tenant. */
     cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
-    /** Who they are to the provider of single sign-on. */
+    /** The user's identity at the single sign-on provider. */
     subject: string | null;
-    /** A new link by which they sign in once. */
+    /** A new single-use sign-in link. */
     link?: string;
-    /** Of a single user: their open sessions. */
+    /** The user's open sessions; omitted in lists. */
     sessions?: Array<Session>;
-    /** After wider rights: which of `password`, `link` and `sessions` have ended. */
+    /** Which of `password`, `link` and `sessions` were revoked because the user gained permissions. */
     ended?: Array<string>;
-    /** True if they were like this already. */
+    /** True if the request changed nothing. */
     unchanged?: boolean;
   }
   interface UserPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<User>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -2168,131 +2168,131 @@ declare namespace API {
   interface Verdict {
     /** The name of its job. */
     job: string;
-    /** That of the job. */
+    /** The job's uid. */
     uid: string;
-    /** The instant that this is about. */
+    /** The scheduled time being explained. */
     at: string;
-    /** What became of it, or will. */
+    /** The actual or expected outcome. */
     verdict: 'ran' | 'late' | 'lost' | 'skipped' | 'missed' | 'waiting' | 'pending' | 'to-come' | 'paused' | 'calendar' | 'not-due' | 'before-the-job' | 'deleted' | 'pruned';
-    /** How late its run has started. */
+    /** How late the run started. */
     late_ms: number | null;
-    /** The field of the job that decided. */
+    /** The job setting that determined the outcome. */
     setting: string | null;
-    /** All of it for people, line by line. */
+    /** The human-readable explanation, line by line. */
     text: Array<string>;
     /** Commands that may help. */
     mend: Array<string>;
-    /** The lines of `text` but `mend`, with their codes. */
+    /** The lines of `text` with their reason codes, excluding the suggested commands. */
     text_coded?: Array<VerdictLine>;
-    /** Each of `mend` in its parts. */
+    /** The commands in `mend`, in structured form. */
     mend_coded?: Array<VerdictRemedy>;
-    /** Every attempt at it, oldest first. */
+    /** All attempts for this scheduled time, oldest first. */
     runs: Array<Run>;
-    /** The skipped stretch that it lies in. */
+    /** The skipped range that contains this scheduled time. */
     skip: VerdictSkip | null;
-    /** The schedule that was in force then. */
+    /** The schedule that was in effect at that time. */
     era: VerdictEra;
-    /** Whether the job is deleted by now. */
+    /** Whether the job has since been deleted. */
     deleted: boolean;
-    /** The job's instant before this one. */
+    /** The scheduled time before this one. */
     before: string | null;
-    /** The job's instant after this one. */
+    /** The scheduled time after this one. */
     after: string | null;
-    /** When the job is next due from now on. */
+    /** The job's next scheduled time from now. */
     next: string | null;
-    /** The nodes as they stand now, first the one that claims. */
+    /** The nodes, in the order in which they would claim the job now. */
     places: Array<VerdictPlace>;
   }
   interface VerdictEra {
-    /** Its text; null if it had none. */
+    /** The schedule expression; null if the job had none. */
     schedule: string | null;
-    /** The zone in which its schedule is read. */
+    /** The time zone of the schedule. */
     time_zone: string;
     /** Whether the job was paused. */
     paused: boolean;
-    /** When that ended; null if it still holds. */
+    /** When this period ended; null if it is still current. */
     until: string | null;
   }
   interface VerdictLine {
-    /** What it is about; `more` goes on with the line before. */
+    /** The line's topic; `more` continues the previous line. */
     topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'refused' | 'timers' | 'place' | 'next' | 'more';
-    /** What it says. */
+    /** The line's text and reason code. */
     reason: Reason;
   }
   interface VerdictPlace {
-    /** Its name. */
+    /** The node's name. */
     node: string;
-    /** Its place in this list, from 0. */
+    /** The node's position in this list, from 0. */
     rank: number;
-    /** Why it cannot run the job. */
+    /** Why the node cannot run the job. */
     obstacle: string | null;
     /** `obstacle` with its code and values, if it has any. */
     obstacle_coded?: Reason;
   }
   interface VerdictRemedy {
-    /** What the command amounts to. */
+    /** The kind of action that the command performs. */
     action: 'backfill' | 'backfill-again' | 'resume' | 'edit' | 'retry' | 'look';
-    /** What to type. */
+    /** The command to run. */
     command: string;
-    /** What it does, unless that is plain. */
+    /** The command's effect, unless it is obvious. */
     effect?: Reason;
   }
   interface VerdictSkip {
-    /** Why they were not run. */
+    /** The reason for the skip. */
     reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
-    /** How many they are. */
+    /** The number of skipped scheduled times. */
     count: number;
-    /** They are later than this. */
+    /** The start of the skipped range, exclusive. */
     after: string;
-    /** The last of them. */
+    /** The end of the skipped range, inclusive. */
     through: string;
   }
   interface Viewpoint {
     /** The member's name, which is unique in its cluster. */
     name: string;
-    /** The state of each member by name; null if it does not tell. */
+    /** The state of each member by name; null if this member did not respond. */
     sees: Record<string, 'alive' | 'suspect' | 'failed' | 'left'> | null;
   }
   interface ViewpointPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Viewpoint>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
   interface Window {
-    /** By which it is taken back; empty in a dry run. */
+    /** The window's id; empty in a dry run. */
     id: string;
-    /** How far it has come. */
+    /** The window's current phase. */
     state: 'planned' | 'open' | 'catching-up' | 'over';
-    /** Who has planned it. */
+    /** Who planned the window. */
     by: string;
-    /** How many it took out when it was planned. */
+    /** The number of starts it suppresses, counted at creation. */
     starts: number;
     /** The ids of its silences. */
     silences: Array<string>;
-    /** Its jobs; only when it is planned. */
+    /** The paused jobs; returned only on creation. */
     paused?: Array<string>;
-    /** What it does to other jobs; only then too. */
+    /** Effects on other jobs; returned only on creation. */
     warnings?: Array<Reason>;
     /** The jobs still to be caught up. */
     behind?: Array<string>;
-    /** Why the last try at that was refused. */
+    /** Why the last catch-up attempt was rejected. */
     obstacle?: Reason;
-    /** Names; a last `*` stands for any rest. */
+    /** Job names; a trailing `*` matches any suffix. */
     jobs: Array<string>;
-    /** When it begins, within a year; now by default. */
+    /** When the window begins, within a year; now by default. */
     from?: string;
-    /** When it ends; what is due then starts. */
+    /** When the window ends; a job due at that time starts. */
     until: string;
-    /** Why. */
+    /** The reason for the window. */
     reason?: string;
-    /** Run afterwards what it has taken out. */
+    /** Catch up the skipped runs after the window. */
     catch_up?: boolean;
-    /** Also silence the jobs and nodes that fit `jobs`. */
+    /** Also silence the jobs and nodes that match `jobs`. */
     silence?: boolean;
   }
   interface WindowPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Window>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
@@ -2302,33 +2302,33 @@ declare namespace API {
     kind: 'worker' | 'executor' | 'drain';
     /** Its application; empty for a drain. */
     app: string;
-    /** Of an executor, its address. */
+    /** The name; for an executor, its address. */
     name: string;
-    /** What it is doing. */
+    /** The current state. */
     state: 'idle' | 'working' | 'draining' | 'leaving' | 'silent' | 'registered' | 'drained';
     /** The build of a worker's code. */
     build?: number;
-    /** The node that has heard a worker last. */
+    /** The node that the worker last contacted. */
     node?: string;
-    /** What a worker can run. */
+    /** The handlers that the worker can run. */
     handlers?: Array<string>;
-    /** Those that a worker has under way. */
+    /** The worker's active runs. */
     runs?: Array<string>;
-    /** How many it can have at once, if it says so. */
+    /** Its maximum concurrent runs, if reported. */
     slots?: number;
     /** Whether its application is paused. */
     app_paused?: boolean;
-    /** When it was heard last. */
+    /** When it was last seen. */
     seen?: string;
   }
   interface WorkerHost {
-    /** That of the host, or of one worker. */
+    /** The name of the host, or of one worker. */
     name: string;
-    /** Those on it, with the runs that they still have. */
+    /** The host's workers, with their remaining runs. */
     workers: Array<Worker>;
   }
   interface WorkerPage {
-    /** Those of this page. */
+    /** The items on this page. */
     items: Array<Worker>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
