@@ -14,8 +14,9 @@ package struct Schedule: Equatable, Sendable {
     package let zoneName: String
     private(set) var timing: Timing
     let clock: WallClock
-    private(set) var restriction: Restriction?
+    /// Declared here because it fits into the padding after `clock`.
     private let warningSet: WarningSet
+    private(set) var restriction: Restriction?
 }
 
 extension Schedule {
@@ -84,8 +85,8 @@ extension Schedule {
             zoneName: zone,
             timing: .fields(plain.pattern),
             clock: WallClock(consume rules, clockChanges, isInterval: plain.isInterval),
-            restriction: nil,
-            warningSet: plain.warnings
+            warningSet: plain.warnings,
+            restriction: nil
         )
     }
 
@@ -135,8 +136,8 @@ extension Schedule {
             zoneName: zoneName,
             timing: timing,
             clock: clock,
-            restriction: restriction,
-            warningSet: warnings
+            warningSet: warnings,
+            restriction: restriction
         )
     }
 
@@ -148,13 +149,13 @@ extension Schedule {
             zoneName: all[0].zoneName,
             timing: all[0].timing,
             clock: all[0].clock,
+            warningSet: warnings,
             restriction: Restriction(
                 calendar: all[0].restriction?.calendar,
                 blackouts: ExcludedPeriods(),
                 delay: delay,
                 alternatives: all
-            ),
-            warningSet: warnings
+            )
         )
     }
 

@@ -133,9 +133,9 @@ package enum Request: Equatable, Sendable {
 package struct Invocation: Equatable, Sendable {
     package let path: [String]
     /// The values of each argument in the order given, keyed by argument name.
-    package let arguments: [String: [String]]
+    let arguments: [String: [String]]
     /// The values of each option, keyed by option name; a flag has one empty value.
-    package let options: [String: [String]]
+    let options: [String: [String]]
     var reads = OptionReads()
 
     /// The names of the options that were given but have not been read yet.

@@ -26,7 +26,9 @@ package final class SearchProblems: Catalogue {
     package let sortInvalid = ProblemType<String>(
         "sort-invalid",
         .badRequest,
-        #"Cannot sort by "{sort}"; use name, next, last or updated, with - to reverse, as in -next."#
+        """
+        Cannot sort by "{sort}"; use name, next, last or updated, with - to reverse, as in -next.
+        """
     )
     package let cursorOfOtherOrder = PlainProblemType(
         "cursor-of-other-order",

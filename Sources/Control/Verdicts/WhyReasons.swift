@@ -70,7 +70,7 @@ package final class WhyReasons: Catalogue {
     )
     package let moreStarts = Sentence<Int>(
         "more-starts",
-        "{count} more {count/run/runs} of this job"
+        "{count} more {count/start/starts} of this job"
     )
     package let nextDue = Sentence<Instant>("next-due", "{at}")
     package let chainNotBegun = Sentence<String>(
@@ -154,7 +154,7 @@ package final class WhyReasons: Catalogue {
     )
     package let otherGoesFirst = Sentence<NodeName, Reason?>(
         "other-goes-first",
-        "{node} is the preferred node for this job[[, but right now it {obstacle}]]"
+        "{node} is the preferred node for this job[[, but is not eligible right now ({obstacle})]]"
     )
     package let noNodeKnown = PlainSentence("no-node-known", "no nodes are known")
     package let noNodeMayRun = PlainSentence("no-node-may-run", "no node is eligible to run it")
@@ -179,7 +179,7 @@ package final class WhyReasons: Catalogue {
     )
     package let calendarDay = Sentence<String, String, CivilDate, Bool, Reason>(
         "calendar-day",
-        "{calendar}: {weekday} {day} is [[{is_in}in||not in]] this calendar, so the run is {fate}"
+        "{calendar}: {weekday} {day} is [[{is_in}in||not in]] this calendar: {fate}"
     )
     package let calendarPeriod = Sentence<String, String>(
         "calendar-period",

@@ -135,7 +135,18 @@ package struct SessionMachine: Equatable, Sendable {
             return proceed(at: now)
 
         // Any other event is stale or has no effect in this phase.
-        default:
+        case (.idle, .resumed), (.idle, .resumeFailed),
+            (.resuming, _), (_, .openFailed),
+            (.opening, .resume), (.opening, .resumed), (.opening, .resumeFailed),
+            (.waiting, .resume), (.waiting, .resumed), (.waiting, .resumeFailed),
+            (.live, .resume), (.live, .resumed), (.live, .resumeFailed),
+            (.idle, .opened), (.idle, .openRefused), (.idle, .renewed), (.idle, .renewFailed),
+            (.idle, .observed), (.idle, .renewNow),
+            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed),
+            (.opening, .renewNow),
+            (.waiting, .start), (.waiting, .opened), (.waiting, .openRefused),
+            (.waiting, .renewed), (.waiting, .renewFailed), (.waiting, .renewNow),
+            (.live, .start), (.live, .opened), (.live, .openRefused):
             return []
         }
     }

@@ -143,6 +143,17 @@ actor SessionManager: EventLoopActor {
         }
     }
 
+    /// Whether `error` says that a session cannot be resumed, now or later.
+    private static func isOver(_ error: StoreError) -> Bool {
+        switch error {
+        case .sessionLost, .nodeNameInUse: true
+        case .unavailable, .unknown, .conflict, .compacted, .noSuchJob, .jobBusy,
+            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
+            false
+        }
+    }
+
     private func handleFailure(_ work: SessionMachine.Action, _ error: StoreError) {
         switch work {
         case .open:
@@ -151,7 +162,7 @@ actor SessionManager: EventLoopActor {
             notify(.nameInUse(error))
             handle(.openRefused)
         case .resume(let session):
-            let isLost = if case .nodeNameInUse = error { true } else { error == .sessionLost }
+            let isLost = Self.isOver(error)
             log.warning("session.not-resumed", ["error": "\(error)"])
             handle(.resumeFailed(session, isLost: isLost))
         case .renew(let session):

@@ -134,7 +134,10 @@ final class ConnectionState: Sendable {
             if try connection.run([query], until: deadline)[0].first == nil { return }
         } catch { throw StoreError(error, at: url, isCommitSent: false) }
         throw .unavailable(
-            "\(connection.endpoint) has few connections left for this user. Raise its CONNECTION LIMIT"
+            """
+            \(connection.endpoint) has few connections left for this user. Raise its CONNECTION \
+            LIMIT
+            """
         )
     }
 

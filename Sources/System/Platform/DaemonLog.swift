@@ -51,7 +51,10 @@ package struct DaemonLog: Sendable {
     private func write(_ level: Level, _ event: String, _ fields: KeyValuePairs<String, String>) {
         guard level.rawValue >= minimumLevel.rawValue else { return }
         var line =
-            "ts=\(SystemClock.wall) level=\(Self.levelNames[level.rawValue]) event=\(event) node=\(name)"
+            """
+            ts=\(SystemClock.wall) level=\(Self.levelNames[level.rawValue]) event=\(event) \
+            node=\(name)
+            """
         for (key, value) in fields { line += " \(key)=\(Self.quoted(value))" }
         let bytes = Array((line + "\n").utf8)
         // One write per line: lines of several threads do not interleave.

@@ -55,7 +55,10 @@ struct ImportReport {
         let importable = importable
         let changed = importable.filter { !$0.differences.isEmpty }
         let start =
-            "\(importable.count.counted("job")) to import, \(plan.jobs.count - importable.count) refused"
+            """
+            \(importable.count.counted("job")) to import, \(plan.jobs.count - importable.count) \
+            refused
+            """
         guard !changed.isEmpty else { return start + "; no changes." }
         let changes = changed.flatMap(\.differences).count.counted("change")
         let paused = changed.count { !$0.unaccepted.isEmpty }

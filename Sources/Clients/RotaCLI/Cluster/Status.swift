@@ -23,7 +23,10 @@ struct Status: CommandHandler {
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(
-                "\(incidentCountText(count)) in \(tenant.sanitized): rota status --tenant \(tenant.sanitized)\n"
+                """
+                \(incidentCountText(count)) in \(tenant.sanitized): rota status --tenant \
+                \(tenant.sanitized)\n
+                """
             )
         }
         guard cluster.tenant != "*" else { return }

@@ -39,7 +39,10 @@ package enum RunChoice: CaseIterable, Sendable {
                     .notFound,
                     "job/\(word.sanitized) is run by timers, so you must give a run id",
                     next:
-                        "rota timer list \(word.sanitized), then rota timer show \(word.sanitized) KEY"
+                        """
+                        rota timer list \(word.sanitized), then rota timer show \(word.sanitized) \
+                        KEY
+                        """
                 )
             }
             let run = self == .waiting ? "waiting run" : "run"

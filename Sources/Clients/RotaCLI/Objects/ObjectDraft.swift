@@ -113,7 +113,9 @@ struct ObjectDraft {
         }
         for conflict in merge.conflicts {
             text +=
-                "\(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n"
+                """
+                \(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n
+                """
         }
         // Write the draft first: if the base is not updated, the same merge is simply repeated.
         try session.write(text + Wire.yaml(["spec": merged]), to: path)

@@ -140,7 +140,7 @@ struct StreamPipe {
             client.verdict == .welcome
         else { throw .foreign }
         let view = keys.view
-        let clusterHash = keys.clusterHash;
+        let clusterHash = keys.clusterHash
         guard client.cluster == clusterHash, let key = view[client.key] else {
             let isOurs = client.cluster == clusterHash
             let verdict: StreamHandshake.Verdict = isOurs ? .unknownKey : .otherCluster

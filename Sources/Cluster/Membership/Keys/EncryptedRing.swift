@@ -109,7 +109,9 @@ package struct EncryptedRing: Equatable, Sendable {
             let encrypted = body[.sealed]?.string.flatMap(Base64.bytes)
         else {
             throw .unreadable(
-                "the key ring in the store has an unknown format; run the same release on all members"
+                """
+                the key ring in the store has an unknown format; run the same release on all members
+                """
             )
         }
         self.version = version

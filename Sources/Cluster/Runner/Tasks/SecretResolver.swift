@@ -79,7 +79,10 @@ package struct SecretResolver: Equatable, Sendable {
             let subject = target == path ? path : "\(path), which leads to \(target),"
             return folders.isEmpty
                 ? "this node has no folder of secrets for jobs"
-                : "\(subject) is not below \(allowed), where this node's owner keeps secrets for jobs"
+                : """
+                \(subject) is not below \(allowed), where this node's owner keeps secrets for \
+                jobs
+                """
         case .reserved: return "\(path) is in a folder that this host keeps for another tenant"
         case .notAFile: return "\(path) is not a file; give the path of a file"
         case .openToAll(let mode):

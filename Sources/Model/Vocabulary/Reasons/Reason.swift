@@ -31,7 +31,7 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
-    /// Returns what this reason adds to an `exit` such as `exit 1` that has just been shown, if any.
+    /// Returns what this reason adds to an `exit`, such as `exit 1`, that has just been shown.
     package func omitting(exit: String?) -> Self? {
         guard let exit else { return self }
         guard text != exit else { return nil }

@@ -2,7 +2,8 @@
 
 /// Parses the messages of one catalogue, which members of every release store as plain text.
 ///
-/// The wording of such a catalogue has no alternatives. If it changes, the former one is listed too.
+/// The wording of such a catalogue has no alternatives. If it changes, the former one is listed
+/// too.
 package struct StoredSentences: Sendable {
     private static let separator = "; "
     /// More notes than any member appends, which bounds the nesting that a handler's text can

@@ -23,6 +23,8 @@ package final class ValidationReasons: Catalogue {
     )
     package let unknownField = Sentence<String, String?, [String]>(
         "unknown-field",
-        #"there is no field "{field}": [[did you mean {near}?||valid fields are {known}||remove it]]"#
+        """
+        there is no field "{field}": [[did you mean {near}?||valid fields are {known}||remove it]]
+        """
     )
 }
