@@ -40,7 +40,7 @@ import Testing
         #expect(instants(cluster).filter { $0 > closed } == [])
         let why = try await cluster.rota("why", "tick")
         #expect(why.out.contains("freeze"), "\(why.out)\(why.err)")
-        #expect(why.out.contains("so the run is excluded"), "\(why.out)")
+        #expect(why.out.contains("calendar: excluded"), "\(why.out)")
 
         let refused = try await cluster.rota("calendar", "rm", "freeze", "--yes")
         #expect(refused.code == 5 && refused.err.contains("tick"), "\(refused.err)")

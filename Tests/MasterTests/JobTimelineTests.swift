@@ -68,12 +68,12 @@ import Vocabulary
         #expect(timeline.next(after: saturday) == (try at("2026-02-24T01:00:00Z")))
         #expect(
             try lines(timeline, on: festival) == [
-                "cn-workdays: Tue 2026-02-17 is not in this calendar, so the run is excluded"
+                "cn-workdays: Tue 2026-02-17 is not in this calendar: excluded"
             ]
         )
         #expect(
             try lines(timeline, on: saturday) == [
-                "cn-workdays: Sat 2026-02-14 is in this calendar, so the run is allowed"
+                "cn-workdays: Sat 2026-02-14 is in this calendar: allowed"
             ]
         )
     }
@@ -91,16 +91,16 @@ import Vocabulary
         #expect(
             try lines(timeline, on: at("2026-02-17T01:00:00Z")) == [
                 """
-                cn-workdays: Tue 2026-02-17 is not in this calendar, so the run is \
+                cn-workdays: Tue 2026-02-17 is not in this calendar: \
                 moved to Tue 2026-02-24
                 """,
-                "freeze: Tue 2026-02-17 is not in this calendar, so the run is allowed",
+                "freeze: Tue 2026-02-17 is not in this calendar: allowed",
             ]
         )
         #expect(
             try lines(timeline, on: at("2026-12-25T01:00:00Z")).last
                 == """
-                freeze: Fri 2026-12-25 is in this calendar, so the run is \
+                freeze: Fri 2026-12-25 is in this calendar: \
                 moved to Mon 2026-12-28
                 """
         )
