@@ -162,6 +162,7 @@ package struct Option: Equatable, Sendable {
     package private(set) var source = ValueSource.anything
     /// If not empty, at least one of these options must be given with this one.
     private(set) var requiredOptions: [String] = []
+    /// The options that cannot be combined with this one.
     package private(set) var excluded: [String] = []
 
     package static func flag(_ name: String, short: Character? = nil, _ summary: String) -> Self {

@@ -66,7 +66,6 @@ package struct CommandTable: Equatable, Sendable {
         return try reader.read(words)
     }
 
-    /// The command with exactly this path.
     package func command(at path: [String]) -> Command? {
         commands.first { $0.path == path }
     }
@@ -142,7 +141,6 @@ package struct Invocation: Equatable, Sendable {
     package var unreadOptions: [String] { options.keys.filter { !reads.contains($0) }.sorted() }
 
     package func flag(_ name: String) -> Bool { !texts(name).isEmpty }
-    /// The value of the option called `name`.
     package func text(_ name: String) -> String? { texts(name).last }
     /// All values of a repeated option, in the order given.
     package func texts(_ name: String) -> [String] {
@@ -156,6 +154,5 @@ package struct Invocation: Equatable, Sendable {
 
     /// The argument called `name`, or `nil` if it is optional and was left out.
     package func argument(_ name: String) -> String? { arguments[name]?.first }
-    /// The words given for the argument called `name`.
     package func arguments(_ name: String) -> [String] { arguments[name] ?? [] }
 }

@@ -141,6 +141,7 @@ private struct CompletionState {
         }
     }
 
+    /// Returns the option in `word` that takes its value from the next word, if any.
     private func option(leftOpenBy word: String) -> Option? {
         if word.hasPrefix("--") {
             return options.first { "--\($0.name)" == word && $0.takesValue }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 extension SettingsFile {
-    /// A file that explains every one of `options`, and sets none.
+    /// Returns a settings file that lists all `options`, each described and commented out.
     package static func blank(of program: String, options: [Option]) -> String {
         let head = """
             # The settings of \(program). Each has the name of its flag, and a flag wins over it.

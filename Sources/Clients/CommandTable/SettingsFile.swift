@@ -15,7 +15,6 @@ package struct SettingsFile: Equatable, Sendable {
         package let line: Int
     }
 
-    /// The maximum size of a settings file, in bytes.
     package static let byteLimit = 256 << 10
 
     package let path: String

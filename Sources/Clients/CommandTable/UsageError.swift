@@ -22,7 +22,6 @@ package struct UsageError: Error, Equatable, Sendable {
     /// The command's full name, as far as it was parsed, such as `rota job add`.
     package let command: String
     package let problem: Problem
-    /// An example of a valid command line.
     package let example: String?
 
     package init(command: String, problem: Problem, example: String? = nil) {

@@ -56,13 +56,13 @@ public struct Connection: Sendable {
             maximumResponse: 128 << 20,
             identity: HTTPIdentity(authorities: authorityFile)
         )
-        let answer = try await client.send(call)
-        guard let document = try? JSONDecoder().decode(JSON.self, from: Data(answer.body)),
-            case .object = document, answer.status == 200 || document["detail"] != nil
-        else { throw WorkerError("HTTP \(answer.status), and no answer of a node") }
-        guard answer.status == 200 else {
+        let response = try await client.send(call)
+        guard let document = try? JSONDecoder().decode(JSON.self, from: Data(response.body)),
+            case .object = document, response.status == 200 || document["detail"] != nil
+        else { throw WorkerError("HTTP \(response.status), and no answer of a node") }
+        guard response.status == 200 else {
             throw Refusal(
-                status: answer.status,
+                status: response.status,
                 description: ["detail", "hint"].compactMap { document[$0]?.text }.joined(
                     separator: " "
                 )

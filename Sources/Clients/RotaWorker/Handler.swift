@@ -12,6 +12,7 @@ public struct Handler: Sendable {
     /// The name that a job gives in `worker.handler`.
     public let name: String
     let body: @Sendable (Run) async throws -> Void
+    /// Builders for the manifests of the jobs that are declared for this handler.
     var jobs: [@Sendable () throws -> JSON] = []
 
     /// A handler without a payload.
@@ -29,7 +30,7 @@ public struct Handler: Sendable {
         self.init(name) { run in
             let payload: Payload
             do { payload = try run.offer.decodedPayload() } catch {
-                throw Failed("the payload is no \(Payload.self): \(error)", retry: .never)
+                throw Failed("the payload is not a valid \(Payload.self): \(error)", retry: .never)
             }
             try await body(payload, run)
         }

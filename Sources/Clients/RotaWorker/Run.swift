@@ -30,6 +30,7 @@ public final class Run: Sendable {
     /// The run whose handler is executing in the current task.
     static let current = TaskLocal<Run?>(wrappedValue: nil)
 
+    /// The node's description of the run.
     let offer: Offer
     private let state = Mutex(State())
 
@@ -125,6 +126,7 @@ public final class Run: Sendable {
         }
     }
 
+    /// Discards the first `count` pending log bytes, which a node has acknowledged.
     func confirm(_ count: Int) {
         state.withLock {
             $0.pending.removeFirst(count)

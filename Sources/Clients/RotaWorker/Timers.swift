@@ -2,11 +2,11 @@
 
 public import Foundation
 
-/// A client for the timers of one job; safe to use from any task.
+/// A thread-safe client for a job's timers: one-off starts, each with a key, time and payload.
 ///
 /// Each call tries the nodes in turn until one responds, and is safe to repeat.
 public struct Timers: Sendable {
-    /// A delay this long (over 31 years) is probably a Unix time: all since 2001 are larger.
+    /// Delays of at least this (31 years) are rejected as Unix timestamps passed by mistake.
     private static let dateLikeDelay = Duration.seconds(1_000_000_000)
 
     private let job: String
@@ -94,12 +94,12 @@ public struct Timers: Sendable {
         if let link = traceparent ?? Run.current.get()?.traceparent {
             headers.append(("traceparent", link))
         }
-        var complaint = "no node is named"
+        var lastError = "no node URL is configured"
         for url in connection.urls {
-            let answer: JSON
+            let response: JSON
             do {
                 let address = "\(url)/v1/jobs/\(name)/timers:batch"
-                answer = try await connection.post(
+                response = try await connection.post(
                     ["items": .array([.object(item)])],
                     to: address,
                     within: .seconds(10),
@@ -109,17 +109,17 @@ public struct Timers: Sendable {
                 throw WorkerError(refusal.description)
             } catch {
                 try Task.checkCancellation()
-                complaint = "\(url): \(error)"
+                lastError = "\(url): \(error)"
                 continue
             }
-            guard case .array(let items)? = answer["items"],
+            guard case .array(let items)? = response["items"],
                 let result = items.first?["result"]?.text
-            else { throw WorkerError("\(url) has not said what became of the timer") }
+            else { throw WorkerError("the response from \(url) has no result for the timer") }
             guard result != "over-quota" else {
                 throw WorkerError("the tenant keeps as many timers as it may")
             }
             return result
         }
-        throw WorkerError("the timer may or may not be changed; call again. \(complaint)")
+        throw WorkerError("the timer may or may not be changed; call again. \(lastError)")
     }
 }

@@ -2,17 +2,22 @@
 
 internal import Foundation
 
+/// A run that a node offers to this worker.
 struct Offer: Decodable {
     let run: String
+    /// The fencing token, which increases with each attempt of the job.
     let fence: Int64
     let job: String
     let handler: String
+    /// The scheduled time, in RFC 3339.
     let instant: String
     let attempt: Int
     let shard: String
+    /// The idempotency key, shared by all attempts.
     let key: String
     let payload: JSON?
     var timer: String?
+    /// If `"exit"`, the process must exit when the handler ignores its cancellation.
     var deaf: String?
     var traceparent: String?
     var payloadText: String?
@@ -68,6 +73,7 @@ enum JSON: Codable, Equatable {
         }
     }
 
+    /// Returns `value` as a decimal, or `nil` if `rounded` already represents it exactly.
     private static func exact(
         _ value: any SingleValueDecodingContainer,
         unless rounded: String

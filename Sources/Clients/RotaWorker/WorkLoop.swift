@@ -2,10 +2,11 @@
 
 internal import Foundation
 
-/// Implements `docs/reference/worker-protocol.md`, calling ``step()`` after each change and every
-/// 100 ms.
+/// Polls nodes for runs, starts their handlers, and sends the reports that renew their leases.
+///
+/// Implements `docs/reference/worker-protocol.md`.
 actor WorkLoop {
-    private struct Open {
+    private struct ActiveRun {
         let run: Run
         var leaseEnd: ContinuousClock.Instant
         /// The handler's task, or `nil` until a node responds with `go`.
@@ -29,17 +30,17 @@ actor WorkLoop {
     private let identity: [String: JSON]
     private let jobs: [JSON]
     private let began = ContinuousClock.now
-    private var open: [String: Open] = [:]
-    private var underWay: [Request: Task<Void, Never>] = [:]
+    private var open: [String: ActiveRun] = [:]
+    private var inFlight: [Request: Task<Void, Never>] = [:]
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
     private var accepted: Set<Request> = []
-    private var hasNews = false
+    private var needsReport = false
     /// Separate node indexes, so failed polls never divert reports from a node that renews leases.
     private var pollNode = 0
     private var reportNode = 0
-    private var complaint = ""
+    private var lastLogged = ""
     private var warnings: Set<String> = []
-    private var leftAt: ContinuousClock.Instant?
+    private var shutdownAt: ContinuousClock.Instant?
     private var failure: WorkerError?
     private var waiter: CheckedContinuation<Void, Never>?
 
@@ -62,8 +63,8 @@ actor WorkLoop {
         }
         (self.worker, self.connection, self.grace) = (worker, connection, grace)
         self.threads = threads
-        let chance = UUID().uuidString.prefix(8).lowercased()
-        let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(chance)"
+        let randomID = UUID().uuidString.prefix(8).lowercased()
+        let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(randomID)"
         identity = [
             "app": .text(worker.app), "build": .integer(worker.build), "worker": .text(name),
         ]
@@ -75,26 +76,28 @@ actor WorkLoop {
             waiter = $0
             tick()
         }
-        for task in underWay.values { task.cancel() }
+        for task in inFlight.values { task.cancel() }
         if let failure { throw failure }
     }
 
+    /// Begins a graceful shutdown.
     nonisolated func leave() {
         queue.call {
             self.assumeIsolated {
-                ($0.leftAt, $0.hasNews) = ($0.leftAt ?? .now, true)
+                ($0.shutdownAt, $0.needsReport) = ($0.shutdownAt ?? .now, true)
                 $0.step()
             }
         }
     }
 
+    /// Every 100 ms, cancels the runs whose lease or shutdown grace period has expired.
     private func tick() {
         guard waiter != nil else { return }
         let now = ContinuousClock.now
         for (id, entry) in open where entry.end == nil {
-            if entry.leaseEnd < now || leftAt.map({ $0 + grace < now }) == true { cancel(id) }
+            if entry.leaseEnd < now || shutdownAt.map({ $0 + grace < now }) == true { cancel(id) }
             if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
-                say("run \(id) ignores its cancellation; the process ends")
+                logOnce("run \(id) ignores its cancellation; the process ends")
                 _exit(70)
             }
         }
@@ -102,26 +105,29 @@ actor WorkLoop {
         queue.call(after: .milliseconds(100)) { self.assumeIsolated { $0.tick() } }
     }
 
+    /// Sends the requests that are due, and ends the loop once shutdown is complete.
     private func step() {
         guard waiter != nil else { return }
-        if hasNews, underWay[.report] == nil { (hasNews, notBefore[.report]) = (false, nil) }
+        if needsReport, inFlight[.report] == nil {
+            (needsReport, notBefore[.report]) = (false, nil)
+        }
         begin(.report)
-        guard let leftAt else {
+        guard let shutdownAt else {
             if open.count < worker.slots { begin(.poll) }
             if accepted.contains(.report) { begin(.declaration) }
             return
         }
         // Only the report node is notified that we are leaving, so cancel a poll to another node.
-        if pollNode != reportNode { underWay[.poll]?.cancel() }
-        let isDone = open.isEmpty && (underWay.isEmpty || leftAt + .seconds(2) < .now)
-        if isDone || leftAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
+        if pollNode != reportNode { inFlight[.poll]?.cancel() }
+        let isDone = open.isEmpty && (inFlight.isEmpty || shutdownAt + .seconds(2) < .now)
+        if isDone || shutdownAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
     }
 
     // MARK: Requests
 
     private func begin(_ request: Request) {
-        guard underWay[request] == nil, notBefore[request] ?? began <= .now else { return }
-        underWay[request] = Task(executorPreference: queue) { await self.send(request) }
+        guard inFlight[request] == nil, notBefore[request] ?? began <= .now else { return }
+        inFlight[request] = Task(executorPreference: queue) { await self.send(request) }
     }
 
     private func send(_ request: Request) async {
@@ -139,7 +145,7 @@ actor WorkLoop {
         } catch {
             if !Task.isCancelled { failed(request, error, at: asked) }
         }
-        underWay[request] = nil
+        inFlight[request] = nil
         step()
     }
 
@@ -149,28 +155,29 @@ actor WorkLoop {
         if request == .report, reportNode == asked { reportNode = next }
         if request != .declaration, pollNode == asked, next != asked {
             pollNode = next
-            underWay[.poll]?.cancel()
+            inFlight[.poll]?.cancel()
         }
         let status = (error as? Connection.Refusal)?.status ?? 0
         // A new token takes a moment to reach every node.
-        let isWrong =
+        let isPermanent =
             [400, 403, 404, 413, 422].contains(status)
             || status == 401 && began + .seconds(3) < .now
-        guard isWrong, !accepted.contains(request == .poll ? .report : request) else {
-            return say("\(error); trying again")
+        guard isPermanent, !accepted.contains(request == .poll ? .report : request) else {
+            return logOnce("\(error); trying again")
         }
-        (failure, leftAt, hasNews) = (
-            failure ?? WorkerError("\(error)"), leftAt ?? .now, request != .report
+        (failure, shutdownAt, needsReport) = (
+            failure ?? WorkerError("\(error)"), shutdownAt ?? .now, request != .report
         )
     }
 
+    /// Creates or updates the handlers' jobs, and returns the delay until the next declaration.
     private func declare(_ url: String) async throws -> Duration {
-        let answer = try await connection.post(
+        let response = try await connection.post(
             ["items": .array(jobs)],
             to: url + "apply?from=\(worker.app)&build=\(worker.build)",
             within: .seconds(30)
         )
-        for result in answer["results"]?.items ?? [] {
+        for result in response["results"]?.items ?? [] {
             for warning in result["warnings"]?.items.compactMap(\.text) ?? [] {
                 let line = "job \(result["name"]?.text ?? ""): \(warning)"
                 if warnings.insert(line).inserted { write(line) }
@@ -187,15 +194,15 @@ actor WorkLoop {
             "free": .integer(worker.slots - open.count), "wait_ms": .integer(25_000),
             "slots": .integer(worker.slots),
         ]
-        let answer = try await connection.post(
+        let response = try await connection.post(
             identity.merging(body) { $1 },
             to: url + "work:poll",
             within: .seconds(35)
         )
-        let offers: [Offer] = try (answer["runs"] ?? .null).decoded()
+        let offers: [Offer] = try (response["runs"] ?? .null).decoded()
         if !offers.isEmpty { reportNode = pollNode }
         for offer in offers where open[offer.run] == nil {
-            (open[offer.run], hasNews) = (Open(run: Run(offer), leaseEnd: .now), true)
+            (open[offer.run], needsReport) = (ActiveRun(run: Run(offer), leaseEnd: .now), true)
         }
         // A stopping node responds immediately, so pause to avoid a busy loop.
         return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
@@ -204,11 +211,11 @@ actor WorkLoop {
     private func report(_ url: String) async throws -> Duration {
         var (items, sent) = ([JSON](), [String: (bytes: Int, isAll: Bool)]())
         // Leave room for JSON escaping, which can turn one byte into six.
-        var room = 120_000
+        var capacity = 120_000
         for (id, entry) in open.shuffled() where !entry.isDisowned {
-            let (offset, text, isAll) = entry.run.unsent(limit: max(0, room))
-            let end = isAll && room > 0 ? entry.end : nil
-            room -= text.utf8.count + (end?["why"]?.text?.utf8.count ?? 0)
+            let (offset, text, isAll) = entry.run.unsent(limit: max(0, capacity))
+            let end = isAll && capacity > 0 ? entry.end : nil
+            capacity -= text.utf8.count + (end?["why"]?.text?.utf8.count ?? 0)
             sent[id] = (text.utf8.count, isAll && end == entry.end)
             let item: [String: JSON] = [
                 "run": .text(id), "fence": .integer(Int(entry.run.fence)), "at": .integer(offset),
@@ -217,40 +224,41 @@ actor WorkLoop {
             items.append(.object(item.merging(end ?? [:]) { $1 }))
         }
         let sentAt = ContinuousClock.now
-        let answer = try await connection.post(
-            identity.merging(["leaving": .bool(leftAt != nil), "runs": .array(items)]) { $1 },
+        let response = try await connection.post(
+            identity.merging(["leaving": .bool(shutdownAt != nil), "runs": .array(items)]) { $1 },
             to: url + "work:report",
             within: .seconds(3)
         )
-        var pause = answer["beat_ms"]?.duration ?? .seconds(1)
+        var pause = response["beat_ms"]?.duration ?? .seconds(1)
         for (id, part) in sent {
-            guard let word = answer["runs"]?[id] else {
+            guard let reply = response["runs"]?[id] else {
                 pause = min(pause, .milliseconds(300))
                 continue
             }
             open[id]?.run.confirm(part.bytes)
             if !part.isAll { pause = .zero }
-            let lease = (word["lease_ms"] ?? answer["lease_ms"])?.duration ?? .zero
-            obey(word, for: id, until: sentAt + lease)
+            let lease = (reply["lease_ms"] ?? response["lease_ms"])?.duration ?? .zero
+            applyReply(reply, for: id, until: sentAt + lease)
         }
         return pause
     }
 
     // MARK: Handlers
 
-    private func obey(_ word: JSON, for id: String, until leaseEnd: ContinuousClock.Instant) {
+    private func applyReply(_ reply: JSON, for id: String, until leaseEnd: ContinuousClock.Instant)
+    {
         guard let entry = open[id] else { return }
         open[id]?.leaseEnd = leaseEnd
-        if word["go"] != .bool(true) {
+        if reply["go"] != .bool(true) {
             cancel(id)
             if entry.task == nil || entry.end != nil {
                 open[id] = nil
             } else {
                 open[id]?.isDisowned = true
             }
-        } else if word["cancel"] != nil {
+        } else if reply["cancel"] != nil {
             if entry.task == nil { ended(id, ["state": .text("cancelled")]) }
-            cancel(id, grace: word["grace_ms"]?.duration)
+            cancel(id, grace: reply["grace_ms"]?.duration)
         } else if entry.task == nil, entry.end == nil, .now < leaseEnd {
             let run = entry.run
             open[id]?.task = Task.detached(executorPreference: threads) { @Sendable [worker] in
@@ -267,9 +275,9 @@ actor WorkLoop {
 
     private func ended(_ id: String, _ end: [String: JSON]) {
         var end = end
-        if end["state"] == .text("cancelled"), leftAt != nil { end["why"] = .text("stop") }
+        if end["state"] == .text("cancelled"), shutdownAt != nil { end["why"] = .text("stop") }
         if open[id]?.isDisowned == true { open[id] = nil } else { open[id]?.end = end }
-        hasNews = true
+        needsReport = true
         step()
     }
 
@@ -293,9 +301,9 @@ actor WorkLoop {
     }
 
     /// Logs `text` unless it repeats the previous message.
-    private func say(_ text: String) {
+    private func logOnce(_ text: String) {
         let gist = String(text.suffix(30))
-        guard exchange(&complaint, with: gist) != gist else { return }
+        guard exchange(&lastLogged, with: gist) != gist else { return }
         write(text)
     }
 

@@ -49,7 +49,7 @@ package struct ClusterContext: Equatable, Sendable {
     }
 }
 
-/// `contexts.json`, which only its owner may read.
+/// The user's saved cluster connections in `contexts.json`, which only its owner may read.
 package struct ContextFile: Equatable, Sendable {
     private enum Key: String { case current, contexts }
 

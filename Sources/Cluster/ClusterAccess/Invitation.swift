@@ -9,9 +9,9 @@ package struct Invitation: Equatable, Sendable {
 
     /// A master's address, as `host:port`.
     package let address: String
-    /// The permission to join; `nil` for a CLI client, which needs only the authority to trust.
+    /// The permission to join; `nil` for a CLI client, which needs only the CA certificate.
     package let ticket: Ticket?
-    /// 128 bits of the hash of the authority's PEM.
+    /// A 128-bit hash of the cluster's CA certificate, in PEM.
     private let fingerprint: String
 
     /// Creates an invitation; `authority` is the response body of `GET /v1/cluster/authority`.
@@ -39,7 +39,7 @@ package struct Invitation: Equatable, Sendable {
     }
     package var url: String { "https://" + address }
 
-    /// Verifies the untrusted `response` against the fingerprint, and returns it as the authority.
+    /// Verifies `response` against the fingerprint, and returns it as the CA certificate.
     package func authority(in response: [UInt8]) throws(InvitationError) -> String {
         guard Hashing.digest(response).description == fingerprint else {
             throw .fingerprintMismatch(address)

@@ -1,4 +1,4 @@
-// The secret part of an invitation.
+// The secret part of an invitation, which permits a new host to join the cluster.
 
 package import Sealing
 package import Vocabulary

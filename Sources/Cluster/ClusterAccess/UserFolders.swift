@@ -21,6 +21,5 @@ package struct UserFolders: Sendable {
         state = base("XDG_STATE_HOME", ".local/state")
     }
 
-    /// Where the ``ContextFile`` is.
     package var contextFile: String { configuration + "/contexts.json" }
 }

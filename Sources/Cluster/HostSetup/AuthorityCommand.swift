@@ -25,7 +25,6 @@ package enum AuthorityCommand {
         ]
     )
 
-    /// Runs the command.
     package static func run(_ invocation: Invocation) throws -> Int32 {
         let layout = HostLayout(
             settingsFolder: invocation.argument("FOLDER") ?? ".",

@@ -4,6 +4,7 @@ internal import Membership
 
 /// The secrets that `init` creates, and that a master sends to an invited host.
 struct ClusterSecrets: Sendable {
+    /// The cluster's encryption keys.
     var ring: KeyRing
     var storeURL: String
     /// The certificates that members trust, in PEM.

@@ -66,7 +66,7 @@ struct HostInstaller {
         let isSystem =
             plan.layout.settingsFolder == HostLayout.system.settingsFolder && HostUser.ownID == 0
         mayStart = isSystem && ServiceManager.isPresent && !invocation.flag("no-start")
-        // An installed folder has its units already.
+        // A release that already runs from `installedFolder` needs no installer.
         let folder = isSystem && ServiceManager.isPresent ? OwnProgram.folder : nil
         installer = folder.flatMap {
             $0 == FileStore.realPath(Self.installedFolder) ? nil : $0 + "/install"

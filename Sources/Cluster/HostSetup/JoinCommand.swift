@@ -14,7 +14,6 @@ internal import Vocabulary
 
 /// Makes this host a member, writing nothing until both the master and the store have responded.
 package enum JoinCommand {
-    /// Returns the `join` command definition for `program`.
     package static func command(of program: MemberProgram) -> Command {
         Command(
             "join",
@@ -40,7 +39,6 @@ package enum JoinCommand {
         )
     }
 
-    /// Runs the command.
     package static func run(
         _ invocation: Invocation,
         as program: MemberProgram
@@ -76,6 +74,7 @@ package enum JoinCommand {
         return 0
     }
 
+    /// Verifies the master's certificate, then exchanges `ticket` for the cluster's secrets.
     private static func redeem(
         _ ticket: Ticket,
         of invitation: Invitation,

@@ -57,7 +57,7 @@ package enum LocalDoctor {
     private static func notSetUp(_ program: MemberProgram) -> [Encoded<FindingView>] {
         let result = CheckResult.warn(
             .settings,
-            "it is not set up on this host",
+            "this program is not set up on this host",
             fix: "rota-master init, or the line from rota cluster invite"
         )
         return ([result] + CheckResult.ofHost(folder: "/var/lib")).views(of: program.name)
@@ -78,7 +78,7 @@ package enum LocalDoctor {
         let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
-        var results = [CheckResult.ok(.settings, "its settings are valid")]
+        var results = [CheckResult.ok(.settings, "the settings are valid")]
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await CheckResult.store {
@@ -88,7 +88,7 @@ package enum LocalDoctor {
             results.append(
                 .warn(
                     .members,
-                    "it listens on a random port, so it cannot be checked",
+                    "the member listens on a random port, so it cannot be checked",
                     fix: "set listen = HOST:PORT"
                 )
             )
@@ -108,7 +108,7 @@ package enum LocalDoctor {
             results.append(
                 .fail(
                     .members,
-                    "it does not respond at \(address)",
+                    "the member does not respond at \(address)",
                     fix: "systemctl start \(program.name); journalctl -u \(program.name)"
                 )
             )

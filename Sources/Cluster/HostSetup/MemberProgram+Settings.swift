@@ -124,7 +124,7 @@ extension MemberProgram {
     ) async throws -> Result {
         guard let path = settingsPath(for: invocation) else { return try await work(invocation) }
         var file = try SettingsFile(try Self.text(at: path), path: path, options: settings)
-        // `token create --name` is another option than a master's `--name`.
+        // Drop settings that only share a name with an option, such as `token create --name`.
         file.keep(settings.filter(options.contains))
         do {
             return try await work(invocation.completed(by: &file))

@@ -3,10 +3,10 @@
 internal import LockLease
 
 /// Calls `request` up to five times, because a newly installed database responds slowly at first.
-func withStoreRetries<Answer>(
+func withStoreRetries<Response>(
     pausing pause: Duration = .seconds(1),
-    _ request: () async throws -> Answer
-) async throws -> Answer {
+    _ request: () async throws -> Response
+) async throws -> Response {
     for attempt in 1..<5 {
         do {
             return try await request()

@@ -3,7 +3,9 @@
 package import Gossip
 package import Vocabulary
 
-/// The replica operations that an audit needs.
+/// The operations for finding and fixing bad rows in a replica, a member's copy of the job list.
+///
+/// Rows are hashed by key into buckets, each with a checksum, so that replicas compare cheaply.
 package protocol AuditedList: ReplicatedList {
     /// Returns the replica's position and the bucket checksums of all live rows.
     func audit() async -> (position: Position, sums: BucketSums)
@@ -25,11 +27,12 @@ package protocol AuditedList: ReplicatedList {
     ///
     /// - Returns: The report if this completes a pass over all rows, or else `nil`.
     func scrub(limit: Int) async throws(ReplicaError) -> ScrubReport?
-    /// Sets the revision after which members need changes; see ``ReplicaSettings/keptBatches``.
+    /// Retains the changes after `revision` for lagging members; see
+    /// ``ReplicaSettings/keptBatches``.
     func keep(neededAfter revision: Revision?) async throws(ReplicaError)
 }
 
-/// The result of one scrub pass over all rows.
+/// The result of a scrub, which rereads all rows from disk to detect corruption.
 package struct ScrubReport: Equatable, Sendable {
     /// Rows whose bodies do not match their digests.
     package var damaged: [ObjectKey]
@@ -46,6 +49,7 @@ struct ScrubPass {
     private(set) var sums = BucketSums()
     var damaged: [ObjectKey] = []
 
+    /// Applies `change` to the running checksum of `bucket`.
     mutating func count(_ bucket: Int, _ change: (inout BucketSum) -> Void) {
         change(&sums[bucket])
     }

@@ -1,4 +1,4 @@
-// The binary encoding of a batch's records in the replica's log.
+// The binary encoding of a batch (the records that one commit changed) in the replica's log.
 
 internal import Vocabulary
 

@@ -3,7 +3,7 @@
 internal import Sealing
 package import Vocabulary
 
-/// A bucket's row count, and the sum of its row digests modulo 2^128.
+/// The row count and digest sum (modulo 2^128) of a bucket, the rows whose keys hash to one index.
 ///
 /// Unlike XOR, a sum does not cancel out a duplicated row. Unlike a digest of all rows, it can be
 /// updated incrementally as rows are added and removed.
@@ -77,7 +77,7 @@ package struct BucketSums: Equatable, Sendable {
         buckets.indices.filter { buckets[$0] != other.buckets[$0] }
     }
 
-    /// The bucket of an object: FNV-1a over its key, mixed.
+    /// Returns the index of the bucket that `key` hashes to.
     static func bucket(of key: ObjectKey) -> Int {
         var hash = FowlerNollVo()
         hash.add(key.tenant.utf8)

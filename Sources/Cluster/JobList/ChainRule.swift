@@ -3,13 +3,16 @@
 internal import LockLease
 internal import Vocabulary
 
-/// Decides whether a batch continues a replica's history.
+/// Decides whether a batch (one commit's changes) continues a replica's hash-chained history.
 enum ChainRule {
     enum Verdict: Equatable {
+        /// The batch is the next one to apply.
         case follows
         /// The batch was already applied, or is older than the retained log.
         case known
+        /// Earlier batches are missing.
         case gap
+        /// The batch belongs to a different history.
         case diverged
         /// The batch is internally inconsistent, for the given reason.
         case refused(String)

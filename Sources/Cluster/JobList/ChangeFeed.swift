@@ -1,4 +1,4 @@
-// The change feed: every later change in order, then live, resumable on any node.
+// Streams the job list's changes to watchers in order; a watch can resume on any node.
 
 internal import LockLease
 package import Manifests
@@ -80,7 +80,7 @@ package struct FeedSettings: Equatable, Sendable {
     package init() {}
 }
 
-/// Wakes cursors when the replica advances.
+/// Creates cursors (watchers' read positions), and wakes them when the local job list changes.
 ///
 /// A watcher costs only its cursor. It reads the replica's log at its own pace, so there is no
 /// per-watcher queue that could grow.

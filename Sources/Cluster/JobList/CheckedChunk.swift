@@ -1,4 +1,4 @@
-// Verifies and preprocesses a snapshot chunk without any file access.
+// Verifies and preprocesses a chunk (one page of a job list snapshot) without any file access.
 
 package import Gossip
 internal import Manifests
@@ -11,12 +11,13 @@ internal import Vocabulary
 package struct CheckedChunk: Sendable {
     struct Row: Sendable {
         let fields: RawRow
+        /// The checksum bucket that the row's key hashes to.
         let bucket: Int
         /// The digest that the row contributes to its bucket's checksum.
         let digest: Digest
         /// The uid, if the row is a job that is not deleted.
         let job: UID?
-        /// The outline, if the row is a live job that this release can parse.
+        /// The scheduling fields, if the row is a live job that this release can parse.
         let outline: EncodedOutline?
     }
 
@@ -45,7 +46,7 @@ package struct CheckedChunk: Sendable {
     }
 }
 
-/// A job's encoded outline, and the digest used to deduplicate it.
+/// The encoded fields of a job that the scheduler uses, and a digest to deduplicate them.
 struct EncodedOutline: Sendable {
     let bytes: [UInt8]
     let digest: Digest

@@ -17,7 +17,7 @@ package final class FeedCursor: Sendable {
         case starting(Revision?)
         /// Delivering the job list as of `base`, continuing after the key `after`.
         case listing(base: Revision, after: ObjectKey?)
-        /// The listing is done; changes made during it, up to `goal`, precede the bookmark.
+        /// Delivering the changes made during the listing, up to the revision `goal`.
         case catchingUp(at: Revision, goal: Revision)
         case live(Revision)
         case ended(FeedError)
@@ -29,7 +29,7 @@ package final class FeedCursor: Sendable {
         var isCancelled = false
         /// Whether the watcher was notified that it is lagging and has not caught up yet.
         var isLagging = false
-        /// The replica's fix count when this cursor started.
+        /// How often damaged rows of the replica had been repaired when this cursor started.
         var fixes: Int?
     }
 
@@ -51,8 +51,8 @@ package final class FeedCursor: Sendable {
         state = Mutex(State(phase: .starting(revision)))
     }
 
-    /// The revision from which a new cursor can resume without a gap; `nil` until a listing's first
-    /// bookmark, because a partial listing corresponds to no revision.
+    /// The revision from which a new cursor can resume without a gap; `nil` during the initial
+    /// listing, because a partial listing corresponds to no revision.
     package var resumable: Revision? {
         switch state.withLock({ $0.phase }) {
         case .starting(let revision): revision
@@ -118,7 +118,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// Forces a new listing if rows were fixed, because a fix has no revision to deliver it.
+    /// Forces a new listing if damaged rows were repaired, since repairs are not in the change log.
     private func checkForRepairs() async throws(FeedError) {
         let fixes = feed.replica.fixCount.withLock(\.self)
         let before = state.withLock { state in
@@ -272,6 +272,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
+    /// Runs `work`, converting replica errors to feed errors.
     private func reading<Result>(
         at revision: Revision,
         _ work: () async throws(ReplicaError) -> Result
@@ -347,8 +348,7 @@ extension ObjectKey {
 }
 
 extension Revision {
-    /// Whether this revision's epoch differs from that of `head`; epoch 0 precedes all and is
-    /// exempt.
+    /// Whether a store restore lies between this revision and `head`; epoch 0 matches any epoch.
     fileprivate func isOfOtherEpoch(than head: Revision) -> Bool {
         epoch != head.epoch && epoch > 0 && head.epoch > 0
     }

@@ -1,4 +1,4 @@
-// Snapshot installation: first the chunks, then the changes made while they were read.
+// Installs a job list snapshot: first its chunks of rows, then the changes made meanwhile.
 
 package import Gossip
 internal import LockLease
@@ -17,14 +17,14 @@ package struct InstallProgress: Equatable, Sendable {
 
     /// The position at which the first chunk was read, from which changes are replayed.
     package private(set) var base: Position?
-    /// The last key loaded.
     package private(set) var lastKey: ObjectKey?
+    /// Whether the last chunk has been loaded.
     package private(set) var isListed = false
     /// The highest revision of any chunk; the rows are inconsistent until replay reaches it.
     package private(set) var goal = Revision.zero
     /// The position up to which changes have been replayed.
     package private(set) var reached = Position.start
-    /// The highest tombstone horizon of any chunk.
+    /// The revision up to which the chunks may lack records of deleted objects.
     package private(set) var tombstoneHorizon = Revision.zero
     package private(set) var count = 0
 

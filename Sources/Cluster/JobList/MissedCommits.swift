@@ -2,11 +2,12 @@
 
 package import Vocabulary
 
-/// The commits that a copy lacks.
+/// The commits that a member's copy of the job list has yet to apply.
 package struct MissedCommits {
     /// Below this estimated number of changes, replay is preferred so watchers keep their position.
     package static let snapshotThreshold = 100_000
     private static let samples: UInt64 = 3
+    /// A high estimate of the changes per commit, used to rule out short backlogs without reading.
     private static let largeCommit = 2_500
 
     private let current: Revision

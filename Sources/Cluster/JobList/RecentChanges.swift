@@ -3,7 +3,7 @@
 internal import Synchronization
 internal import Vocabulary
 
-/// The replica's position, and the most recent batches that led to it.
+/// The position (revision and digest) of the local job list, and its latest batches of changes.
 ///
 /// Written by the replica after each commit, and read from any thread. It holds only changes that
 /// are also on disk, so no reader sees a change that a process crash would lose.

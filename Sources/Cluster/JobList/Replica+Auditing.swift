@@ -11,6 +11,7 @@ extension Replica: AuditedList {
     /// The maximum number of row digests returned; more suggests a different job list, not damage.
     static let digestLimit = 200_000
 
+    /// Returns the current position, and a checksum for each bucket (hash partition) of rows.
     package func audit() -> (position: Position, sums: BucketSums) {
         // Checksums that lag the log are not valid for the position.
         guard ifSuccessful({ try flush() }) != nil else { return (.start, file.sums) }
@@ -46,6 +47,7 @@ extension Replica: AuditedList {
         }
     }
 
+    /// Overwrites rows with the store's versions, and returns the keys of those that differed.
     package func fix(
         _ rows: [(key: ObjectKey, record: ObjectRecord?)]
     ) throws(ReplicaError) -> [ObjectKey] {
@@ -80,6 +82,7 @@ extension Replica: AuditedList {
         return fixed
     }
 
+    /// Verifies the next `limit` rows on disk, and returns a report once all have been verified.
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {
         try flush()
         var pass = file.scrub ?? ScrubPass()

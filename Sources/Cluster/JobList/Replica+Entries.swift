@@ -7,7 +7,7 @@ package import Vocabulary
 /// One job's row in the `entry` table, which holds the columns for the scheduler's index.
 package struct ListEntry: Equatable, Sendable {
     package var uid: UIDBits
-    /// The outline's number, which is never reused; `nil` if this release cannot parse the job.
+    /// The id of the job's outline (its scheduling fields), never reused; `nil` if unparsable.
     package var outline: Int64?
     package var revision: Revision
     package var createdAt: Instant
@@ -15,9 +15,9 @@ package struct ListEntry: Equatable, Sendable {
 
 /// One page of the `entry` table.
 package struct EntryPage: Sendable {
-    /// The entries of jobs whose uids have the standard form.
+    /// The entries of jobs whose uids are 32 hexadecimal digits, as is usual.
     package var entries: [ListEntry] = []
-    /// The uids that do not have the standard form.
+    /// The uids of any other form.
     package var others: [UID] = []
     /// The outlines that the entries use and the caller does not have yet, or their parse errors.
     package var outlines: [Int64: Result<JobOutline, FieldErrors>] = [:]
@@ -27,20 +27,20 @@ package struct EntryPage: Sendable {
     package var total = 0
 }
 
-/// A job's parsed definition, with the digest that a grant must match.
+/// A job's parsed definition; it may run only if the store's claim response names the same digest.
 package struct JobDefinition: Equatable, Sendable {
     package let name: ObjectKey
     package let digest: Digest
     package let spec: JobSpec
     package var body = StoredBody()
     package let links: JobLinks
-    /// For an executor task, the tokens of the app's executors, keyed by address.
+    /// For an XXL-JOB task, the access tokens of the processes that run it, keyed by address.
     package var executors: [String: String] = [:]
-    /// With `shards: nodes`, the eligible nodes that hold a session but are unreachable by gossip.
+    /// For a job that runs on every node, those that are alive in the store but not in gossip.
     package var unreachableNodes: [NodeName] = []
     /// The values of the tenant secrets that the job references, where available.
     package var secrets = DecryptedSecrets()
-    /// The creation times of the first jobs of this job's preconditions, keyed by uid.
+    /// The creation time of the first job of each dependency chain that this job waits for, by uid.
     package var upstreamCreatedAt: [UID: Instant] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {

@@ -8,6 +8,7 @@ package import Vocabulary
 extension Replica {
     package var isInstalling: Bool { fresh?.isTaken == true }
 
+    /// Starts building the new file, or resumes a paused build; only one caller may at a time.
     package func beginInstallation() async throws(ReplicaError) -> any ListInstallation {
         if let fresh {
             guard !fresh.isTaken else { throw .installing }
@@ -47,6 +48,7 @@ extension Replica {
         }
     }
 
+    /// Finishes `copy` and makes it the replica's file.
     private func adopt(_ copy: ReplicaBuilder) async throws(ReplicaError) -> Position {
         let (path, position) = try await copy.finalize()
         await reader.detach()
@@ -57,7 +59,7 @@ extension Replica {
         return try result.get()
     }
 
-    /// Replaces the replica's file with the one at `path`, without suspending.
+    /// Replaces the replica's file with the one at `path`, unless the replica has since caught up.
     private func swapIn(
         _ path: String,
         at position: Position,

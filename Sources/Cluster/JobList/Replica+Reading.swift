@@ -114,6 +114,7 @@ extension Replica {
         )
     }
 
+    /// Returns the rows after `key` in encoded form, as one page of a snapshot for another member.
     package nonisolated func chunk(
         after key: ObjectKey?,
         limit: Int
@@ -271,7 +272,9 @@ extension Replica {
 /// The bounds of a replica's history, and whether a given revision is part of it.
 struct HistoryBounds: Equatable, Sendable {
     let head: Revision
+    /// The revision after which all changes are still in the log.
     let horizon: Revision
+    /// The revision up to which records of deleted objects may have been dropped.
     let tombstoneHorizon: Revision
     /// Whether the revision is known to be part of this history.
     let isKnown: Bool

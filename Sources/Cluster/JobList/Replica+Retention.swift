@@ -22,8 +22,9 @@ extension Replica {
     /// The revision below which tombstones may have been dropped.
     package var tombstoneHorizon: Revision { file.meta.tombstoneHorizon }
 
-    /// Compacts once retention is exceeded by a tenth, dropping at most twice `count` batches or
-    /// `dropLimit`, whichever is more.
+    /// Drops old log entries and tombstones once the log exceeds its limits by a tenth.
+    ///
+    /// `count` is the number of batches just applied; a large one raises `dropLimit` to twice that.
     func compact(afterApplying count: Int) throws(ReplicaError) {
         let meta = file.meta
         guard meta.nextLogged > meta.firstLogged else { return }

@@ -17,7 +17,7 @@ package actor Replica: ReplicatedList {
     package nonisolated let loop: EventLoop
     private nonisolated let observers = Mutex<[@Sendable (Position) -> Void]>([])
     nonisolated let settings: ReplicaSettings
-    /// The number of times that rows were fixed without a new revision to notify readers.
+    /// How often damaged rows were repaired; readers check it, since a repair has no revision.
     nonisolated let fixCount = Mutex(0)
     /// Reads pages on a thread and a connection of its own, so that no reader delays a write.
     nonisolated let reader: ReplicaReader
@@ -30,6 +30,7 @@ package actor Replica: ReplicatedList {
     var file: ReplicaFile
     private var isFlushScheduled = false
     private var isClosed = false
+    /// The number of revisions that a peer sent in invalid form, now accepted only from the store.
     private var quarantineCount: Int64 = 0
     /// The revision after which members seen within the last hour still need changes.
     var neededAfter: Revision?

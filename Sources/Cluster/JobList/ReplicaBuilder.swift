@@ -25,6 +25,7 @@ actor ReplicaBuilder: ListInstallation {
     private var failure: ReplicaError?
     private var sums = BucketSums()
     private var live: Int64 = 0
+    /// Reference counts for the jobs' deduplicated scheduling fields.
     private var outlines = OutlineCounts()
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {

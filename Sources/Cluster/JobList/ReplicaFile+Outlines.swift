@@ -4,6 +4,8 @@ internal import SQLite
 internal import Vocabulary
 
 /// Caches outline numbers and reference counts in memory during a bulk load.
+///
+/// An outline holds the fields of a job that the scheduler uses. Jobs with equal ones share a row.
 struct OutlineCounts {
     /// The entry limit, which bounds memory; an evicted outline may get a second number.
     private static let limit = 100_000
@@ -39,7 +41,7 @@ struct OutlineCounts {
     }
 }
 
-/// A row of the table `entry`.
+/// A row of the table `entry`, which links one job to its outline.
 struct EntryRow {
     static let columns = 8
 
@@ -92,7 +94,6 @@ extension Connection {
         if let old { try releaseOutline(old) }
     }
 
-    /// Removes the entry of the object in row `number`.
     func removeEntry(_ number: Int64) throws(SQLiteError) {
         let old = try outline(of: number)
         try run("DELETE FROM entry WHERE number=?", [.integer(number)])

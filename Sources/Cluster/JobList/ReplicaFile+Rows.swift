@@ -1,4 +1,4 @@
-// The replica's SQL: rows to records and back.
+// The SQL of a replica (a member's copy of the job list): converts rows to records and back.
 
 internal import SQLite
 internal import Vocabulary
@@ -25,6 +25,7 @@ extension Connection {
         }
     }
 
+    /// Reads the metadata row: the current position, and how much history is retained.
     func meta() throws(SQLiteError) -> ReplicaMeta? {
         let sql = """
             SELECT epoch, sequence, digest, floor_epoch, floor_sequence, floor_digest,
@@ -57,6 +58,7 @@ extension Connection {
         )
     }
 
+    /// Reads the checksum of each bucket (hash partition) of objects.
     func bucketSums() throws(SQLiteError) -> BucketSums {
         var sums = BucketSums()
         let rows = try query("SELECT number, count, high, low FROM bucket") { row in

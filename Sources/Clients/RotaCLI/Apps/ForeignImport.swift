@@ -50,12 +50,13 @@ struct ForeignImport: CommandHandler {
         return manifests.count < plan.jobs.count ? .failed : code
     }
 
-    /// Returns the session's tenant as an import target, without jobs; a new one has no defaults.
+    /// Returns the tenant's job defaults, as an import target to which existing jobs can be added.
     func target() async throws(Failure) -> ImportTarget {
         let tenant = try await ifFound { try await session.ownTenant() } ?? nil
         return ImportTarget(defaults: tenant?.spec.read().defaults ?? [:])
     }
 
+    /// Checks `jobs` against the cluster's existing jobs, and marks those that cannot be imported.
     private func reconcileWithCluster(_ jobs: inout [ImportedJob]) async throws(Failure) {
         var target = try await target()
         // XXL-JOB ids must be checked against all jobs, whatever their prefix.

@@ -1,4 +1,4 @@
-// The report on imported jobs, with the most serious cases first.
+// The report on jobs imported from another scheduler, with the most serious cases first.
 
 internal import Imports
 internal import Vocabulary

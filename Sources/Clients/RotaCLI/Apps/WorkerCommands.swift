@@ -1,4 +1,4 @@
-// Commands for operating workers.
+// Commands for workers, the application processes that take runs from nodes.
 
 internal import API
 internal import CommandTable

@@ -11,7 +11,7 @@ private enum BackupFile {
     static let firstLine = Array("\(title)1\n".utf8)
     /// The maximum line length in bytes, which exceeds any page that a master returns.
     static let lineLimit = 8 << 20
-    /// A page of objects or ledger entries exceeds this many bytes only if one item is large.
+    /// A page above this many bytes may hold a single item that is too large for some stores.
     static let usualLineLimit = 512 << 10
 }
 
@@ -62,11 +62,10 @@ struct BackupWriter {
 struct BackupReader {
     /// The first page, which names the backup.
     private(set) var head = Encoded<BackupHead>(reading: .null)
-    /// The totals over all pages.
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.
     ///
-    /// Jobs can start as soon as they are restored, so only timers come after the job list.
+    /// Pages with jobs come late, because restored jobs start at once; only timers follow them.
     private(set) var offsets: [Int] = []
     /// The offsets of the pages that may be too large for a store.
     private(set) var largeOffsets: [Int] = []

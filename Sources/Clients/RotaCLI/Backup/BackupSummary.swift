@@ -11,25 +11,25 @@ struct BackupSummary {
     private static let kinds = ObjectKind.allCases.filter { $0.owner != .cluster }
     /// The kinds of history that a backup contains.
     private static let historyKinds = ["run", "log"]
-    /// How many missing logs machine and human output list; the backup file lists all of them.
-    private static let (namedLimit, shownLimit) = (1_000, 3)
+    /// How many missing logs the summary lists at most; the backup file lists all of them.
+    private static let (missingLogsInJSON, missingLogsInText) = (1_000, 3)
 
-    private var marker = BackupMarkView()
+    private var backupIdentity = BackupMarkView()
     private var counts: [String: Int] = [:]
     private var missing: [Encoded<BackupContents.MissingLog>] = []
 
-    var id: String { marker.id }
-    var createdAt: Instant { marker.created }
+    var id: String { backupIdentity.id }
+    var createdAt: Instant { backupIdentity.created }
 
     mutating func add(_ page: BackupPage) {
-        if let named = page.head.identity { marker = BackupMarkView(lenient: named) }
+        if let named = page.head.identity { backupIdentity = BackupMarkView(lenient: named) }
         counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
-        missing += (page.contents.missing ?? []).prefix(Self.namedLimit - missing.count)
+        missing += (page.contents.missing ?? []).prefix(Self.missingLogsInJSON - missing.count)
     }
 
     /// The counts, as in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
     ///
-    /// Kinds that belong to a tenant's setup are omitted when their count is zero.
+    /// Supporting kinds, such as channels, are omitted when their count is zero.
     var countsText: String {
         let objects = Self.kinds.filter { $0.owner != .tenantSupporting || count(of: $0) > 0 }
             .map { kind in
@@ -46,7 +46,7 @@ struct BackupSummary {
     /// The logs that could not be fetched, in a few lines; `nil` if there are none.
     var warning: String? {
         guard let count = counts["logs_missing"] else { return nil }
-        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.why.sanitized }
+        let shown = missing.prefix(Self.missingLogsInText).map { "\n  " + $0.why.sanitized }
         let more = count > shown.count ? "\n  Use -o json to list more." : ""
         return "The backup lacks \(count.counted("log")), wholly or in part:" + shown.joined()
             + more

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// Commands that back up and restore a whole cell; only masters interpret the pages.
+/// Commands that back up and restore a whole cluster; only masters interpret the pages.
 struct ClusterBackup: CommandHandler {
     /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4

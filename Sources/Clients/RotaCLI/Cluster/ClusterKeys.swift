@@ -1,4 +1,4 @@
-// Rotates the keys that encrypt gossip: add a key, use it, remove the old one.
+// Rotates the keys that encrypt traffic between members: add a key, use it, remove the old one.
 
 internal import API
 internal import CommandTable

@@ -20,7 +20,7 @@ struct Contexts: CommandHandler {
             ListColumn(.fixed(" ")) { Cell($0.key == file.current ? "*" : " ", .good) },
             ListColumn(.fixed("NAME")) { Cell($0.key, .bold) },
             ListColumn(.fixed("TENANT")) { $0.value.tenant },
-            ListColumn(.fixed("SIGN-IN")) { signIn($0.value) },
+            ListColumn(.fixed("SIGN-IN")) { credentialSource($0.value) },
             ListColumn(.elastic("MASTERS")) { $0.value.shownURLs.joined(separator: ",") },
         ]
         try session.list(
@@ -138,7 +138,7 @@ struct Contexts: CommandHandler {
         return .object(members)
     }
 
-    private func signIn(_ context: ClusterContext) -> String {
+    private func credentialSource(_ context: ClusterContext) -> String {
         context.token != nil ? "token" : context.tokenFile ?? "-"
     }
 }

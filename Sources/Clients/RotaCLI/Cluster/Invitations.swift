@@ -1,4 +1,4 @@
-// Creates and accepts invitations to a cluster.
+// Creates and accepts invitations: strings with a cluster's address and certificate fingerprint.
 
 internal import API
 internal import ClusterAccess

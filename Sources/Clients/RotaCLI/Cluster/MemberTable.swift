@@ -43,11 +43,13 @@ enum MemberTable {
         return member.isDraining ? "draining" : member.state.text
     }
 
+    /// Returns a node's open runs and its capacity, as in `3/64`.
     private static func runs(_ member: MemberView) -> String {
         guard member.role != .master else { return "-" }
         return "\(member.openRuns)" + (member.load.map { "/\($0.slots)" } ?? "")
     }
 
+    /// Returns how many revisions the member's copy of the job list lags.
     private static func behind(_ member: MemberView) -> Cell {
         guard let count = member.lag else { return Cell("-", .dim) }
         return count == 0 ? Cell("0") : Cell("\(count)", .warning)

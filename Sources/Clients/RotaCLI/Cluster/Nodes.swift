@@ -82,18 +82,20 @@ struct Nodes: CommandHandler {
         for other in node.sameHostMembers.map(\.text) {
             session.printNote(
                 """
-                The same host still receives keys as member \(other.sanitized): rota node rm \
+                Member \(other.sanitized) is on the same host, so the host still receives the \
+                cluster's new encryption keys. To prevent that: rota node rm \
                 \(other.sanitized)
                 """
             )
         }
         session.printNote(
-            "If anyone else can read its disk, change the store's password and the secrets it held."
+            "If anyone else can read the removed member's disk, change the store's password and "
+                + "the secrets it held."
         )
         if node.hadAuthorityKey {
             session.printNote(
                 """
-                It also held the certificate authority's key. To replace that: rota-master \
+                The member held the certificate authority's key. To replace that: rota-master \
                 authority generate --help
                 """
             )

@@ -93,7 +93,7 @@ struct CrontabImport: CommandHandler {
         return options
     }
 
-    /// crontab(5): commands are executed as the user who owns the crontab.
+    /// Returns the user that the jobs run as, by default the caller; `nil` leaves it unspecified.
     private func user() throws(Failure) -> String? {
         if let name = given.text("user") {
             guard !given.flag("user-field") else {

@@ -70,14 +70,12 @@ extension CrontabPlan {
         return text + "  Output is kept in the run logs, and is not mailed.\n"
     }
 
-    /// The command that undoes the import.
     var undoCommand: String { "rota job rm --label \(options.label.shellQuoted)" }
 
     var refusedSummary: String { "\(refusedCount.counted("line")) not imported" }
 }
 
 extension String {
-    /// Returns the string padded with trailing spaces to `width` columns.
     func rightPadded(to width: Int) -> String {
         self + String(repeating: " ", count: max(0, width - displayWidth))
     }

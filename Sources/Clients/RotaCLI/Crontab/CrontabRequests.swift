@@ -22,7 +22,7 @@ struct CrontabRequests: CommandHandler {
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
-                    let response = try await api.change(batch.question(query)).response
+                    let response = try await api.change(batch.request(query)).response
                     changed += response.results.filter { $0.action == .update }.map(\.name)
                 } catch {
                     let found = errors(of: error, in: batch)
@@ -55,7 +55,7 @@ struct CrontabRequests: CommandHandler {
         var all = AppliedView()
         var last: Changed<AppliedView>?
         for batch in batches(of: plan.manifests) {
-            let change = try await api.change(batch.question(ApplyQuery()))
+            let change = try await api.change(batch.request(ApplyQuery()))
             all.results += change.response.results
             last = change
         }
@@ -80,8 +80,8 @@ struct CrontabRequests: CommandHandler {
 
     func delete(_ gone: [EarlierImport.Job]) async throws(Failure) {
         for job in gone {
-            let question = Endpoints.deleteJob(job.name)
-            let revision = try await api.change(question, ifVersion: job.version).revision
+            let request = Endpoints.deleteJob(job.name)
+            let revision = try await api.change(request, ifVersion: job.version).revision
             session.printNote(
                 "job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? "")
             )
@@ -92,7 +92,7 @@ struct CrontabRequests: CommandHandler {
         let start: Int
         var items: [Value] = []
 
-        func question(_ query: ApplyQuery) -> EndpointRequest<AppliedView> {
+        func request(_ query: ApplyQuery) -> EndpointRequest<AppliedView> {
             Endpoints.apply(query: query, body: ApplyRequest(items))
         }
     }

@@ -73,7 +73,6 @@ struct DevCluster {
         try Failure.wrapping { try FileStore.replace(plan.examplesFile, with: bytes) }
     }
 
-    /// Returns a sign-in link for the cluster's console.
     func consoleLink() async throws(Failure) -> String {
         try await api.change(Endpoints.linkSession()).response.link
     }

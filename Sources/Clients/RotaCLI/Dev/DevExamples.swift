@@ -7,7 +7,7 @@ package enum DevExamples {
     /// The jobs that are started immediately, so that there are runs to look at.
     package static let firstStarts = ["hello", "orders/extract", "backup"]
 
-    /// Returns the manifests as YAML; `path` is the file that holds the terminal's alert URL.
+    /// Returns the manifests as YAML; the file at `path` holds the webhook URL for alerts.
     package static func text(alertsAt path: String) -> String {
         jobs + """
 

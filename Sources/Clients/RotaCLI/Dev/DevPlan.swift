@@ -3,7 +3,7 @@
 package import ClusterAccess
 internal import Vocabulary
 
-/// The files, ports and command lines of the cluster of `rota dev`; pure.
+/// The files, ports and command lines of the cluster of `rota dev`, computed without I/O.
 package struct DevPlan: Sendable {
     /// A master or a node.
     package struct Member: Equatable, Sendable {
@@ -62,7 +62,7 @@ package struct DevPlan: Sendable {
     var tokenFile: String { folder + "/token" }
     var ruleFile: String { folder + "/host.rule" }
     var secretsFolder: String { folder + "/secrets" }
-    /// The file that holds the terminal's alert URL, which a channel can reference as its `url`.
+    /// The file that holds the webhook URL at which `rota dev` receives alerts to print.
     var alertsFile: String { secretsFolder + "/terminal" }
     var examplesFile: String { folder + "/examples.yaml" }
 

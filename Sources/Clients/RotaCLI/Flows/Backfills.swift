@@ -1,4 +1,4 @@
-// Commands that list, follow and cancel backfills.
+// Commands that list, follow and cancel backfills, which run a job for past scheduled times.
 
 internal import API
 internal import CommandTable
@@ -15,7 +15,6 @@ struct Backfills: CommandHandler {
 
     private typealias Status = BackfillStatusView
 
-    /// The polling interval while waiting for a backfill.
     private static let pollInterval = Duration.milliseconds(500)
     /// The maximum number of scheduled times in human-readable output.
     private static let shownLimit = 100

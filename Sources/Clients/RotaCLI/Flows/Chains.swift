@@ -4,7 +4,7 @@ internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands that act on a chain of jobs for one scheduled time.
+/// Commands that act on one scheduled time of a chain: a job and the jobs that run after it.
 struct Chains: CommandHandler {
     static let scheduledTime = TimeOption(
         "at",
@@ -15,34 +15,36 @@ struct Chains: CommandHandler {
 
     let session: Session
 
+    /// Draws the upstream and downstream jobs of a job.
     func graph() async throws(Failure) {
         let name = given.argument("JOB") ?? ""
         let query = GraphQuery(at: try session.time(Self.scheduledTime))
         show(try await api.get(Endpoints.graph(name, query: query)))
     }
 
+    /// Draws the chain of a run, with the state of each job.
     func tree() async throws(Failure) {
         show(try await api.get(Endpoints.tree(RunID(given.run))))
     }
 
-    /// `run retry --graph`.
+    /// Retries the failed jobs of a run's chain, for `run retry --graph`.
     func retry() async throws(Failure) -> ExitCode {
-        let question = Endpoints.retryChain(RunID(given.run))
-        return try await sendAndReport(question, to: "retry", done: "will be run again")
+        let request = Endpoints.retryChain(RunID(given.run))
+        return try await sendAndReport(request, to: "retry", done: "will be run again")
     }
 
-    /// `run kill --graph`, once it is confirmed.
+    /// Kills the runs of a chain, for `run kill --graph`; the caller asks for confirmation.
     func kill() async throws(Failure) -> ExitCode {
-        let question = Endpoints.killChain(RunID(given.run))
-        return try await sendAndReport(question, to: "kill", done: "kill requested")
+        let request = Endpoints.killChain(RunID(given.run))
+        return try await sendAndReport(request, to: "kill", done: "kill requested")
     }
 
     private func sendAndReport(
-        _ question: EndpointRequest<SteeredView>,
+        _ request: EndpointRequest<SteeredView>,
         to verb: String,
         done: String
     ) async throws(Failure) -> ExitCode {
-        let answer = try await api.change(question).response
+        let answer = try await api.change(request).response
         guard !given.flag("wait") else {
             let deadline = session.deadline()
             let end = try await waitForOutcome(of: RunID(given.run), deadline)
@@ -80,10 +82,10 @@ struct Chains: CommandHandler {
         }
     }
 
-    /// Returns the outcome of a scheduled time that has no pending start and succeeded with no run.
+    /// Reads from `graph` how a start of `job` ended that produced no run, as with zero shards.
     ///
-    /// - Returns: `nil` while `graph` shows the step as unfinished.
-    /// - Throws: If the step failed without a run, or its start was cancelled.
+    /// - Returns: `nil` while `graph` shows the job as unfinished.
+    /// - Throws: If the job failed without a run, or its start was cancelled.
     static func outcomeWithoutRun(
         of job: String,
         in graph: GraphView

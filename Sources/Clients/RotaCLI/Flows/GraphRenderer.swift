@@ -8,6 +8,7 @@ internal import Vocabulary
 struct GraphRenderer {
     struct Job {
         let name: String
+        /// The jobs that this one depends on, each with the outcome that it requires.
         let after: [(name: String, end: String)]
         let state: String
         let notes: [String]
@@ -76,6 +77,8 @@ struct GraphRenderer {
         return jobs.last { names.contains($0.name) }?.name
     }
 
+    /// The graph in Graphviz's DOT language.
+    ///
     /// - SeeAlso: <https://graphviz.org/doc/info/lang.html>
     var dot: String {
         let lines = jobs.flatMap { job in

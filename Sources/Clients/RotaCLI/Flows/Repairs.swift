@@ -20,7 +20,7 @@ struct Repairs: CommandHandler {
     static let result = Option.repeated("set", "NAME=VALUE", "A result to pass to downstream jobs")
     static let force = Option.flag(
         "force",
-        "Mark it even if its serial chain has since run for another scheduled time"
+        "Mark the run even if its serial chain has since run for another scheduled time"
     )
 
     let session: Session
@@ -67,8 +67,8 @@ struct Repairs: CommandHandler {
         body.reason = given.text(Chains.reason)
         body.isForced = given.has(Self.force)
         body.results = try given.assignments(Self.result)
-        let question = Endpoints.markRun(RunID(given.run), body: body)
-        let mark = try await api.changeOnce(question).response
+        let request = Endpoints.markRun(RunID(given.run), body: body)
+        let mark = try await api.changeOnce(request).response
         let scheduledTime = times.withWeekday(mark.scheduledTime)
         session.report(
             "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",

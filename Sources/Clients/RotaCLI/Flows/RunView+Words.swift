@@ -1,4 +1,4 @@
-// Human-readable descriptions of a run's shards and pending approval.
+// Describes a run's pending approval, and its shards: the parallel runs of one scheduled time.
 
 internal import API
 internal import Vocabulary

@@ -30,7 +30,9 @@ struct RunDiffCommand: CommandHandler {
                 "The logs were not compared in full. See: rota run logs \(id.sanitized)"
             )
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
-            session.printNote("Version, node and values are the same, and the log has no new line.")
+            session.printNote(
+                "Both runs have the same version, node and values; no log line is new."
+            )
         }
     }
 

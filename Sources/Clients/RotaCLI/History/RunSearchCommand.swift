@@ -27,7 +27,7 @@ struct RunSearchCommand: CommandHandler {
 
     func search() async throws(Failure) {
         let limit = given.number(RotaTable.limit) ?? 20
-        let question = Endpoints.searchRuns(query: try query())
+        let request = Endpoints.searchRuns(query: try query())
         let isOneDocument = format == .json || format == .yaml
         var all = RunSearchView()
         repeat {
@@ -37,7 +37,7 @@ struct RunSearchCommand: CommandHandler {
                 limit: min(PageLimits.items, limit - all.items.count),
                 cursor: all.next
             )
-            let page = try await api.get(question.adding(wanted)).content
+            let page = try await api.get(request.adding(wanted)).content
             session.showProgress("")
             if format.isForPeople {
                 session.print(page.items.map { lines(of: $0.content) }.joined())

@@ -31,7 +31,7 @@ struct JobEditing: CommandHandler {
             schedule.isEmpty ? "added" : "added, \(schedule)",
             change
         )
-        // These options are ignored with a file, and reading them would suppress that warning.
+        // With `-f`, the time options must stay unread, so that they are reported as unused.
         if !given.has(Self.noun.file) {
             warnAboutTimes(of: change.response.content, named: name)
         }

@@ -152,7 +152,6 @@ extension JobView {
 }
 
 extension Session {
-    /// The job called `name`.
     func job(_ name: String) async throws(Failure) -> Encoded<JobView> {
         try await api.get(Endpoints.job(name))
     }

@@ -7,6 +7,9 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands `job pause` and `job resume`.
+///
+/// Pausing a job interrupts its chain, the jobs that run after one another for a scheduled time. A
+/// serial chain processes only one scheduled time at once.
 struct PauseCommands: CommandHandler {
     static let reason = Option.text(
         "reason",
@@ -40,8 +43,8 @@ struct PauseCommands: CommandHandler {
         guard body.start == nil || body.until != nil else {
             throw .usage("A pause with --from needs an end. Give --until or --for")
         }
-        let question = { Endpoints.pauseJob($0, body: body) }
-        let jobs = try await changeEach(by: question) { status in
+        let request = { Endpoints.pauseJob($0, body: body) }
+        let jobs = try await changeEach(by: request) { status in
             let held = status.blockedJobs.map { "; this blocks \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span = "from \(times.absolute(start)) until \(times.absolute(end))"
@@ -82,8 +85,8 @@ struct PauseCommands: CommandHandler {
         body.reason = given.text(Self.onlyReason)
         body.cancelsPlanned = given.has(Self.planned)
         let isContinuing = given.has(Self.continuing)
-        let question = { Endpoints.resumeJob($0, body: body) }
-        let jobs = try await changeEach(by: question) { status in
+        let request = { Endpoints.resumeJob($0, body: body) }
+        let jobs = try await changeEach(by: request) { status in
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
@@ -153,7 +156,8 @@ struct PauseCommands: CommandHandler {
         if let failure { throw failure }
     }
 
-    /// If a serial chain has overtaken `time`, prints how to restart it and returns `true`.
+    /// Returns whether the serial chain has run for another time since it stopped at `time`, and if
+    /// so prints how to rerun it.
     private func adviseIfOvertaken(_ time: Instant, at job: String) async -> Bool {
         let graph = await ifAvailable {
             try await api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
@@ -184,12 +188,12 @@ struct PauseCommands: CommandHandler {
 
     /// Continues the chain for `time`, waiting while a serial chain is busy with another time.
     private func continueChain(with time: Instant, from job: String) async throws(Failure) {
-        let question = Endpoints.continueChain(job, query: GraphQuery(at: time))
+        let request = Endpoints.continueChain(job, query: GraphQuery(at: time))
         let deadline = Deadline(nil, session.world.clock)
         var hasPrinted = false
         while true {
             do throws(Failure) {
-                _ = try await api.change(question)
+                _ = try await api.change(request)
                 return
             } catch  where error.response?["code"]?.string == SteeredView.busyCode {
                 if !hasPrinted {
@@ -206,10 +210,9 @@ struct PauseCommands: CommandHandler {
         }
     }
 
-    /// Sends the request `question` for each selected job, and reports each result using
-    /// `describe`.
+    /// Sends `request` for each selected job, and reports each result using `describe`.
     private func changeEach(
-        by question: (String) -> EndpointRequest<JobView>,
+        by request: (String) -> EndpointRequest<JobView>,
         describe: (JobView.Status) -> String
     ) async throws(Failure) -> [JobView] {
         let names = try await Self.noun.chosenNames(session)
@@ -217,7 +220,7 @@ struct PauseCommands: CommandHandler {
         defer { report.finish() }
         var jobs: [JobView] = []
         for name in names {
-            let change = try await api.change(question(name))
+            let change = try await api.change(request(name))
             report.add(Self.noun.title(name), describe(change.response.status), change)
             jobs.append(change.response.content)
         }

@@ -128,6 +128,7 @@ enum SpecDocument {
         ifValid { try Schedule(parsing: text, zone: "UTC", in: session.zones, seed: "") } != nil
     }
 
+    /// Returns the fields for jitter, first and last day, and daylight saving time.
     private static func rules(_ session: Session) -> [String: Value] {
         let given = session.invocation
         var clockChanges = WrittenFields<ClockChangePolicy>()
@@ -141,6 +142,7 @@ enum SpecDocument {
         return rules.members
     }
 
+    /// Returns the fields for dependencies, shards, cooldown and pool.
     private static func flow(_ given: Invocation) -> [String: Value] {
         var flow = WrittenFields<FlowSpec>()
         flow[\.after] = given.listValue("after")

@@ -1,4 +1,4 @@
-// Maintenance windows.
+// Commands for maintenance windows, the planned periods in which some jobs are paused.
 
 internal import API
 internal import CommandTable
@@ -12,8 +12,8 @@ struct Windows: CommandHandler {
         "A job name; a trailing * matches any suffix",
         count: .several
     )
-    private static let term = PeriodOptions(allowsLaterStart: true)
-    private static let reason = Option.text("reason", "TEXT", "Why")
+    private static let period = PeriodOptions(allowsLaterStart: true)
+    private static let reason = Option.text("reason", "TEXT", "The reason for the window")
     private static let catchUp = Option.flag(
         "catch-up",
         "Catch up the missed runs when the window ends"
@@ -37,7 +37,7 @@ struct Windows: CommandHandler {
             "window add",
             "Pause jobs for a period, and skip or catch up their runs",
             arguments: [jobs],
-            options: term.options + [reason, catchUp, noAlerts, plan],
+            options: period.options + [reason, catchUp, noAlerts, plan],
             examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up")]
         ),
         Command(
@@ -73,8 +73,8 @@ struct Windows: CommandHandler {
     func add() async throws(Failure) {
         var body = WindowRequest()
         body.jobs = given.values(Self.jobs)
-        body.from = try session.start(of: Self.term)
-        guard let end = try session.end(of: Self.term, from: body.from) else {
+        body.from = try session.start(of: Self.period)
+        guard let end = try session.end(of: Self.period, from: body.from) else {
             throw .usage("A window needs an end. Give --until or --for")
         }
         body.until = end

@@ -20,7 +20,6 @@ struct ListColumn<Item>: Sendable {
 }
 
 extension TextTable {
-    /// A row for each of `items`.
     init<Item>(_ columns: [ListColumn<Item>], of items: [Item]) {
         self.init(columns.map(\.column))
         rows = items.map { item in columns.map { $0.cell(item) } }

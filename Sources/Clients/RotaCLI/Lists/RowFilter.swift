@@ -17,7 +17,7 @@ struct RowFilter {
         plain text. a,b matches either value; a leading - negates a term.
         """
 
-    /// The present names of columns that scripts may still filter by their names in 0.3.0.
+    /// Maps the column names of release 0.3.0, which scripts may still use, to the current ones.
     private static let renamed: [Substring: String] = [
         "instants": "progress", "ends": "expires", "of": "subject",
     ]

@@ -38,7 +38,7 @@ struct LogReading: CommandHandler {
         if given.flag("follow") { try await followSuccessors(of: RunID(id)) }
     }
 
-    /// Follows the logs of any later runs that adopted the run's Pod.
+    /// Follows the logs of any later runs that took over the run's Kubernetes Pod.
     private func followSuccessors(of first: RunID) async throws(Failure) {
         guard await ifAvailable({ try await api.get(Endpoints.run(first)) })?.pod != nil
         else { return }
@@ -98,9 +98,9 @@ struct LogReading: CommandHandler {
                 do throws(Failure) {
                     var query = writer.query(from: offset)
                     query.limit = limit
-                    let question = Endpoints.log(RunID(id), query: query)
+                    let request = Endpoints.log(RunID(id), query: query)
                     let type = writer.acceptsRawChunks ? LogEntry.segmentsType : nil
-                    return .success(try await api.bytes(question, preferring: type))
+                    return .success(try await api.bytes(request, preferring: type))
                 } catch { return .failure(error) }
             }
         }
@@ -148,8 +148,8 @@ struct LogReading: CommandHandler {
             do throws(Failure) {
                 var query = writer.query(from: writer.resumeOffset)
                 query.follows = true
-                let question = Endpoints.log(RunID(run), query: query)
-                let response = try await session.api.stream(question, until: deadline) { bytes in
+                let request = Endpoints.log(RunID(run), query: query)
+                let response = try await session.api.stream(request, until: deadline) { bytes in
                     writer.write(splitter.withLock { $0.append(bytes) })
                 }
                 if response != nil { writer.write(splitter.withLock { $0.finish() }) }

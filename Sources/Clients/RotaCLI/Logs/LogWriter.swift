@@ -191,7 +191,6 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// The number of buffered lines.
     var bufferedCount: Int { state.withLock { $0.buffered.count } }
 
     /// Discards the buffered lines, so that reading can restart from an earlier offset.
@@ -224,6 +223,7 @@ final class LogWriter: Sendable {
         session.printNote("(log size limit reached: \(size) omitted from the middle)")
     }
 
+    /// Records a line at `offset`, and returns `false` if it was already received.
     private func accepts(_ offset: Int64, in state: inout State) -> Bool {
         if offset < state.lastOffset { return false }
         if offset == state.lastOffset {

@@ -4,7 +4,7 @@ internal import API
 internal import Manifests
 internal import Vocabulary
 
-/// Measures the encoded size of manifests, and splits oversized sets into batches; pure.
+/// Measures the encoded size of manifests, and splits oversized sets into batches.
 enum ApplySize {
     /// The size limit of a batch, in bytes, which fits etcd's default configuration.
     private static let batchBytes = 512 << 10

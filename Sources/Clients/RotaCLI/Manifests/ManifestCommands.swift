@@ -80,8 +80,8 @@ struct ManifestCommands: CommandHandler {
         query.dryRun.isDryRun = true
         let plan: Encoded<AppliedView>
         do throws(Failure) {
-            let question = Endpoints.apply(query: query, body: ApplyRequest(items))
-            plan = try await api.change(question).response
+            let request = Endpoints.apply(query: query, body: ApplyRequest(items))
+            plan = try await api.change(request).response
         } catch {
             throw error.naming(items)
         }
@@ -116,8 +116,9 @@ extension ApplyQuery {
 }
 
 extension Invocation {
-    /// Returns the validated `--set`; an empty name, as from an unset variable, would mean all
-    /// sets.
+    /// Returns the name in `--set`, which groups the objects that are applied and pruned together.
+    ///
+    /// An empty name, as from an unset variable, is rejected because it would mean all sets.
     func applySet() throws(Failure) -> String? {
         guard let name = text("set") else { return nil }
         guard ObjectKey.isValid(name: name) else {

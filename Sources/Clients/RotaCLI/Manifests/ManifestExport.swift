@@ -10,7 +10,7 @@ internal import Vocabulary
 /// The `export` command, which writes kinds in dependency order and sorts each kind by name.
 struct ManifestExport {
     private let session: Session
-    /// The apply set to export; `nil` exports everything, including objects in no set.
+    /// Exports only the objects applied with this `--set` name; `nil` exports everything.
     private let applySet: String?
     private var manifests: [Manifest] = []
     /// The tenant's settings, if they are exported.
@@ -25,7 +25,8 @@ struct ManifestExport {
                 try await export.add(subject)
             } catch {
                 // The first release lacks these kinds, and not every token may read them.
-                guard named.isEmpty, !subject.isWork, [.notFound, .notAllowed].contains(error.code)
+                guard named.isEmpty, !subject.isRequiredInExport,
+                    [.notFound, .notAllowed].contains(error.code)
                 else { throw error }
                 session.printNote("Not exported: the kind \(subject.kindName). \(error.what)")
             }
@@ -130,8 +131,8 @@ struct ManifestExport {
 }
 
 extension Manifest.Subject {
-    /// Whether the kind is part of a tenant's own work, which an export must never skip.
-    fileprivate var isWork: Bool {
+    /// Whether this is a primary kind, such as jobs, which an export must never skip.
+    fileprivate var isRequiredInExport: Bool {
         guard case .object(let kind) = self else { return false }
         return kind.objectKind.owner == .tenantPrimary
     }

@@ -12,8 +12,7 @@ struct ManifestFiles {
     private static let shownNames = 10
 
     private let session: Session
-    /// The manifests read, which may hold placeholders and must not be sent if ``refusals`` has
-    /// any.
+    /// The manifests read; they may be incomplete, and must not be sent, if there are ``refusals``.
     private(set) var manifests: [Value] = []
     /// The file of each of ``manifests``, and its position in that file, starting at 1.
     private(set) var origins: [(path: String, document: Int)] = []
@@ -151,7 +150,7 @@ struct ManifestFiles {
         )
     }
 
-    /// Explains an invalid manifest; indenting with lookalike spaces puts all fields on one level.
+    /// Explains why `manifest` is invalid, and detects indentation with Unicode lookalike spaces.
     private static func whatIsMissing(in manifest: Value) -> String {
         let odd = (manifest.object ?? [:]).keys.sorted().first { name in
             name.unicodeScalars.contains { $0 != " " && $0.isInvisible }

@@ -148,7 +148,7 @@ struct Channels: CommandHandler {
         return PolicySpec.suggested(for: channel, called: name, kinds: kinds)
     }
 
-    /// Creates a watchdog ping as an ordinary job, so that it stops whenever jobs stop running.
+    /// Creates a job that pings an external monitor, which then notices when jobs stop running.
     func watchdog() async throws(Failure) {
         let every = DurationText.format(given.duration("every") ?? .seconds(60))
         let spec: Value = [

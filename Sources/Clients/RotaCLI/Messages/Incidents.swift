@@ -6,7 +6,7 @@ internal import CommandTable
 internal import Messages
 internal import Vocabulary
 
-/// Commands about incidents.
+/// Commands about incidents, each of which is one ongoing problem, such as a failing job.
 struct Incidents: CommandHandler {
     static let incident = Noun.incident.argument(
         "The incident's id, or the name of a job or node for all of its incidents"
@@ -61,7 +61,7 @@ struct Incidents: CommandHandler {
         let body = try Silences(session: session).request(for: Self.term)
         let word = given.value(Self.incident)
         let open = try await incidents(calledBy: word)
-        // A resolved incident whose resolution is still to be sent is not listed, so try the id.
+        // A just-resolved incident is not listed but may still exist, so try `word` as its id.
         let wanted =
             open.isEmpty ? [(id: word, about: "")] : open.map { ($0.id, " of \($0.subject)") }
         var report = ChangeReport(of: wanted.count, session)
@@ -116,10 +116,12 @@ struct Incidents: CommandHandler {
             facts.add("alert for", "\(listener.summary), \(times.inFull(listener.since))")
         }
         for listener in incident.unnotified { facts.add("alert for", listener.summary) }
-        let isFromMemory = [Incident.nodesSubject, Incident.storeSubject].contains(incident.subject)
+        let isClusterOutage = [Incident.nodesSubject, Incident.storeSubject].contains(
+            incident.subject
+        )
         if !incident.notified.isEmpty {
             facts.add("delivery", "rota message list")
-        } else if incident.unnotified.isEmpty, !isFromMemory {
+        } else if incident.unnotified.isEmpty, !isClusterOutage {
             facts.add("alert for", Cell("nobody", .warning))
         }
         return facts

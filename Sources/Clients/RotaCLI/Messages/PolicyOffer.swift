@@ -6,7 +6,7 @@ internal import Gossip
 internal import Messages
 internal import Vocabulary
 
-/// Chooses what the first channel's policy covers, and suggests updating older policies to match.
+/// Chooses the incident kinds of the alert policy that `channel add` offers to create.
 enum PolicyOffer {
     /// Returns the incident kinds for a new policy; a master of 0.2.0 supports fewer.
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {
@@ -16,7 +16,7 @@ enum PolicyOffer {
             ? Incident.Kind.legacyStandard + [.nodeDown, .storeTrouble] : Incident.Kind.standard
     }
 
-    /// Prints how to widen a default policy from release 0.2.0, unless another covers the gap.
+    /// Prints how to add the newer incident kinds to a 0.2.0 default policy, if no policy has them.
     static func suggestUpdate(among policies: [ObjectNoun.Object], _ session: Session) {
         let specs = policies.map { PolicySpec(lenient: $0.spec) }
         guard let policy = PolicySpec.outdated(among: specs).map({ policies[$0] }) else { return }

@@ -6,12 +6,12 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Commands for silences, including acknowledgements.
+/// Commands for silences, which mute the alerts of a job, a node or an acknowledged incident.
 struct Silences: CommandHandler {
     static let id = Noun.silence.argument("The silence's id, as shown by silence list")
     static let subject = Noun.job.argument("A job or node name; a trailing * matches any suffix")
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
-    static let reason = Option.text("reason", "TEXT", "Why")
+    static let reason = Option.text("reason", "TEXT", "The reason for silencing the alerts")
 
     let session: Session
 

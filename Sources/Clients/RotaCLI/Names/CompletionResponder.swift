@@ -24,7 +24,7 @@ enum CompletionResponder {
         var seen: Set<String> = [""]
         found.removeAll { !seen.insert($0.word).inserted }
         let completion = RotaTable.table.complete(words) { _ in found }
-        world.print(completion.lines.map { $0.plainButTabs + "\n" }.joined())
+        world.print(completion.lines.map { $0.sanitizedKeepingTab + "\n" }.joined())
     }
 
     private static func names(
@@ -66,6 +66,7 @@ enum CompletionResponder {
         return zip(typed, typed.dropFirst()).filter { names.contains($0.0) }.flatMap { [$0, $1] }
     }
 
+    /// Returns the source of `KEY=` completions, or `nil` if `kind` does not stand for field names.
     private static func patch(withKeys kind: String) -> SpecPatch? {
         guard kind != tenantKeys else { return .ofTenants }
         return ObjectNoun.all.first { $0.keysKind == kind }.map(SpecPatch.init)
@@ -74,7 +75,7 @@ enum CompletionResponder {
 
 extension String {
     /// The sanitized string, keeping the tab between a candidate and its summary.
-    fileprivate var plainButTabs: String {
+    fileprivate var sanitizedKeepingTab: String {
         split(separator: "\t", maxSplits: 1).map { String($0).sanitized }.joined(separator: "\t")
     }
 }

@@ -84,7 +84,6 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// The command that lists the items of this kind.
     var listCommand: String {
         switch self {
         case .key: "rota cluster key list"
@@ -108,11 +107,11 @@ package enum Noun: Hashable, Sendable {
     ) async throws(Failure) -> [CompletionWord] {
         let api = session.api
         func names<Item, More>(
-            _ question: EndpointRequest<Listing<Item, More>>,
+            _ request: EndpointRequest<Listing<Item, More>>,
             limit: Int,
             _ name: (Item) -> (String, String)
         ) async throws(Failure) -> [CompletionWord] {
-            try await api.list(question, limit: limit).map { name($0.content) }.map(
+            try await api.list(request, limit: limit).map { name($0.content) }.map(
                 CompletionWord.init
             )
         }

@@ -6,14 +6,14 @@ internal import Vocabulary
 /// The rule by which a command picks a run when it is given a job's name.
 package enum RunChoice: CaseIterable, Sendable {
     case newest
-    /// The newest run or, if that succeeded, an unresolved failure for a later scheduled time.
+    /// For `run retry`: the newest run, unless it succeeded and a later scheduled time failed.
     case retried
-    /// The newest open run if there is one, because newer runs may have been skipped.
+    /// For `run kill`: the newest unfinished run if any, since newer ones may have been skipped.
     case running
-    /// The only open run; several are an error, so that nobody approves the wrong run.
+    /// For approvals: the only unfinished run; several are an error, to avoid a wrong approval.
     case waiting
 
-    /// The number of runs to search for a failure that newer backfill runs hide.
+    /// How many recent runs are searched for the job's latest scheduled time.
     private static let searchLimit = 1_000
 
     /// Resolves `given`, a run id or a job name, to a run id.

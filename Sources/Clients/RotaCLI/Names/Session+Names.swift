@@ -26,17 +26,18 @@ extension Session {
     func bareName(_ word: String, of noun: Noun) async throws(Failure) -> String {
         guard let name = Self.withoutPrefix(word, of: noun) else { return word }
         guard noun.hasChosenNames else { return name }
-        // `pool/db*` must not start matching other pools once no name begins with `pool/`. Only job
-        // commands strip a pattern's prefix, for compatibility.
+        // Keep the prefix of a pattern: `pool/db*` stripped to `db*` could select other pools. Only
+        // job commands strip it, for compatibility.
         let isOfJobs = invocation.path.first == Noun.job.word
         if NamePattern(name) != nil, !isOfJobs { return word }
-        do throws(Failure) { return try await isTaken(word, noun) ? word : name } catch {
+        do throws(Failure) { return try await matchesExistingName(word, noun) ? word : name } catch
+        {
             guard [.notFound, .notAllowed].contains(error.code) else { throw error }
             return name
         }
     }
 
-    private func isTaken(_ word: String, _ noun: Noun) async throws(Failure) -> Bool {
+    private func matchesExistingName(_ word: String, _ noun: Noun) async throws(Failure) -> Bool {
         if let pattern = NamePattern(word) {
             return try await noun.names(with: pattern.literal, self).contains {
                 pattern.matches($0.word)

@@ -67,7 +67,6 @@ struct ObjectDraft {
         path = "\(session.world.folders.state)/\(file)"
     }
 
-    /// The command that resumes editing the draft.
     var resumeCommand: String { "rota \(kind.rawValue) edit \(name) --from-saved" }
 
     private var basePath: String { path + ".base" }

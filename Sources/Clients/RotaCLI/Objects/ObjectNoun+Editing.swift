@@ -25,7 +25,7 @@ extension ObjectNoun {
         throw Failure(.conflict, "The \(word) \(name) already exists", next: next)
     }
 
-    /// Returns the name and spec for `add`, from a manifest file or else from `typed`.
+    /// Returns the name and spec for `add`; without `-f`, `typed` builds the spec from arguments.
     func draft(
         _ session: Session,
         orAs typed: () throws(Failure) -> Value
@@ -35,7 +35,7 @@ extension ObjectNoun {
         if let path = session.invocation.text(file) {
             let manifest = try manifest(at: path, session)
             name = name ?? manifest[.name]?.string
-            // A copy that joined its original's set would be pruned with the next apply.
+            // A copy that kept the original's `set` would be deleted by `apply --set --prune`.
             for key in [Manifest.Key.set, .pause, .renamedFrom] where manifest[key] != nil {
                 session.warn(
                     """

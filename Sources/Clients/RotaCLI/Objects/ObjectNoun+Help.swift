@@ -8,7 +8,7 @@ internal import Vocabulary
 extension ObjectNoun {
     static let fromSaved = Option.flag("from-saved", "Resume editing the saved draft")
 
-    /// The kind of names that completion offers for ``edits``.
+    /// The identifier by which shell completion looks up this kind's field names, as in `job key`.
     var keysKind: String { "\(word) key" }
 
     /// The `KEY=VALUE`s of `add` and `set`.
@@ -48,7 +48,7 @@ extension ObjectNoun {
         return "The fields of a \(word): \(names.joined(separator: ", "))."
     }
 
-    /// The common `verb` for this kind.
+    /// Returns the definition and implementation of a shared command, such as `list`.
     func verb(_ verb: CommonVerb) -> Verb {
         switch verb {
         case .list: Verb(.list(word, "List \(kind.plural)"), Action(list))

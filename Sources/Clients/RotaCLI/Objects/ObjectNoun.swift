@@ -8,7 +8,6 @@ internal import Vocabulary
 
 /// A spec type that customizes the commands generated from its field table.
 protocol CommandCustomizingSpec: Document {
-    /// Customizes the kind's default commands.
     static func describe(_ noun: inout ObjectNoun)
 }
 
@@ -33,7 +32,6 @@ struct ObjectNoun: Sendable {
     var example: (name: String, fields: [String])
     /// Kind-specific verbs, each of which replaces any common verb of the same name.
     var ownVerbs: [Verb] = []
-    /// The common verbs that this kind does not offer.
     var omittedVerbs: Set<CommonVerb> = []
     /// The options that select objects, in addition to names and patterns.
     var selectors: [ObjectSelector] = []

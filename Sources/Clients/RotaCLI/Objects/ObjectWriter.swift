@@ -58,11 +58,11 @@ struct ManifestWriter: ObjectWriter {
     }
 
     /// Calls `send` to create the object `name` with version 0, which requires that it not exist.
-    func create<Answer>(
+    func create<Response>(
         _ name: String,
         _ session: Session,
-        by send: (Version?) async throws(Failure) -> Answer
-    ) async throws(Failure) -> Answer {
+        by send: (Version?) async throws(Failure) -> Response
+    ) async throws(Failure) -> Response {
         do throws(Failure) {
             return try await send(Version(0))
         } catch {
@@ -120,16 +120,16 @@ struct JobWriter: ObjectWriter {
         with patch: Value,
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
-        let question = Endpoints.patchJob(name, body: SpecRequest(SpecTree(patch)))
-        return try await send(question, over: seen, session)
+        let request = Endpoints.patchJob(name, body: SpecRequest(SpecTree(patch)))
+        return try await send(request, over: seen, session)
     }
 
     private func send(
-        _ question: EndpointRequest<JobView>,
+        _ request: EndpointRequest<JobView>,
         over seen: ObjectNoun.Object,
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
-        let change = try await session.api.change(question, ifVersion: seen.head.version)
+        let change = try await session.api.change(request, ifVersion: seen.head.version)
         session.printWarnings(
             seen.head.applySet.map { [Reasons.warnings.setMayUndo($0).text] } ?? [],
             about: seen.head.title

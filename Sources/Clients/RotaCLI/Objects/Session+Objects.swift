@@ -7,7 +7,6 @@ internal import Platform
 internal import Vocabulary
 
 extension Session {
-    /// The object of `kind` that is called `name`.
     func object(_ kind: ManifestKind, _ name: String) async throws(Failure) -> ObjectNoun.Object {
         do throws(Failure) {
             return try await api.get(Endpoints.objects(of: kind).show(name))
@@ -19,7 +18,6 @@ extension Session {
         }
     }
 
-    /// Fetches the object of `kind` called `name`, or returns `nil` if it does not exist.
     func objectIfAny(
         _ kind: ManifestKind,
         _ name: String
@@ -59,7 +57,6 @@ extension ChangeReport {
 }
 
 extension APIClient {
-    /// The tenant's objects of `kind`, up to `limit`.
     func objects(
         of kind: ManifestKind,
         limit: Int = .max

@@ -115,7 +115,7 @@ struct SpecPatch {
     /// Returns the shorthand that the field `name` accepts in place of its mapping, if any.
     func shortForm(of name: String) -> ShortForm? { fields.first { $0.name == name }?.shortForm }
 
-    /// Completes the `patch` built from `edits`, so that it applies correctly to `present`.
+    /// Adjusts `patch` for fields that the spec `present` writes in shorthand, as in `retries: 3`.
     ///
     /// Masters of release 0.2.0 drop a shorthand value when a patch sets a key inside it, so the
     /// client expands it too. `after.b=failed` adds to a name or list; `after={…}` replaces it.

@@ -52,7 +52,7 @@ struct Audit: CommandHandler {
         }
     }
 
-    /// When following, returns the newest entry's id; a later query covers all entries up to it.
+    /// Returns the id of the newest entry, after which `--follow` resumes; 0 without that option.
     private func newest() async throws(Failure) -> Int64 {
         guard given.has(Self.follow) else { return 0 }
         let query = AuditQuery { $0.page.limit = 1 }

@@ -75,7 +75,7 @@ struct Tenants: CommandHandler {
         )
     }
 
-    /// The kinds of object that have one of these `owners`, as in `jobs, calendars`.
+    /// Lists the object kinds in the ownership categories `owners`, as in `jobs, calendars`.
     static func plurals(of owners: ObjectKind.Owner...) -> String {
         ObjectKind.allCases.filter { owners.contains($0.owner) }.map(\.plural).joined(
             separator: ", "
@@ -84,8 +84,7 @@ struct Tenants: CommandHandler {
 
     private func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
         let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
-        // Always show the quotas in `Quota.legacyQuotas`, and the others only if a tenant sets
-        // them.
+        // Always show the five original quotas, and the others only if a tenant sets them.
         let shown = Quota.allCases.filter { Quota.legacyQuotas.contains($0) || set.contains($0) }
         let uses = shown.map { quota in
             ListColumn<TenantView>(.fixed(quota.rawValue.uppercased())) { tenant in

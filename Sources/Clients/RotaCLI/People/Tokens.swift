@@ -29,7 +29,10 @@ struct Tokens: CommandHandler {
     static let app = Noun.app.option(
         "The app of a worker token; with other roles, limits access to the jobs APP/…"
     )
-    static let isForCluster = Option.flag("cluster", "Grant access to all tenants and to the hosts")
+    static let isForCluster = Option.flag(
+        "cluster",
+        "Grant access to all tenants, and to managing nodes and masters"
+    )
     static let id = Argument(
         "ID",
         "The token's id, as shown by token list",

@@ -19,6 +19,7 @@ struct Users: CommandHandler {
         session.print(me.value, as: title) { summary.sanitized + "\n" }
     }
 
+    /// Prints a one-time link that signs the caller in to the web console.
     func console() async throws(Failure) {
         let response = try await api.change(Endpoints.linkSession()).response
         session.print(
@@ -103,6 +104,7 @@ struct Users: CommandHandler {
         }
     }
 
+    /// Prints a password reset link for a user.
     func link() async throws(Failure) {
         let response = try await api.change(Endpoints.linkUser(name)).response
         session.print(alone: response.link, of: response.value, as: title, message: Self.linkHint)

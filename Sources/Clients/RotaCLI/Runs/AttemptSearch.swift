@@ -1,4 +1,4 @@
-// Finds an attempt, which may be a run, a pending start, or neither.
+// Finds an attempt among runs and pending starts (triggers), which no node has claimed yet.
 
 internal import API
 internal import Vocabulary
@@ -31,8 +31,8 @@ struct AttemptSearch {
         for _ in 1...2 {
             guard let runs = try await runs(&poller) else { return .unknown }
             if let run = firstRun(in: runs) { return run }
-            let question = Endpoints.triggers(query: TriggersQuery { $0.job = job })
-            guard let page = try await poller.get(question) else { return .unknown }
+            let request = Endpoints.triggers(query: TriggersQuery { $0.job = job })
+            guard let page = try await poller.get(request) else { return .unknown }
             let start = page.items.first {
                 $0.scheduledTime == scheduledTime && $0.attempt >= attempt
             }

@@ -62,25 +62,27 @@ struct BackfillCommand: CommandHandler {
         for name: String
     ) async throws(Failure) -> ExitCode {
         var options = options
-        var sum: Encoded<BackfillView>?
+        var submitted: Encoded<BackfillView>?
         while true {
-            let done = sum?.items.count ?? 0
+            let done = submitted?.items.count ?? 0
             options.limit = min(Self.batchSize, all - done)
             var total: Encoded<BackfillView>
             do throws(Failure) {
                 total = try await api.changeOnce(Endpoints.backfillJob(name, body: options))
                     .response
             } catch {
-                if let sum {
-                    session.printNote("\(sum.starts.counted("run")) had already been requested")
-                    session.printDocument(sum.value, as: ["job/\(name)"])
+                if let submitted {
+                    session.printNote(
+                        "\(submitted.starts.counted("run")) had already been requested"
+                    )
+                    session.printDocument(submitted.value, as: ["job/\(name)"])
                 }
                 throw error
             }
-            if let sum { total = total.changed { $0.include(earlier: sum.content) } }
+            if let submitted { total = total.changed { $0.include(earlier: submitted.content) } }
             options.continued = options.continued ?? total.id
             total = total.changed { $0.id = options.continued }
-            sum = total
+            submitted = total
             let count = total.items.count
             if all > Self.batchSize { session.printNote("\(count) of \(all) scheduled times") }
             // Stop on a response with no scheduled times, to avoid an endless loop.

@@ -58,8 +58,8 @@ struct KillCommands: CommandHandler {
         )
     }
 
-    /// Whether `run` is open, as a lost run is until takeover; a kill then prevents its next
-    /// attempt.
+    /// Whether `run` can still be killed: it is running, or its node died and no other node has
+    /// closed it yet, in which case a kill prevents its next attempt.
     private func isOpen(_ run: RunView) -> Bool {
         run.state == .open || run.state == .lost && run.finished == nil
     }
@@ -72,7 +72,7 @@ struct KillCommands: CommandHandler {
         return try await api.changeOnce(Endpoints.killRun(RunID(id), body: body)).response
     }
 
-    /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
+    /// Warns if `run` has ended but its task may still be running; with `--wait`, throws instead.
     private func warnIfUnconfirmed(of run: Encoded<RunView>) throws(Failure) {
         let isAwaited = given.flag("wait")
         guard let unconfirmed = UnconfirmedEndWarning(run.content) else { return }
@@ -89,7 +89,7 @@ struct KillCommands: CommandHandler {
         let deadline = session.deadline()
         _ = try await Chains(session: session).kill()
         guard given.flag("wait") else { return }
-        // The tree shows one run of each job, and any part or earlier attempt may be in doubt.
+        // The tree shows only one run per job, but any shard or earlier attempt may still run.
         let tree = try await api.get(Endpoints.tree(RunID(id)))
         var unconfirmedEnds: [UnconfirmedEndWarning] = []
         for job in tree.items where job.state != nil {

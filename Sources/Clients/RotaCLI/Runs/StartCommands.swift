@@ -22,8 +22,8 @@ struct StartCommands: CommandHandler {
     static let graph = Option.flag("graph", "Wait for downstream jobs as well")
 
     /// A start request that has not been sent yet.
-    private struct Order {
-        let question: EndpointRequest<StartView>
+    private struct PlannedStart {
+        let request: EndpointRequest<StartView>
         /// The job's name, or `nil` to take it from the response.
         let job: String?
         /// The message printed once the request is accepted.
@@ -32,11 +32,10 @@ struct StartCommands: CommandHandler {
 
     private enum ClaimResult {
         case run(RunID)
-        /// The job has no shards this time, so it succeeded without a run.
+        /// The job's work was split into zero shards, so it succeeded without a run.
         case finished(StartOutcome)
     }
 
-    /// The polling interval while waiting for a run.
     private static let pollInterval = Duration.milliseconds(250)
     private static let lostPollLimit = 120
     /// While polling for a run, every Nth poll also checks that its start is still pending.
@@ -51,8 +50,8 @@ struct StartCommands: CommandHandler {
         let names = try await noun.chosenNames(session)
         try checkOptions(for: names.count)
         let orders = names.map { name in
-            Order(
-                question: Endpoints.startJob(name, body: body),
+            PlannedStart(
+                request: Endpoints.startJob(name, body: body),
                 job: name,
                 message: "job/\(name) will run"
             )
@@ -79,8 +78,8 @@ struct StartCommands: CommandHandler {
         if given.has(Self.graph) { return try await Chains(session: session).retry() }
         let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
         let orders = ids.map { id in
-            Order(
-                question: Endpoints.retryRun(RunID(id), query: query),
+            PlannedStart(
+                request: Endpoints.retryRun(RunID(id), query: query),
                 job: nil,
                 message: "run \(id) will be run again"
             )
@@ -97,7 +96,7 @@ struct StartCommands: CommandHandler {
     }
 
     /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
-    private func submit(_ orders: [Order]) async throws(Failure) -> ExitCode {
+    private func submit(_ orders: [PlannedStart]) async throws(Failure) -> ExitCode {
         let isWaiting = [Self.wait, Self.follow, Self.graph].contains(where: given.has)
         var report = ChangeReport(of: orders.count, session)
         defer { report.finish() }
@@ -105,7 +104,7 @@ struct StartCommands: CommandHandler {
         for order in orders {
             let start: Encoded<StartView>
             do throws(Failure) {
-                start = try await api.changeOnce(order.question).response
+                start = try await api.changeOnce(order.request).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
                 for (accepted, order) in zip(starts, orders) {
@@ -230,7 +229,7 @@ struct StartCommands: CommandHandler {
                 session.printNote("it is waiting \(start.waits.sanitized)")
             case .start, .unknown: break
             }
-            if polls == 1 { session.printNote("waiting for it to start") }
+            if polls == 1 { session.printNote("waiting for the run to start") }
             try await poller.pause(
                 Self.pollInterval,
                 while: "no node has started it: rota why \(job)"
@@ -270,8 +269,8 @@ struct StartCommands: CommandHandler {
 
     /// Waits until the run is no longer open, and returns it.
     ///
-    /// For a lost run, it also waits for the verdict that decides whether the run is retried, but
-    /// for at most half a minute, since no node may be left to give one.
+    /// If the run's node died, this also waits for another node to close the run and decide on a
+    /// retry, but for at most half a minute, since no node may be left.
     func waitForEnd(of id: RunID, _ deadline: Deadline) async throws(Failure) -> Encoded<RunView> {
         var poller = RetryingPoller(session, deadline)
         var polls = 0

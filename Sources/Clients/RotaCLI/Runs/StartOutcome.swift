@@ -1,4 +1,4 @@
-// The outcome of a start that the command waited for.
+// The outcome of a start (a request to run a job) that the command waited for.
 
 internal import API
 internal import Vocabulary
@@ -7,9 +7,9 @@ internal import Vocabulary
 enum StartOutcome {
     /// The last attempt of a single run.
     case run(Encoded<RunView>)
-    /// The graph of the start's shards or downstream jobs.
+    /// The states of several runs: the job's parallel shards, or the jobs that run after it.
     case chain(Encoded<GraphView>, wentWell: Bool)
-    /// The start succeeded without a run; `message` is the message for the user.
+    /// The start succeeded without a run; `step` is the job's status document, for machine output.
     case nothingToRun(step: Value, message: String)
 
     var wentWell: Bool {

@@ -50,16 +50,16 @@ struct RetryingPoller {
     }
 
     /// Returns the response, or `nil` if the request failed and may be retried.
-    mutating func get<Answer>(
-        _ question: EndpointRequest<Answer>
-    ) async throws(Failure) -> Encoded<Answer>? {
+    mutating func get<Response>(
+        _ request: EndpointRequest<Response>
+    ) async throws(Failure) -> Encoded<Response>? {
         do throws(Failure) {
-            let response = try await session.api.get(question, until: deadline)
-            budgets[question.path] = nil
+            let response = try await session.api.get(request, until: deadline)
+            budgets[request.path] = nil
             hasFailed = false
             return response
         } catch {
-            try budgets[question.path, default: RetryBudget(.reached)].recordFailure(error)
+            try budgets[request.path, default: RetryBudget(.reached)].recordFailure(error)
             hasFailed = true
             return nil
         }

@@ -76,7 +76,7 @@ struct JobExplainCommand: CommandHandler {
     private func job(_ name: String) async throws(Failure) -> Explanation {
         if let option = JobNextCommand.ruleOptions.first(where: given.has) {
             throw .usage(
-                "--\(option.name) applies only to an expression. A job takes it from its spec"
+                "--\(option.name) applies only to an expression. For a job, set it in the spec"
             )
         }
         let job = try await session.job(name)

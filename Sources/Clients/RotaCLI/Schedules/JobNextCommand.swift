@@ -79,7 +79,7 @@ struct JobNextCommand: CommandHandler {
             let option = Self.ruleOptions.first(where: given.has)
         {
             throw .usage(
-                "--\(option.name) requires --expr. A job takes it from its spec",
+                "--\(option.name) requires --expr. For a job, set it in the spec",
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin --dst-gap skip"
             )
         }
@@ -92,6 +92,7 @@ struct JobNextCommand: CommandHandler {
         }
     }
 
+    /// Evaluates the JSON queries in the file at `path`, and prints one result per line.
     private func batch(_ path: String) throws(Failure) {
         var batch = ScheduleBatch(zones: session.zones, now: session.world.clock.now)
         if path == "-" {
@@ -155,7 +156,7 @@ struct JobNextCommand: CommandHandler {
         let cron = try Self.cron(of: text, warn: session.warn)
         let problem = "\(text.quoted) is not a valid schedule"
         return try Failure.wrapping(as: problem, next: "rota help schedules") {
-            // A fixed seed makes `H` usable here; a real job has its own seed.
+            // `H` fields are hashed from a per-job seed, so use a fixed one here.
             try Schedule(
                 parsing: cron,
                 zone: given.text(Self.zoneOption) ?? "UTC",
@@ -167,6 +168,7 @@ struct JobNextCommand: CommandHandler {
         }
     }
 
+    /// Prints the next scheduled times of a cron expression.
     private func expression(_ text: String) throws(Failure) {
         let zone = given.text(Self.zoneOption) ?? "UTC"
         let schedule = try schedule(text)
@@ -220,13 +222,14 @@ struct JobNextCommand: CommandHandler {
         return jitter
     }
 
+    /// Prints the next scheduled times of an existing job.
     private func job(_ name: String) async throws(Failure) {
         var query = InstantsQuery()
         query.count = given.number(Self.count) ?? 10
         query.from = try session.time(Self.start)
         query.to = try session.time(Self.end, from: query.from)
-        let question = Endpoints.scheduledTimesOfJob(name, query: query)
-        let found = try await api.get(question).items
+        let request = Endpoints.scheduledTimesOfJob(name, query: query)
+        let found = try await api.get(request).items
         if found.isEmpty {
             session.printNote("Nothing is due.")
             let starts = Endpoints.triggers(query: TriggersQuery { $0.job = name })

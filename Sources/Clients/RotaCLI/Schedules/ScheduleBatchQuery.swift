@@ -28,7 +28,9 @@ struct ScheduleBatchQuery {
     let after: String?
     let before: String?
     let n: Int?
+    /// The string from which `H` fields and jitter are derived.
     let seed: String?
+    /// The time from which `@every` intervals are counted.
     let anchor: String?
     let rules: ScheduleRules
     /// The ignored fields, which are unknown and do not resemble a known field.

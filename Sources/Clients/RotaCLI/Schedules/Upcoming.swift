@@ -35,7 +35,7 @@ struct Upcoming: CommandHandler {
 
     func next() async throws(Failure) {
         if let name = given.argument("JOB") {
-            return try await oneJob(name)
+            return try await printNextTimes(name)
         }
         let limit = given.number(RotaTable.limit) ?? 20
         let (found, isComplete) = try await soonest(of: limit)
@@ -151,7 +151,7 @@ struct Upcoming: CommandHandler {
         return table
     }
 
-    private func oneJob(_ name: String) async throws(Failure) {
+    private func printNextTimes(_ name: String) async throws(Failure) {
         var query = InstantsQuery()
         query.count = given.number(RotaTable.limit) ?? 5
         query.to = try session.time(Self.end)

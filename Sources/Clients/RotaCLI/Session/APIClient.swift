@@ -27,7 +27,7 @@ package final class APIClient: Sendable {
     enum NewTenantRule { case confirm, create }
 
     private static let newTenantHeader = "Rota-New-Tenant"
-    /// The body bytes that add one second to the timeout, since a timeout leaves a write in doubt.
+    /// The assumed upload rate, by which the timeout is extended for large requests.
     private static let bodyBytesPerSecond = 16 << 10
 
     private let newTenants: NewTenantRule
@@ -35,7 +35,7 @@ package final class APIClient: Sendable {
     private let settings: Settings
     private let world: World
     private let transport: any APITransport
-    private let memory: RevisionCache
+    private let revisionCache: RevisionCache
     private let state: Mutex<State>
 
     /// Creates a client; `timeout` applies per master, and is extended for large requests.
@@ -51,8 +51,8 @@ package final class APIClient: Sendable {
         self.world = world
         transport =
             settings.verbosity == .verbose ? TracingTransport(world: world) : world.transport
-        memory = RevisionCache(settings: settings, world: world)
-        state = Mutex(State(minimumRevision: memory.recall()))
+        revisionCache = RevisionCache(settings: settings, world: world)
+        state = Mutex(State(minimumRevision: revisionCache.recall()))
     }
 
     /// The note to print if a master reported the tenant as missing and no change has created it.
@@ -63,17 +63,17 @@ package final class APIClient: Sendable {
 
     /// Fetches one page or object, waiting no longer than `deadline`.
     func get<Response>(
-        _ question: EndpointRequest<Response>,
+        _ endpoint: EndpointRequest<Response>,
         until deadline: Deadline? = nil
     ) async throws(Failure) -> Encoded<Response> {
-        try read(await request(question, until: deadline))
+        try read(await request(endpoint, until: deadline))
     }
 
     /// Sends a write request, whose revision later reads will wait for.
     ///
     /// `key` is an idempotency key: the change takes effect once, however often it is sent.
     func change<Response>(
-        _ question: EndpointRequest<Response>,
+        _ endpoint: EndpointRequest<Response>,
         ifVersion version: Int64? = nil,
         key: String? = nil
     ) async throws(Failure) -> Changed<Response> {
@@ -83,39 +83,39 @@ package final class APIClient: Sendable {
         if let trace = TraceContext(traceparent: world.environment[TraceContext.variable] ?? "") {
             headers.append((TraceContext.header, trace.traceparent))
         }
-        return try await change(question, headers: headers)
+        return try await change(endpoint, headers: headers)
     }
 
     /// Sends a write request with a new idempotency key.
     func changeOnce<Response>(
-        _ question: EndpointRequest<Response>
+        _ endpoint: EndpointRequest<Response>
     ) async throws(Failure) -> Changed<Response> {
-        try await change(question, key: world.clock.uniqueKey())
+        try await change(endpoint, key: world.clock.uniqueKey())
     }
 
     /// Sends a replace request on the condition that the object does not exist yet.
     func create<Response>(
-        _ question: EndpointRequest<Response>
+        _ endpoint: EndpointRequest<Response>
     ) async throws(Failure) -> Changed<Response> {
-        try await change(question, headers: [("If-None-Match", "*")])
+        try await change(endpoint, headers: [("If-None-Match", "*")])
     }
 
     private func change<Response>(
-        _ question: EndpointRequest<Response>,
+        _ endpoint: EndpointRequest<Response>,
         headers: [(name: String, value: String)]
     ) async throws(Failure) -> Changed<Response> {
         let response = try await confirmingNewTenant { more async throws(Failure) in
-            try await request(question, headers: headers + more)
+            try await request(endpoint, headers: headers + more)
         }
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
-            let isDryRun = question.query.contains { $0.name == TrialQuery.name }
+            let isDryRun = endpoint.query.contains { $0.name == TrialQuery.name }
             let verb = isDryRun ? "This would create" : "Created"
             world.printError("\(verb) the new tenant \(tenant.sanitized).\n")
         }
         let revision = response.header("Rota-Revision")
         if let revision, Revision(revision) != nil {
             state.withLock { $0.minimumRevision = revision }
-            memory.remember(revision)
+            revisionCache.remember(revision)
         }
         let written: Encoded<Response> =
             response.body.isEmpty ? Encoded(reading: .null) : try read(response, mayBeEmpty: true)
@@ -138,24 +138,24 @@ package final class APIClient: Sendable {
 
     /// Returns the raw response body; `type` is a media type to prefer over JSON.
     func bytes(
-        _ question: EndpointRequest<Nothing>,
+        _ endpoint: EndpointRequest<Nothing>,
         preferring type: String?
     ) async throws(Failure) -> [UInt8] {
         let headers = type.map { [(name: "Accept", value: "\($0), application/json;q=0.9")] } ?? []
-        return try await request(question, headers: headers).body
+        return try await request(endpoint, headers: headers).body
     }
 
     /// Streams a response to `receive`; returns `nil` if the connection dropped or `deadline`
     /// passed, in which case the caller may retry.
     func stream(
-        _ question: EndpointRequest<Nothing>,
+        _ endpoint: EndpointRequest<Nothing>,
         until deadline: Deadline,
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) -> ClientResponse? {
         var reasons: [String] = []
         var lastResponse: ClientResponse?
         for (index, url) in candidates() {
-            let call = try call(question, at: url, []) { _ in deadline.remaining }
+            let call = try call(endpoint, at: url, []) { _ in deadline.remaining }
             let response: ClientResponse
             do throws(APITransportError) {
                 response = try await transport.stream(call, receive: receive)
@@ -176,15 +176,15 @@ package final class APIClient: Sendable {
     }
 
     private func request<Response>(
-        _ question: EndpointRequest<Response>,
+        _ endpoint: EndpointRequest<Response>,
         headers: [(name: String, value: String)] = [],
         until deadline: Deadline? = nil
     ) async throws(Failure) -> ClientResponse {
         var reasons: [String] = []
         var lastResponse: ClientResponse?
-        var isCut = false
+        var wasInterrupted = false
         for (index, url) in candidates() {
-            let call = try call(question, at: url, headers) { bodyBytes in
+            let call = try call(endpoint, at: url, headers) { bodyBytes in
                 let limit = timeout + .seconds(bodyBytes / Self.bodyBytesPerSecond)
                 return min(limit, deadline?.remaining ?? limit)
             }
@@ -193,7 +193,7 @@ package final class APIClient: Sendable {
                 response = try await send(call)
             } catch {
                 reasons.append("\(url.withoutCredentials): \(error.reason)")
-                if case .cut(let reason) = error, question.method != .get {
+                if case .cut(let reason) = error, endpoint.method != .get {
                     throw Failure(
                         .unreachable,
                         "The connection to \(url.withoutCredentials) was lost before it responded",
@@ -201,23 +201,23 @@ package final class APIClient: Sendable {
                         next: "check whether it was applied before you retry"
                     )
                 }
-                if case .cut = error { isCut = true }
+                if case .cut = error { wasInterrupted = true }
                 continue
             }
             state.withLock { $0.preferred = index }
             recordTenantHeaders(in: response)
             if (200..<300).contains(response.status) { return response }
             // A 400 for a GET can come only from the user's arguments, so it is a usage error.
-            if question.method == .get, response.status == 400 {
+            if endpoint.method == .get, response.status == 400 {
                 throw Failure(response: response).withUsageExitCode
             }
-            guard question.method == .get, (502...504).contains(response.status) else {
+            guard endpoint.method == .get, (502...504).contains(response.status) else {
                 throw Failure(response: response)
             }
             lastResponse = response
         }
         if let lastResponse { throw Failure(response: lastResponse) }
-        guard isCut else { throw unreachable(reasons) }
+        guard wasInterrupted else { throw unreachable(reasons) }
         throw Failure(
             .unreachable,
             "The response was cut off",
@@ -256,7 +256,7 @@ package final class APIClient: Sendable {
     }
 
     private func call<Response>(
-        _ question: EndpointRequest<Response>,
+        _ endpoint: EndpointRequest<Response>,
         at master: String,
         _ headers: [(name: String, value: String)],
         timeout: (_ bodyBytes: Int) -> Duration?
@@ -273,15 +273,15 @@ package final class APIClient: Sendable {
         if let revision = state.withLock({ $0.minimumRevision }) {
             headers.append(("Rota-Min-Revision", revision))
         }
-        if question.body != nil {
+        if endpoint.body != nil {
             let type =
-                question.method == .patch ? "application/merge-patch+json" : "application/json"
+                endpoint.method == .patch ? "application/merge-patch+json" : "application/json"
             headers.append(("Content-Type", type))
         }
-        let body = question.body.map { Wire.bytes($0) } ?? []
+        let body = endpoint.body.map { Wire.bytes($0) } ?? []
         return APICall(
-            method: question.method.rawValue,
-            url: master + question.path + query(question.query),
+            method: endpoint.method.rawValue,
+            url: master + endpoint.path + query(endpoint.query),
             headers: headers,
             body: body,
             timeout: timeout(body.count),
@@ -295,7 +295,9 @@ package final class APIClient: Sendable {
         return all.isEmpty ? "" : "?" + all.joined(separator: "&")
     }
 
-    /// - Throws: If the response is not from Rota; its default values would suggest all is well.
+    /// Decodes the body of `response`.
+    ///
+    /// - Throws: If the response is not from Rota; lenient decoding would hide that.
     private func read<Response>(
         _ response: ClientResponse,
         mayBeEmpty: Bool = false

@@ -1,4 +1,4 @@
-// Reads and writes the context file for commands.
+// Reads and writes the file of contexts, the user's saved cluster connections.
 
 package import ClusterAccess
 internal import Platform
@@ -64,7 +64,7 @@ extension ContextFile {
         return file
     }
 
-    /// Returns the saved contexts plus that of a running `rota dev`, current if no other is.
+    /// Returns the saved contexts plus one for a running `rota dev`, the default if none is set.
     ///
     /// The result must not be written back to the file.
     static func usable(in world: World) throws(Failure) -> Self {

@@ -52,6 +52,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
 /// Why a command did not do what it was asked.
 package struct Failure: Error, Equatable, Sendable {
     package let code: ExitCode
+    /// The problem; `why` is its cause, and `next` is the suggested next step.
     package let what: String
     package let why: String
     package let next: String
@@ -74,7 +75,6 @@ package struct Failure: Error, Equatable, Sendable {
         package let detail: String
     }
 
-    /// The maximum number of validation errors listed in a message.
     private static let shownErrorLimit = 5
     private static let updateMasterHint = "update the master; its release does not support this"
 

@@ -21,19 +21,19 @@ extension Session {
     /// - Parameters:
     ///   - title: The object's kind and name, such as `user/ada`.
     ///   - belongings: A description of what is deleted with the object.
-    ///   - question: The delete request.
+    ///   - request: The delete request.
     ///   - client: A client to use instead of the session's.
     /// - Returns: The master's response.
     /// - Throws: If the user does not confirm, or the master rejects the request.
     @discardableResult
-    func delete<Answer>(
+    func delete<Response>(
         _ title: String,
         with belongings: String? = nil,
-        by question: EndpointRequest<Answer>,
+        by request: EndpointRequest<Response>,
         at client: APIClient? = nil
-    ) async throws(Failure) -> Answer {
+    ) async throws(Failure) -> Response {
         try confirm("Delete \(title)" + (belongings.map { " with \($0)" } ?? ""))
-        let change = try await (client ?? api).change(question)
+        let change = try await (client ?? api).change(request)
         report(title, "deleted", change)
         return change.response.content
     }

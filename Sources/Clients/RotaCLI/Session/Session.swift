@@ -47,7 +47,6 @@ package struct Session: Sendable {
         return asked ?? MachineZone(of: world, zones).name ?? "UTC"
     }
 
-    /// Returns a copy of the session with a different invocation.
     package func with(_ invocation: Invocation) -> Self {
         var session = self
         session.invocation = invocation
@@ -177,7 +176,6 @@ package struct Session: Sendable {
         print(part.sanitized + "\n")
     }
 
-    /// Whether the user can be prompted interactively.
     package var canPrompt: Bool { world.canPrompt }
 
     /// Throws unless `effect` is confirmed by `--yes` or at an interactive prompt.

@@ -71,7 +71,7 @@ package struct Settings: Sendable {
         return name.map { "context \($0)" } ?? ClusterContext.standard.urls[0]
     }
 
-    /// `world` without the variables that are not meant for `invocation`.
+    /// Returns `world` without the environment variables that would misdirect use of `rota dev`.
     private static func world(_ world: World, for invocation: Invocation) -> World {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
@@ -126,6 +126,7 @@ package struct Settings: Sendable {
         return (name, cluster)
     }
 
+    /// Reads the CA certificates in the PEM file at `path`.
     private static func authority(in path: String, _ world: World) throws(Failure) -> String {
         let bytes = try world.input(path)
         guard let text = ifValid({ try TextFileDecoder.read(bytes) }),

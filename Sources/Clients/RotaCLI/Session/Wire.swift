@@ -11,7 +11,7 @@ package enum Wire {
 
     /// Parses `bytes` as JSON, returning `nil` if they are invalid.
     package static func value(_ bytes: [UInt8]) -> Value? {
-        // A page has one item at least, and a job with its changes can be larger than a request.
+        // A response can exceed the request size limit, as one job with its history may.
         JSON.parseIfValid(bytes, limit: byteLimit)
     }
 

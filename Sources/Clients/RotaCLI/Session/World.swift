@@ -36,7 +36,6 @@ package struct World: Sendable {
     /// Where the caller's contexts and state are kept.
     package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
-    /// Returns a copy without the given environment variables.
     func without(_ variables: Set<String>) -> Self {
         var world = self
         world.environment = environment.filter { !variables.contains($0.key) }

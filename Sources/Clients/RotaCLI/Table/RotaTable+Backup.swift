@@ -1,4 +1,4 @@
-// The commands that back up and restore a whole cell.
+// The commands that back up and restore a whole cluster.
 
 internal import CommandTable
 

@@ -1,4 +1,4 @@
-// The commands of chains, backfills and approvals.
+// The commands for chains of dependent jobs, backfills of past scheduled times, and approvals.
 
 internal import CommandTable
 

@@ -40,7 +40,7 @@ extension RotaTable {
         importCommand(
             "xxl-job",
             "XXL-JOB jobs",
-            "An SQL dump, or the responses of the two pageList endpoints",
+            "An SQL dump, or XXL-JOB's pageList responses for jobs and executor groups",
             "mysqldump xxl_job",
             more: [
                 .repeated(

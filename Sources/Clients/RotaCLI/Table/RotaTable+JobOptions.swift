@@ -37,50 +37,53 @@ extension RotaTable {
         )
         .excluding("shell", "argv", "image"),
         .text("dir", "PATH", "The working directory; a quoted '~' means the job user's home")
-            .ofProcess,
-        .repeated("env", "KEY=VALUE", "Set an environment variable").ofProcess,
-        .text("input", "TEXT", "The command's standard input").ofProcess,
-        .text("user", "NAME", "The user to run as; the node's task-user if not given").ofProcess,
-        .text("umask", "MODE", "The umask for new files, in octal, such as 027").ofHostProcess,
+            .requiringCommand,
+        .repeated("env", "KEY=VALUE", "Set an environment variable").requiringCommand,
+        .text("input", "TEXT", "The command's standard input").requiringCommand,
+        .text("user", "NAME", "The user to run as; the node's task-user if not given")
+            .requiringCommand,
+        .text("umask", "MODE", "The umask for new files, in octal, such as 027")
+            .requiringHostCommand,
         .number(
             "nice",
             "N",
             "From \(niceness.lowerBound) to \(niceness.upperBound); higher means lower priority",
             in: niceness
-        ).ofHostProcess,
+        ).requiringHostCommand,
         .repeated(
             "limit",
             "KEY=VALUE",
             "A resource limit: \(TaskLimits.table.names.joined(separator: ", "))"
-        ).ofProcess,
+        ).requiringCommand,
         .repeated("success", "CODE", "An exit code that counts as success; 0 if not given")
-            .ofProcess,
+            .requiringCommand,
         .text(
             "leftovers",
             "POLICY",
             "What to do with processes that outlive the command; "
                 + ShellTask.ifNotGiven(\.leftovers),
             from: .choices(ShellTask.allowedValues(of: \.leftovers))
-        ).ofHostProcess,
+        ).requiringHostCommand,
     ]
 
     private static let httpOptions: [Option] = [
         .text("http", "URL", "Send an HTTP request to this URL instead of running a command")
-            .insteadOfProcess,
-        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).ofHTTP,
-        .repeated("header", "KEY=VALUE", "A header of the request").ofHTTP,
-        .text("body", "TEXT", "The body of the request").ofHTTP,
+            .excludingCommand,
+        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).requiringHTTP,
+        .repeated("header", "KEY=VALUE", "A header of the request").requiringHTTP,
+        .text("body", "TEXT", "The body of the request").requiringHTTP,
         .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given")
-            .ofHTTP,
+            .requiringHTTP,
     ]
 
     private static let sqlOptions: [Option] = [
         .text("sql", "STATEMENT", "Run this SQL statement instead of a command")
-            .insteadOfProcess.excluding("http"),
-        .text("connection", "TEXT", "An ODBC connection string or data source name").ofSQL,
-        .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").ofSQL,
-        .repeated("parameter", "TEXT", "A value for the next ? of the statement").ofSQL,
-        .flag("once", "Apply the statement exactly once, using a guard row in the database").ofSQL,
+            .excludingCommand.excluding("http"),
+        .text("connection", "TEXT", "An ODBC connection string or data source name").requiringSQL,
+        .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").requiringSQL,
+        .repeated("parameter", "TEXT", "A value for the next ? of the statement").requiringSQL,
+        .flag("once", "Apply the statement exactly once, using a guard row in the database")
+            .requiringSQL,
         .repeated("secret", "NAME=PLACE", "Give the job a secret: DB=secret:db, or DB=file:PATH"),
     ]
 
@@ -149,9 +152,11 @@ extension RotaTable {
 }
 
 extension Option {
-    fileprivate var ofHTTP: Self { only(with: "http") }
-    fileprivate var ofSQL: Self { only(with: "sql") }
-    fileprivate var insteadOfProcess: Self { excluding("shell", "argv", "script", "image") }
-    fileprivate var ofProcess: Self { only(with: "shell", "argv", "script", "image") }
-    fileprivate var ofHostProcess: Self { only(with: "shell", "argv", "script").excluding("image") }
+    fileprivate var requiringHTTP: Self { only(with: "http") }
+    fileprivate var requiringSQL: Self { only(with: "sql") }
+    fileprivate var excludingCommand: Self { excluding("shell", "argv", "script", "image") }
+    fileprivate var requiringCommand: Self { only(with: "shell", "argv", "script", "image") }
+    fileprivate var requiringHostCommand: Self {
+        only(with: "shell", "argv", "script").excluding("image")
+    }
 }

@@ -185,7 +185,7 @@ extension RotaTable {
             .text(
                 "user",
                 "NAME",
-                "The user to run the jobs as; by default you, unless you are root"
+                "The user to run the jobs as; by default you, or for root the node's task-user"
             ),
             .flag("user-field", "Each line has a user before the command, as in /etc/crontab"),
             .text(

@@ -5,7 +5,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
-    /// The self-explanatory names of the object-count quotas other than `jobs`, for help.
+    /// The names of the quotas on object counts, except `jobs`, as a list for help.
     private static let objectQuotas = ObjectKind.allCases.compactMap(\.quota).filter { $0 != .jobs }
         .map(\.rawValue).joined(separator: ", ")
 
@@ -48,7 +48,7 @@ extension RotaTable {
         .text(
             "cluster-role",
             "ROLE",
-            "The role in all tenants, and for the hosts",
+            "The role in all tenants, and for managing nodes and masters",
             from: .choices(roles + ["none"])
         ),
         .text("mail", "ADDRESS", "The user's mail address"),

@@ -27,6 +27,7 @@ extension RotaTable {
         return suggestedLines
     }
 
+    /// Maps each option that users may try with `job set` to the equivalent `KEY=VALUE`.
     private static var editsByOption: [String: String] {
         let (schedule, shell) = (JobSpec.scheduleField, TaskKind.shell.rawValue)
         let selector = JobSpec.name(of: \.selector)

@@ -1,4 +1,4 @@
-// The commands of timers.
+// The commands for timers: one-off starts of a job, each with its own key, time and payload.
 
 internal import CommandTable
 

@@ -1,4 +1,4 @@
-// The commands of workers.
+// The commands for workers, the application processes that take runs from nodes.
 
 internal import CommandTable
 

@@ -6,7 +6,7 @@ internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// Sets, shows, cancels and retries the timers of a job.
+/// Commands for timers: one-off starts of a job, each with its own key, time and payload.
 struct Timers: CommandHandler {
     static let job = Noun.job.argument("The job that the timer starts")
     static let key = Argument("KEY", "Your name for the timer, such as an order's number")
@@ -64,11 +64,11 @@ struct Timers: CommandHandler {
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
         if given.has(Self.replace) { body.existing = OpenEnum(.replace) }
         body.latest = try session.time(Self.latest).map { .at($0) }
-        let question = Endpoints.setTimer(
+        let request = Endpoints.setTimer(
             try path(given.value(Self.key), of: given.value(Self.job)),
             body: body
         )
-        let view = try await api.changeOnce(question).response
+        let view = try await api.changeOnce(request).response
         for warning in view.warnings { session.warn(warning.text.sanitized) }
         let due = view.due.map(times.withWeekday) ?? ""
         let summary =
@@ -108,8 +108,8 @@ struct Timers: CommandHandler {
 
     func list() async throws(Failure) {
         let query = TimersQuery { $0.state = given.text(Self.state).map(OpenEnum.init(text:)) }
-        let question = Endpoints.timers(given.value(Self.job), query: query)
-        let timers = try await api.list(question, limit: given.number(RotaTable.limit) ?? 50)
+        let request = Endpoints.timers(given.value(Self.job), query: query)
+        let timers = try await api.list(request, limit: given.number(RotaTable.limit) ?? 50)
         try session.list(
             timers,
             as: \.key,
@@ -117,17 +117,17 @@ struct Timers: CommandHandler {
             columns: columns(times.relative)
         )
         guard format.isForPeople, !timers.isEmpty else { return }
-        let counts = try await api.get(question.adding(PageQuery(limit: 1))).more.counts
+        let counts = try await api.get(request.adding(PageQuery(limit: 1))).more.counts
         let summary = TimerState.words.compactMap { word in
             counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
         }
         session.printNote("Total: " + summary.joined(separator: ", "))
     }
 
-    /// Warns of the number of unsettled timers that deleting `job` would discard, if any.
+    /// Warns if deleting `job` would discard waiting, running or failed timers.
     func warnOfDeleting(_ job: String) async throws(Failure) {
-        let question = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
-        let counts = try await api.get(question).more.counts
+        let request = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
+        let counts = try await api.get(request).more.counts
         let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
         guard case let count = open.reduce(0, +), count > 0 else { return }
         session.printWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
@@ -193,8 +193,8 @@ struct Timers: CommandHandler {
         all word: String,
         of job: String
     ) async throws(Failure) {
-        let question = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })
-        var page = try await api.get(question.adding(PageQuery(limit: PageLimits.items)))
+        let request = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })
+        var page = try await api.get(request.adding(PageQuery(limit: PageLimits.items)))
         let total = page.more.counts[word] ?? 0
         if total > 0, operation == .cancel {
             try session.confirm("Cancel \(total.counted("\(word) timer")) of job/\(job)")
@@ -215,7 +215,7 @@ struct Timers: CommandHandler {
             session.showProgress("\(total - left) of \(total)")
             guard let cursor = page.next else { break }
             page = try await api.get(
-                question.adding(PageQuery(limit: PageLimits.items, cursor: cursor))
+                request.adding(PageQuery(limit: PageLimits.items, cursor: cursor))
             )
         }
         session.showProgress("")

@@ -74,8 +74,7 @@ extension Session {
         throw .usage("--\(option.option.name) is \(text.quoted). Write \(TimeReader.examples)")
     }
 
-    /// The first or last day that `option` gives, with a word such as `monday` replaced by its
-    /// date.
+    /// Returns the value of `option`, with a word such as `monday` replaced by its date.
     func day(_ option: Option) -> String? {
         invocation.text(option).map { day($0, in: invocation.text(SpecDocument.zoneOption)) }
     }
