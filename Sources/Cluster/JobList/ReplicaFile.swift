@@ -5,7 +5,7 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// One open replica file and what its `meta` row says.
+/// The open SQLite file of a member's copy of the job list: its objects and a log of changes.
 final class ReplicaFile {
     private(set) var connection: Connection
     private(set) var isClosed = false
@@ -13,7 +13,7 @@ final class ReplicaFile {
     private(set) var meta: ReplicaMeta
     /// Changes that are logged but not yet written to the `object` and `meta` tables.
     private(set) var pending = WaitingChanges()
-    /// The contents of the `bucket` table.
+    /// The checksum of each bucket (a group of rows), by which replicas are compared.
     private(set) var sums: BucketSums
     /// The new sums of the buckets that the current transaction has changed.
     private var touched: [Int: BucketSum] = [:]
@@ -21,7 +21,7 @@ final class ReplicaFile {
     var newestAt: Instant?
     /// The log's first batch, cached on first read.
     var oldest: LogEntry?
-    /// The running scan of all rows, which must track changes to rows it has already read.
+    /// The running integrity scan, which must track changes to rows it has already read.
     var scrub: ScrubPass?
 
     init(connection: Connection, meta: ReplicaMeta, sums: BucketSums) {
@@ -209,10 +209,10 @@ final class ReplicaFile {
     func put(_ record: ObjectRecord) throws(SQLiteError) -> Int64 {
         let bucket = BucketSums.bucket(of: record.key)
         let old = try connection.stored(record.key)
-        if let old, old.isLive { count(bucket, record.key) { $0.remove(old.digest) } }
+        if let old, old.isLive { updateSum(bucket, record.key) { $0.remove(old.digest) } }
         if !record.isDeleted {
             let digest = RowCodec.digest(of: record)
-            count(bucket, record.key) { $0.add(digest) }
+            updateSum(bucket, record.key) { $0.add(digest) }
         }
         try connection.write(record, over: old?.number)
         let number = old?.number ?? connection.lastInsertedRow
@@ -220,10 +220,12 @@ final class ReplicaFile {
         return (record.isDeleted ? 0 : 1) - (old?.isLive == true ? 1 : 0)
     }
 
-    /// Removes the row of `key` without a tombstone; call only inside ``change(_:)``.
+    /// Removes the row of `key` without a tombstone, and returns the change in live objects.
+    ///
+    /// Call only inside ``change(_:)``.
     func remove(_ key: ObjectKey) throws(SQLiteError) -> Int64 {
         guard let old = try connection.stored(key) else { return 0 }
-        if old.isLive { count(BucketSums.bucket(of: key), key) { $0.remove(old.digest) } }
+        if old.isLive { updateSum(BucketSums.bucket(of: key), key) { $0.remove(old.digest) } }
         try connection.run("DELETE FROM object WHERE number=?", [.integer(old.number)])
         try connection.removeEntry(old.number)
         return old.isLive ? -1 : 0
@@ -234,7 +236,7 @@ final class ReplicaFile {
         touched[bucket] = sum
     }
 
-    private func count(_ bucket: Int, _ key: ObjectKey, _ change: (inout BucketSum) -> Void) {
+    private func updateSum(_ bucket: Int, _ key: ObjectKey, _ change: (inout BucketSum) -> Void) {
         var sum = touched[bucket] ?? sums[bucket]
         change(&sum)
         touched[bucket] = sum
@@ -244,7 +246,6 @@ final class ReplicaFile {
 
 /// A small, short-lived buffer of changes that are logged but not yet in the `object` table.
 struct WaitingChanges {
-    /// The maximum number of records and of bytes to buffer.
     private static let recordLimit = 256
     private static let byteLimit = 64 << 10
 

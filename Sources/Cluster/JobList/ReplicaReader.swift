@@ -23,7 +23,7 @@ actor ReplicaReader {
     nonisolated let generation = FileGeneration()
     private let path: String
     private var connection: Connection?
-    private var opened = 0
+    private var openedGeneration = 0
     private var isDetached = false
     private var isClosed = false
     private var waiting: [CheckedContinuation<Void, Never>] = []
@@ -58,13 +58,13 @@ actor ReplicaReader {
 
     private func current() throws(SQLiteError) -> Connection {
         let wanted = generation.current
-        if let connection, opened == wanted { return connection }
+        if let connection, openedGeneration == wanted { return connection }
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=500; PRAGMA cache_size=-4096")
         // Closing must never touch journals: by then they may belong to a replacement file.
         try connection.disableCheckpoints()
         self.connection = connection
-        opened = wanted
+        openedGeneration = wanted
         return connection
     }
 

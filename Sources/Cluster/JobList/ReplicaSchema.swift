@@ -1,18 +1,20 @@
 // The SQLite tables of the replica.
 
-/// The replica's schema.
+/// The schema of a member's local copy of the job list.
 ///
 /// A file too old to migrate is set aside and fetched again, since the store is authoritative.
 enum ReplicaSchema {
     /// "RoLi", which distinguishes a replica from any other SQLite file.
     static let applicationID: Int64 = 0x526F_4C69
     static let version: Int64 = 3
-    /// The version that had no columns for the index; they are made when such a file is opened.
+    /// The version without the tables in ``columns``, which are added when such a file is opened.
     static let versionWithoutColumns: Int64 = 2
 
     /// Tables derived from the job documents, so that a node starts without reading any document.
     ///
-    /// An entry shares its object's row number; `odd` holds a uid that is not a 128-bit number.
+    /// An `outline` is the scheduling part of a job, shared by similar jobs. An `entry` links a
+    /// job's `object` row to its outline; its uid is in `high` and `low`, or in `odd` if not
+    /// numeric.
     static let columns = """
         CREATE TABLE outline(
           number INTEGER PRIMARY KEY AUTOINCREMENT,

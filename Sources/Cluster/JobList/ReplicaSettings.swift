@@ -1,6 +1,6 @@
 // The settings of the replica and its change feed.
 
-/// Settings of one ``Replica``.
+/// Settings of a ``Replica``, a member's copy of the job list with a log of change batches.
 package struct ReplicaSettings: Equatable, Sendable {
     /// The SQLite file, which is created if missing; its directory must exist.
     package var path: String
@@ -11,7 +11,6 @@ package struct ReplicaSettings: Equatable, Sendable {
     package var keptBatches: Int
     /// The maximum age of a kept batch relative to the newest one, by the store's clock.
     package var keptAge = Duration.seconds(24 * 3_600)
-    /// How many bytes of batches are kept.
     package var keptBytes = 512 << 20
     /// How much older than the newest batch a tombstone must be before it may be removed.
     package var tombstonesKept = Duration.seconds(7 * 24 * 3_600)

@@ -109,11 +109,12 @@ package enum ApplyOutcome: Equatable, Sendable {
 
 /// Why a replica could not be read or written.
 package enum ReplicaError: Error, Equatable, Sendable {
+    /// The changes before `horizon` are no longer kept.
     case compacted(horizon: Revision)
     case full(String)
     case corrupt(String)
     case unavailable(String)
-    /// Another caller is installing a snapshot; this is not a fault.
+    /// Another caller is installing a snapshot; this is not a failure.
     case installing
     /// The input does not match its own digests: it was corrupted or forged in transit.
     case refused(String)

@@ -35,7 +35,7 @@ enum RowCodec {
         return head.bytes
     }
 
-    /// The digest that a live row adds to its bucket's checksum.
+    /// The digest that a row adds to the checksums by which replicas are compared.
     static func digest(of record: ObjectRecord) -> Digest { Hashing.digest(head(of: record)) }
 
     /// The digest of a SQL row selected with ``columns``, computed without reading its body.

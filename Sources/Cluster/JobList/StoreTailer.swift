@@ -15,7 +15,7 @@ package enum TailReport: Equatable, Sendable {
     case replicaFailed(ReplicaError)
     /// The store's history is behind the replica's, or differs at the same revision.
     ///
-    /// It was restored or lost its tail. Nothing was changed; nothing may run until it is accepted.
+    /// The store was restored or lost commits. Nothing may run until an operator accepts that.
     case regressed(have: Position, store: Position)
 }
 
@@ -30,10 +30,10 @@ package struct TailerSettings: Equatable, Sendable {
     package init() {}
 }
 
-/// Pulls the store's commits into a replica.
+/// Pulls the store's commits into a replica, the member's local copy of the job list.
 ///
-/// Call ``catchUp()`` at startup, when a renewal or pulse shows that the store is ahead, and when
-/// gossip has left a gap for too long. It checks first, so a needless call costs only a pulse.
+/// Call ``catchUp()`` at startup, when the store is seen to be ahead, and when gossip has left a
+/// gap for too long. A needless call costs only one read of the store's latest position.
 package actor StoreTailer {
     /// The reason why a waiting caller is resumed.
     private enum Turn {
@@ -139,6 +139,7 @@ package actor StoreTailer {
         }
     }
 
+    /// Whether the replica lags so much that a snapshot is cheaper than the missed changes.
     private func isFar(_ have: Position, behind head: Position) async throws(StoreError) -> Bool {
         try await MissedCommits(
             from: have.revision,

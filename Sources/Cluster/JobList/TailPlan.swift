@@ -43,6 +43,7 @@ package struct TailPlan: Equatable, Sendable {
         }
     }
 
+    /// Records that a snapshot was installed at `position`.
     package mutating func installed(_ position: Position) {
         hasSnapshot = true
         next = .changes(after: position.revision)

@@ -12,7 +12,7 @@ package enum Access: Equatable, Sendable {
     case signedIn
     /// Requires this role in the request's tenant.
     case role(Role)
-    /// Requires this tenant role, or the app that executes the job; the route checks the job.
+    /// Requires this tenant role, or the app that executes the job; the route checks which job.
     case roleOrApp(Role)
     /// Requires this cluster-wide role; the route touches data that all tenants share.
     case clusterRole(Role)

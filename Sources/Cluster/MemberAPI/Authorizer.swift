@@ -12,7 +12,8 @@ package import Membership
 internal import Sealing
 package import Vocabulary
 
-/// Verifies users' tokens, which are stored in the replica, and cluster members' tokens.
+/// Verifies users' tokens, which are in the local copy of the job list, and cluster members'
+/// tokens.
 package final class Authorizer: Sendable {
     private let replica: Replica
     private let keys: GossipKeys

@@ -10,9 +10,8 @@ package import Vocabulary
 package struct Call: Sendable {
     package let request: HTTPRequest
     package let principal: Principal
-    /// The tenant the request is about.
     package let tenant: String
-    /// Whether the request covers all tenants visible to the caller, who may see every tenant.
+    /// Whether a caller with a cluster-wide role asked for all tenants (`tenant=*`).
     package let isForAllTenants: Bool
     /// Captured path segments, percent-decoded.
     package let captures: [String: String]
@@ -77,6 +76,7 @@ package struct Call: Sendable {
         return request.body.isEmpty ? [:] : try Self.document(request.body)
     }
 
+    /// Parses `bytes` as a JSON mapping, leaving the values at the `verbatim` paths unparsed.
     static func document(_ bytes: [UInt8], verbatim: [[String]] = []) throws(Problem) -> Value {
         let value: Value
         do throws(DocumentError) {

@@ -6,7 +6,7 @@ extension Problems {
     package static let callers = CallerProblems()
 }
 
-/// The refusals of tokens, and of callers who have used up their share.
+/// Authentication and connection limit errors, and the phrases that fill in `quotaExceeded`.
 package final class CallerProblems: Catalogue {
     package let membersOnly = ProblemType<String, String>(
         "members-only",
@@ -65,7 +65,7 @@ package final class CallerProblems: Catalogue {
         "share-used-up",
         .rateLimited,
         "{who} has {count} {use} on this member, which is the limit.",
-        hint: "Close some, or use another member"
+        hint: "Close some connections, or use another node or master"
     )
     package let streamsOpen = PlainSentence("streams-open", "feeds, logs, polls or waits open")
     package let requestsInProgress = PlainSentence("requests-under-way", "requests in progress")

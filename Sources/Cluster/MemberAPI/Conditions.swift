@@ -11,6 +11,7 @@ package struct Conditions: Equatable, Sendable {
         case any
         case versions([Version])
 
+        /// Whether the tags match an object at `version`; `nil` means that it does not exist.
         func hold(for version: Version?) -> Bool {
             switch self {
             case .any: version != nil

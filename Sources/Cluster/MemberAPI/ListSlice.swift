@@ -16,7 +16,7 @@ package struct ListSlice<Item> {
         cursors = items.map(cursor)
     }
 
-    /// The page with as many of `views`, one for each item, as fit.
+    /// Builds the page from as many `views` (one per item) as fit; `more` holds its extra fields.
     package func listing<View: Payload, More: Payload>(
         of views: [View],
         more: More = More()

@@ -12,6 +12,7 @@ package struct HeldKeys: Equatable, Sendable {
     package let cluster: String
     package let version: Int64
     package let ids: [KeyID]
+    /// The key that the member currently encrypts with.
     package let used: KeyID
 
     package init(name: NodeName, ring: KeyRing) {

@@ -14,7 +14,6 @@ package struct MetricsPage: Sendable {
         add(metric, value, labels)
     }
 
-    /// Adds a sample with an integer value.
     package mutating func add(_ metric: Metric, count: some BinaryInteger, _ labels: String...) {
         add(metric, Double(count), labels)
     }

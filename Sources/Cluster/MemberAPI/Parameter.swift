@@ -50,6 +50,7 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
         self.init(members: members)
     }
 
+    /// A raw body, which the route parses itself.
     package static let bytes = Self(members: nil)
 
     package static func only(_ members: [String], not unsupported: [String: String]) -> Self {

@@ -6,7 +6,7 @@ extension Problems {
     package static let requests = RequestProblems()
 }
 
-/// The refusals of requests that cannot be read or routed.
+/// The errors for requests that cannot be parsed or routed.
 package final class RequestProblems: Catalogue {
     package let bodyNotJSON = ProblemType<String>(
         "body-not-json",
@@ -76,7 +76,7 @@ package final class RequestProblems: Catalogue {
     package let newTenantHeaderInvalid = ProblemType<String>(
         "new-tenant-header-invalid",
         .badRequest,
-        "{header} must be set to refuse, or omitted."
+        "{header} must have the value \"refuse\", or be omitted."
     )
     package let workersAskNodes = PlainProblemType(
         "workers-ask-nodes",
@@ -107,7 +107,11 @@ package final class RequestProblems: Catalogue {
         .method,
         "{method} is not allowed for {path}; use {methods}."
     )
-    package let starting = PlainProblemType("starting", .unavailable, "Starting.")
+    package let starting = PlainProblemType(
+        "starting",
+        .unavailable,
+        "This member is still starting."
+    )
     package let masterClockOff = ProblemType<Int, Bool>(
         "master-clock-off",
         .unavailable,

@@ -17,7 +17,7 @@ package struct Route: Sendable {
         case request
         /// Counted as a stream before the handler runs, since creating the stream has side effects.
         case stream
-        /// Counted separately from all other callers without a token.
+        /// Counted as a readiness probe, separately from other callers without a token.
         case probe
         /// Not counted, because the route responds from memory and never waits.
         case none
@@ -91,7 +91,7 @@ extension Route {
         let known = parameters + ["tenant"]
         for (name, value) in request.query where !(name.isEmpty && value.isEmpty) {
             guard let parameter = known.first(where: { $0.name == name }) else {
-                throw unknown(name)
+                throw unknownParameterError(name)
             }
             guard !value.utf8.contains(0) else {
                 throw Problems.requests.parameterHasNUL(name)
@@ -115,7 +115,7 @@ extension Route {
         throw Problems.requests.ifMatchNotHere(method, pattern)
     }
 
-    private func unknown(_ name: String) -> Problem {
+    private func unknownParameterError(_ name: String) -> Problem {
         let shown = String(name.prefix(40)).sanitized
         if name == Parameter.dryRun.name, method != "GET" {
             return Problems.requests.noDryRun(method, pattern, name)

@@ -55,6 +55,7 @@ enum WrittenNumbers {
         }
     }
 
+    /// Returns `read` with each 0 replaced by the string "-0" where `written` has that.
     static func keepingMinusZeros(of written: Value, in read: Value) -> Value {
         switch (read, written) {
         case (.integer(0), .string("-0")): written

@@ -4,7 +4,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Keeps ``RunnerFile/logFailure`` in place while a kind of call fails or hangs.
+/// Tracks log store calls, and writes a status file for the node while they keep failing or hang.
 ///
 /// A failure is reported well before ``RunLog/retryTimeout`` runs out and a log is given up.
 struct LogStoreHealth {

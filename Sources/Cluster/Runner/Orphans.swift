@@ -6,7 +6,7 @@ internal import Vocabulary
 /// The runs of a previous runner process, and every cgroup that it created.
 struct Orphans {
     let runs: [RunJournal.Entry]
-    /// All cgroups, including those of runs that left the journal with their processes abandoned.
+    /// All cgroups, even of runs that are no longer in the journal but left processes behind.
     let groups: [CgroupFolder]
     let journal: RunJournal
 
@@ -29,6 +29,7 @@ struct Orphans {
         Self(runs: [entry], groups: groups.filter { $0.name == entry.run.text }, journal: journal)
     }
 
+    /// Sends `signal` to all of these processes.
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         for group in groups where signal == .kill && group.isPopulated { group.kill() }
         let known = runs.flatMap { journal.members(of: $0, in: snapshot) }

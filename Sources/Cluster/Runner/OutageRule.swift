@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Ends a task in time for its successor, and no sooner.
+/// Computes how long a task may outlast a store outage without overlapping a run on another node.
 ///
 /// A node cannot tell whether the store is unavailable to all, or whether it alone is cut off and
 /// its runs are being taken over. So it assumes the latter.
@@ -13,7 +13,7 @@ package struct OutageRule: Sendable {
     private let trust: SessionTrust
     private let renewal: (wall: Instant, monotonic: MonotonicInstant)
 
-    /// Creates the rule for `trust`, which was received at the given clock readings.
+    /// Creates the rule from `trust`, the node's latest session renewal, received at these times.
     package init(_ trust: SessionTrust, at wall: Instant, _ monotonic: MonotonicInstant) {
         self.trust = trust
         renewal = (wall, monotonic)

@@ -37,7 +37,6 @@ package struct OutputCollector: Sendable {
     }
 
     package var isEmpty: Bool { pending.isEmpty }
-    /// Bytes of lines that wait to be taken.
     package var pendingBytes: Int { pending.size }
 
     /// Adds what `stream` printed at `now`.

@@ -1,6 +1,8 @@
 // The order in which a runner executes its node's requests.
 
-/// Keeps a node's requests in order while long ones are decoded; trust and kills skip the queue.
+/// Keeps a node's requests, one per line, in order while long lines are decoded on another thread.
+///
+/// Session renewals (`trust`) and kills skip the queue.
 struct RequestQueue {
     /// A decoded request, with the preparation that can be done off the event loop.
     struct Item: Sendable {
@@ -20,7 +22,7 @@ struct RequestQueue {
     /// The size of the longest line that is decoded on the event loop.
     static let shortLine = 16 << 10
 
-    /// For each long line that is being decoded, the short ones that came before the next.
+    /// For each long line that is being decoded, the short ones that wait behind it.
     private var followers: ArraySlice<[Item]> = []
 
     /// Reserves a slot for a long line; ``decoded(_:)`` fills the slots in order.
@@ -44,7 +46,7 @@ struct RequestQueue {
 }
 
 extension RunnerRequest {
-    /// Whether the request may overtake a start; the manager keeps trust and kills for later runs.
+    /// Whether the request may overtake a start; it still applies to a run that starts later.
     fileprivate var isUrgent: Bool {
         switch self {
         case .trust, .kill: true

@@ -1,4 +1,4 @@
-// The JSON encoding of orders, reports and kills, for the runner's protocol and journal.
+// The JSON encoding of a node's orders to start or kill a run, and of the runner's outcome reports.
 
 internal import Documents
 internal import LockLease

@@ -102,7 +102,9 @@ package final class RunJournal {
         )
     }
 
-    /// Records that `run` has results, a kill or a timeout, which a restarted runner would not see.
+    /// Records that a restarted runner must not accept a worker's report that `run` succeeded.
+    ///
+    /// The run has results, a kill or a timeout, which that runner would not know about.
     func barSuccess(of run: RunID) throws(SystemError) { try record([.barred: true], of: run) }
 
     /// Records how a run ended, and first its intent if the run never got that far.
@@ -160,7 +162,8 @@ package final class RunJournal {
     /// The processes in `snapshot`, a scan for leftovers, that belong to the run of `entry`.
     ///
     /// A process id identifies a process only within one boot and with the same start time. A
-    /// process that left the leader's session or outlived it is recognised by the run's mark.
+    /// process that left the leader's session or outlived it is recognised by the run's inherited
+    /// `ProcessMarker`.
     func members(of entry: Entry, in snapshot: ProcessSnapshot) -> [ProcessEntry] {
         guard isOfThisBoot(entry) else { return [] }
         let marker = ProcessMarker(entry.run.text)

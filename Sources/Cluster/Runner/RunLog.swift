@@ -13,7 +13,7 @@ internal import Vocabulary
 /// abandoned ``retryTimeout`` after the run ends. Once the sink recovers, ``remnant(at:)`` records
 /// in the log how much was lost.
 struct RunLog {
-    /// The next thing to do with the sink.
+    /// The next call to the sink, which is the log store.
     enum Work {
         case open
         /// Find out where the log ends.
@@ -33,7 +33,7 @@ struct RunLog {
         }
     }
 
-    /// The minimum interval between writes of a run's facts.
+    /// The minimum interval between writes of a run's facts: its progress and results.
     private static let factsInterval = Duration.milliseconds(200)
     /// How long after the run ends writes are still retried.
     static let retryTimeout = Duration.seconds(60)
@@ -74,7 +74,6 @@ struct RunLog {
     private var giveUpAt: MonotonicInstant?
     /// Whether retries timed out before the sink had the whole log.
     private(set) var isAbandoned = false
-    /// The number of output bytes that were never stored.
     private(set) var lostBytes = 0
     /// The message to report about the run while the log store is full.
     private(set) var loss: String?
@@ -143,8 +142,7 @@ struct RunLog {
     /// Returns `text` with the run's secrets masked, since other programs' messages may quote them.
     func masked(_ text: String) -> String { mask.masking(text) }
 
-    /// The results that the task has set, including in unwritten lines, and those that were
-    /// dropped.
+    /// The task's results that are passed to later jobs (`travelling`), and those dropped.
     func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
     {
         var rest = self

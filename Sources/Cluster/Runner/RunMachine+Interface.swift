@@ -123,14 +123,14 @@ extension RunMachine {
         case ended(Ending)
         /// All writers have closed the task's output.
         case outputClosed
-        /// Responses to ``Action/checkTree``.
+        /// Responses to ``Action/checkTree``: none of the run's processes is left, or some are.
         case treeGone
         case treeAlive
         /// The response to ``Action/nameLeftovers``: the processes' names.
         case leftovers([String])
         /// An external kill request; a `nil` grace means the job's own.
         case kill(author: String, grace: Duration?)
-        /// The session can no longer be trusted, so other nodes may declare the run lost.
+        /// The node's store session may have expired, so other nodes may declare the run lost.
         ///
         /// `grace` caps the delay between TERM and KILL; `nil` leaves the job's own.
         case sessionLost(grace: Duration?)
@@ -142,7 +142,7 @@ extension RunMachine {
         case deadlineReached
     }
 
-    /// What the shell is to do, in order.
+    /// What the machine's owner must do, in order.
     package enum Action: Equatable, Sendable {
         case start
         /// Send the signal to every process of the run, or to its request.

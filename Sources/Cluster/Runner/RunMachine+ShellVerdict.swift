@@ -3,6 +3,7 @@
 internal import Vocabulary
 
 extension RunMachine.Rules {
+    /// The run's final state for this exit code, with the reason if it failed.
     func verdict(forExitCode code: Int32) -> (RunState, Reason?) {
         let isSuccess = successCodes.isEmpty ? code == 0 : successCodes.contains(code)
         guard !isSuccess else { return (.succeeded, nil) }

@@ -12,7 +12,7 @@ extension RunManager {
         return Sender(host: host, mailer: mailer)
     }
 
-    /// The message orders of runs that are waiting for delivery.
+    /// The requests to send messages whose runs still await the delivery outcome.
     var messageOrders: [MessageOrder] {
         runs.values.compactMap { ($0.task as? MessageRun)?.waiting }
     }

@@ -50,7 +50,7 @@ extension RunManager {
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
             // Include reported runs, whose processes may have survived KILL. Exclude Pods: one on
-            // this machine also carries its run's mark, and must keep running.
+            // this machine also carries its run's `ProcessMarker`, and must keep running.
             runs: entries.filter { $0.order?.spec.pod == nil },
             groups: groups.map(\.folder),
             journal: journal
@@ -69,6 +69,7 @@ extension RunManager {
         return living
     }
 
+    /// Reports an unfinished run as lost, unless it continues in a Pod or a worker.
     private func conclude(_ entry: RunJournal.Entry, hasSurvivors: Bool) {
         // An entry without an order was truncated, so nothing was started for it.
         guard let order = entry.order else { return journal.forget(entry.run) }

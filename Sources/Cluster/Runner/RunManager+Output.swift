@@ -8,7 +8,8 @@ internal import Vocabulary
 extension RunManager {
     /// How long a line may wait to be batched with others.
     static let flushDelay = Duration.milliseconds(50)
-    /// The output buffered for all runs while the sink fails, and the minimum share per run.
+    /// The output buffered for all runs while the log store (sink) fails, and the minimum share per
+    /// run.
     private static let outageBytes = 32 << 20
     private static let smallestShare = 16_384
     /// How many abandoned logs are remembered, and how many are closed at a time after recovery.
@@ -30,12 +31,12 @@ extension RunManager {
             runs[run]?.task?.pauseOutput()
         }
         write(run)
-        armFlush()
+        scheduleFlush()
     }
 
     func addNote(_ text: String, in run: RunID) {
         logs[run]?.addNote(text, at: SystemClock.wall)
-        armFlush()
+        scheduleFlush()
     }
 
     /// Writes what is left of the log and closes it.
@@ -57,7 +58,7 @@ extension RunManager {
         endLog(of: run)
     }
 
-    private func armFlush() {
+    private func scheduleFlush() {
         guard !exchange(&isFlushArmed, with: true) else { return }
         schedule(after: Self.flushDelay) { $0.flush() }
     }
@@ -69,7 +70,7 @@ extension RunManager {
             if logs[run]?.isHeldBack == false { logs[run]?.canStoreWhole = false }
             write(run)
         }
-        if logs.values.contains(where: \.hasPendingFacts) { armFlush() }
+        if logs.values.contains(where: \.hasPendingFacts) { scheduleFlush() }
     }
 
     /// Performs the log's pending writes, unless a write is already in progress.
@@ -112,7 +113,7 @@ extension RunManager {
         } else if let due = logs[run]?.retryAt {
             schedule(at: due) { $0.write(run) }
         } else if logs[run]?.hasPendingFacts == true {
-            armFlush()
+            scheduleFlush()
         }
         releaseStopWaiters()
     }
@@ -150,7 +151,7 @@ extension RunManager {
         dropFromJournal(of: run)
     }
 
-    /// Closes some abandoned logs; called when the sink responds again.
+    /// Closes some logs that were given up during an outage; called when the sink responds again.
     func closeAbandonedLogs() {
         for (run, entry) in abandonedLogs.prefix(Self.abandonedLogBatch) {
             abandonedLogs[run] = nil

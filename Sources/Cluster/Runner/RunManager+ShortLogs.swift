@@ -51,6 +51,7 @@ extension RunManager {
         if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
     }
 
+    /// Sends the outcome report of `run`, if it was waiting for the log to be stored.
     func releaseReport(of run: RunID) {
         if let held = heldReports.removeValue(forKey: run) { report(held.report) }
     }

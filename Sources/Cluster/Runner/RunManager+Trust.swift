@@ -1,4 +1,4 @@
-// Applies `OutageRule` to decide which runs may start and which may continue.
+// Decides which runs may start or continue, from how long the node's store session is valid.
 
 internal import LockLease
 internal import Platform
@@ -10,7 +10,8 @@ extension RunManager {
 
     /// Lets the runs of a session start and go on, and ends all others as `lost`.
     ///
-    /// `nil` ends all runs. Once `trust` has run out, the ``OutageRule`` decides about each.
+    /// `trust` names the session and its deadline, after which ``OutageRule`` decides about each
+    /// run; `nil` ends all runs.
     package func rely(on trust: SessionTrust?) {
         let grace = trust?.grace ?? self.trust?.grace
         self.trust = trust

@@ -1,4 +1,4 @@
-// Manages the leases of runs that execute in workers.
+// Manages runs that execute in workers (application processes), each under a renewable lease.
 
 internal import LockLease
 internal import LogSink
@@ -7,6 +7,7 @@ internal import Vocabulary
 internal import Workers
 
 extension RunManager {
+    /// Creates the lease under which a worker can take the run.
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
         _ = try order.filling(task.payload)
         runs[order.grant.run]?.lease = WorkerLease(
@@ -82,7 +83,7 @@ extension RunManager {
         return response
     }
 
-    /// The lease to grant; it cannot be recalled, so it must not outlast a dead node's takeover.
+    /// How long a lease to grant: it must expire before another node could take the run over.
     private func leaseLength(for order: RunOrder) -> Duration {
         guard let trust else { return .zero }
         let trusted = max(SystemClock.monotonic.duration(to: trust.until), trust.grace)
@@ -111,7 +112,7 @@ extension RunManager {
         if let lease = runs[run]?.lease, lease.isUnstarted { close(run, lease.expiry) }
     }
 
-    /// Asks an application to end `run`, which stays open until it has, or this node cannot wait.
+    /// Asks an application to end `run`, which stays open until it confirms or this node gives up.
     func cancel(_ run: RunID, _ signal: EndSignal) {
         guard let entry = runs[run], let (reason, grace) = entry.machine.cancellation else {
             return

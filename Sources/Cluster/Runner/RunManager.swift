@@ -13,8 +13,8 @@ internal import Workers
 /// first, and kept until ``recorded(_:)``. Output reaches the sink within 50 ms or 192 KB; a task
 /// that prints faster than the sink accepts blocks on its pipe.
 ///
-/// Runs start only while the session that claimed them is trusted, and continue as ``OutageRule``
-/// allows. Ending them does not require a node.
+/// Runs start only while the node's store session that claimed them is known to be valid (trusted),
+/// and continue as ``OutageRule`` allows. Ending them does not require a node.
 package actor RunManager: EventLoopActor {
     /// An active run's state; a class, since a dictionary would move a large struct on each change.
     final class Active {
@@ -28,8 +28,9 @@ package actor RunManager: EventLoopActor {
         var lease: WorkerLease?
         /// Whether its worker may have set results.
         var hasResults = false
-        /// Whether this process has journaled a bar on success, and whether a previous one did.
+        /// Whether the journal tells a restarted runner to ignore this run's success.
         var isBarJournaled = false
+        /// Whether a previous runner's journal told this one to ignore it.
         var isSuccessBarred = false
         var retry: Duration?
         /// When its machine asked to be woken.
@@ -91,7 +92,6 @@ package actor RunManager: EventLoopActor {
     var isStopping = false
     var trust: SessionTrust?
     var outageRule: OutageRule?
-    /// Where the node serves HTTP.
     var nodeAddress: String?
     private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
     private var stopWaiters: [CheckedContinuation<Void, Never>] = []
@@ -220,7 +220,7 @@ package actor RunManager: EventLoopActor {
         }
     }
 
-    /// Changes ``RunOrder/successorAt`` of a run.
+    /// Updates the earliest time at which a run that must not overlap with `run` could begin.
     func expectSuccessor(of run: RunID, at time: Instant) {
         if let entry = runs[run] {
             entry.order.successorAt = time

@@ -6,7 +6,7 @@ internal import Platform
 package import Vocabulary
 
 extension RunOrder {
-    /// A key shared by all attempts of a run, and distinct for each shard, timer and timer round.
+    /// A key shared by all attempts of a run, and distinct for each shard and each use of a timer.
     var idempotencyKey: String {
         let key = grant.key
         let parts = [

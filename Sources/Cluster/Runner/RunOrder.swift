@@ -3,7 +3,7 @@
 package import LockLease
 package import Vocabulary
 
-/// A granted run, with the job definition that it may execute.
+/// A node's instruction to its runner to start a run: the store's permission and the job's spec.
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey

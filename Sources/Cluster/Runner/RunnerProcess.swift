@@ -9,7 +9,8 @@ internal import Vocabulary
 ///
 /// It is a separate process so that tasks survive when the node crashes, is updated or is killed.
 /// The runner keeps reading their output, enforces their deadlines, and holds their outcomes until
-/// a node has passed them on. It also ends them by itself once their session is no longer trusted.
+/// a node has passed them on. It also ends them by itself once the node's store session may have
+/// expired.
 package enum RunnerProcess {
     /// Serves until it is stopped or no longer needed, and returns the exit code.
     ///

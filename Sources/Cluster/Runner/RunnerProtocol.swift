@@ -29,11 +29,11 @@ package enum RunnerRequest: Equatable, Sendable {
     case settled(RunID, CallbackOutcome)
     /// A worker's report; the response is ``RunnerEvent/worked(_:_:)`` with the same number.
     case work(Int64, Value)
-    /// No worker has taken the run.
+    /// Give the run up for another attempt, since no worker has taken it.
     case giveBack(RunID)
     /// Stop watching the Pod of this run; since version 3.
     case handOver(RunID)
-    /// ``RunOrder/successorAt`` has changed; since version 4.
+    /// The new earliest start of a run that must not overlap with this one; since version 4.
     case successor(of: RunID, at: Instant)
     case prune(LogRetention)
     /// End all runs after at most `grace`, respond with ``RunnerEvent/stopped``, and exit.
@@ -46,7 +46,7 @@ package enum RunnerEvent: Equatable, Sendable {
     case hello(ProtocolVersions)
     /// The path of the host rule that the runner uses; since version 3.
     case rule(path: String)
-    /// A run that is under way, or whose report follows.
+    /// A run that is running, or whose report follows.
     case known(RunOrder)
     /// A run's outcome, resent on every connection until ``RunnerRequest/recorded(_:)``.
     case report(RunReport)
@@ -54,7 +54,9 @@ package enum RunnerEvent: Equatable, Sendable {
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
     case callback(Int64, isKnown: Bool)
+    /// The outcome of the `deliver` request with this number.
     case tried(Int64, Attempt)
+    /// The response for the worker, to the `work` request with this number.
     case worked(Int64, Value)
     /// Messages to deliver, resent on every connection until ``RunnerRequest/settled(_:_:)``.
     case messages(MessageOrder)

@@ -19,7 +19,7 @@ package actor RunnerServer: EventLoopActor {
     /// The requests of ``node``; the next node resends or closes what an earlier one left.
     private var requests = RequestQueue()
     let decoder: SideThread
-    /// The hold file, which stays locked while there are runs.
+    /// The hold: a file kept locked during runs, so that a restarting node does not appear dead.
     private var hold: (path: String, lock: FileLock)?
     /// The expiry that was last written next to the hold file.
     private var heldUntil: MonotonicInstant?
@@ -136,7 +136,7 @@ package actor RunnerServer: EventLoopActor {
         }
     }
 
-    /// Decodes a long line off the loop, which must keep receiving trust renewals.
+    /// Decodes a long line off the loop, which must keep receiving session renewals.
     ///
     /// Otherwise one tenant's large order could end every tenant's runs.
     private func decodeOffLoop(_ line: [UInt8]) {
@@ -266,7 +266,7 @@ package actor RunnerServer: EventLoopActor {
         if manager?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
     }
 
-    /// Keeps the session for its term, so that a node that starts again can record the ends.
+    /// Extends the hold until the session expires, so that a restarted node can record outcomes.
     ///
     /// Those runs would be lost otherwise, and perhaps repeated.
     private func holdForUnrecordedEnds() {

@@ -4,15 +4,13 @@ package import LogSink
 internal import Platform
 package import Vocabulary
 
-/// The settings of one runner.
+/// The settings of a runner, the process that executes a node's tasks.
 package struct RunnerSettings: Sendable {
     package var name: NodeName
-    /// The data folder of the runner's node.
     package var dataFolder: String
     /// How long a runner with no node and no runs waits before exiting.
     package var idleTimeout = Duration.seconds(30)
     package var host = RunnerHost()
-    /// The versions of the runner protocol that it supports.
     package var protocolVersions = runnerProtocolVersions
     /// The settings for running under systemd; `nil` if the node started the runner.
     package var service: RunnerService?

@@ -3,7 +3,7 @@
 internal import LockLease
 package import Vocabulary
 
-/// How long runs may rely on the session that claimed them.
+/// How long a node's session, its renewable proof of life in the store, is certain to stay valid.
 package struct SessionTrust: Equatable, Sendable {
     package let session: SessionID
     /// The time until which runs may start and cannot be taken over.
@@ -17,10 +17,10 @@ package struct SessionTrust: Equatable, Sendable {
         self.grace = grace
     }
 
-    /// The trust that a renewal grants for a session with this `term`.
+    /// Derives the grace from `term`, which is how long a session lasts without renewal.
     ///
-    /// Trust ends after 0.6 of the term, and no takeover happens before 1.2. A grace of half a term
-    /// is therefore safe, with some time to spare for KILL.
+    /// `until` is 0.6 terms after a renewal, and no takeover happens before 1.2 terms. A grace of
+    /// half a term is therefore safe, with some time to spare for KILL.
     package init(session: SessionID, until: MonotonicInstant, term: Duration) {
         self.init(session: session, until: until, grace: term / 2)
     }

@@ -1,4 +1,4 @@
-// A cache of recent orders' specs and their encodings.
+// A cache of recently used job specs and their JSON encodings.
 
 internal import Manifests
 internal import Synchronization
@@ -13,7 +13,7 @@ final class SpecTexts: Sendable {
 
     private let known = Mutex<[(digest: Digest, spec: JobSpec, text: String)]>([])
 
-    /// Encodes `spec`; the job's `digest` distinguishes specs that differ only in normal form.
+    /// Encodes `spec`; `digest` tells apart specs that differ only in Unicode normalization.
     func text(of spec: JobSpec, _ digest: Digest) -> String {
         let found = known.withLock { $0.last { $0.digest == digest && $0.spec == spec } }
         if let found { return found.text }

@@ -1,4 +1,4 @@
-// A node's calendars, and the plans that use them.
+// A node's calendars, and the plans (compiled job schedules) that use them.
 
 internal import CronEval
 internal import LockLease
@@ -54,7 +54,7 @@ struct CalendarTable: Sendable {
         for name in names { users[name, default: []].insert(plan) }
     }
 
-    /// The calendar versions on which a claim under `use` depends; missing calendars are omitted.
+    /// The current versions of the calendars that `use` names; missing calendars are omitted.
     func versions(of use: CalendarUse?, in tenant: String) -> [CalendarVersion] {
         (use?.names ?? []).compactMap { name in
             self[name, in: tenant].map { CalendarVersion(name: name, digest: $0.digest) }
@@ -68,6 +68,7 @@ struct CalendarTable: Sendable {
 
 /// Compiles the periods of a job's schedule history, splitting them where its calendars changed.
 struct SpanCompiler {
+    /// The scheduling part of the job's definition.
     let outline: JobOutline
     let calendars: CalendarTable
     private(set) var spans: [JobPlan.Span] = []

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A token bucket for catch-up runs, refilled by elapsed time.
+/// A token bucket for late starts of missed runs, refilled by elapsed time.
 ///
 /// It holds one second's worth of permits, so that a few missed runs start at once.
 struct CatchUpBudget: Sendable {

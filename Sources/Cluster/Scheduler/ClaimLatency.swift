@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// The round-trip times of recent claims.
+/// The round-trip times of recent claims, the store writes by which a node wins a run.
 struct ClaimLatency: Sendable {
     private static let limit = 200
     /// The fewest samples from which a 99th percentile is computed.

@@ -5,6 +5,7 @@ internal import Vocabulary
 
 /// Every scheduled time of a timeline in `(after, through]`, oldest first, including paused ones.
 struct DueTimes: Sequence, IteratorProtocol {
+    /// The remaining periods of the job's history, each with the schedule that applied then.
     var periods: ArraySlice<Timeline.Period>
     var after: Instant
     let through: Instant

@@ -5,16 +5,16 @@
 /// - SeeAlso: Nagle, "On Packet Switches with Infinite Storage", RFC 970.
 struct FairQueue: Sendable {
     /// The queue of each tenant; empty queues are removed.
-    private var lanes: [String: BinaryHeap<ReadyItem>] = [:]
-    /// The tenants with a lane, the next one first.
+    private var queues: [String: BinaryHeap<ReadyItem>] = [:]
+    /// The tenants with a queue, the next one first.
     private var turns: [String] = []
     private(set) var count = 0
 
     var isEmpty: Bool { turns.isEmpty }
 
     mutating func insert(_ item: ReadyItem) {
-        if !lanes.keys.contains(item.tenant) { turns.append(item.tenant) }
-        lanes[item.tenant, default: BinaryHeap()].insert(item)
+        if !queues.keys.contains(item.tenant) { turns.append(item.tenant) }
+        queues[item.tenant, default: BinaryHeap()].insert(item)
         count += 1
     }
 
@@ -22,14 +22,14 @@ struct FairQueue: Sendable {
     mutating func popFirst() -> ReadyItem? {
         guard !isEmpty else { return nil }
         let tenant = turns.removeFirst()
-        let item = lanes[tenant]?.popFirst()
-        if lanes[tenant]?.isEmpty == false { turns.append(tenant) } else { lanes[tenant] = nil }
+        let item = queues[tenant]?.popFirst()
+        if queues[tenant]?.isEmpty == false { turns.append(tenant) } else { queues[tenant] = nil }
         count -= 1
         return item
     }
 
     mutating func removeAll() -> [ReadyItem] {
         defer { self = Self() }
-        return turns.flatMap { lanes[$0]?.all ?? [] }
+        return turns.flatMap { queues[$0]?.all ?? [] }
     }
 }

@@ -2,16 +2,17 @@
 
 internal import Vocabulary
 
-/// Orders job slots by time, with no per-job memory of its own.
+/// Orders slots (jobs' indexes in the job table) by time, with no per-job memory of its own.
 ///
-/// Scheduled times from a job's plan are *filed*: the slots of one second form a list linked
-/// through the job records, and a heap has one entry per second. Many jobs share few seconds, so
-/// insertion and removal do not slow down with the number of jobs. A list drops the milliseconds,
-/// which the caller recomputes on opening it. Any other time is an exact *alarm* in a heap; only
-/// jobs that are being processed have one.
+/// A job's scheduled times are *filed*: the slots of one second form a list linked through the job
+/// records, and a heap has one entry per second. Many jobs share few seconds, so insertion and
+/// removal do not slow down with the number of jobs. A list drops the milliseconds, which the
+/// caller recomputes on opening it. Any other time is an exact *alarm* in a heap; only jobs that
+/// are being processed have one.
 ///
 /// Ties are ordered by slot, so that a replay gives the same order.
 struct FireQueue: Sendable {
+    /// A slot and its due time in Unix milliseconds.
     struct Fire: Comparable, Sendable {
         let at: Int64
         let slot: UInt32
@@ -53,12 +54,11 @@ struct FireQueue: Sendable {
     /// The due slots from opened lists, latest first.
     private var run: [Fire] = []
 
-    /// The number of slots in the queue.
     private(set) var count = 0
 
     // MARK: Putting in and taking out
 
-    /// Files `slot`, which must not be queued, at a scheduled time of its plan.
+    /// Files `slot`, which must not be queued, at a scheduled time of its job.
     mutating func file(_ slot: JobSlot, at time: Instant, _ jobs: inout JobTable) {
         var bucketRef = bucketRef(at: time)
         var record = jobs[record: slot]
@@ -139,7 +139,7 @@ struct FireQueue: Sendable {
         if next == Self.noSlot { vacate(bucket) }
     }
 
-    // MARK: Asking
+    // MARK: Queries
 
     /// The head of the queue: a slot, or a list that has to be opened first.
     enum First {

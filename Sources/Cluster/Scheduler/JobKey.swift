@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A uid as a 128-bit number, or a number assigned to an irregular uid.
+/// A uid as a 128-bit number, or a number assigned to an irregular uid (one of any other form).
 struct JobKey: Hashable, Comparable, Sendable {
     let high: UInt64
     let low: UInt64
@@ -31,12 +31,13 @@ struct JobKey: Hashable, Comparable, Sendable {
     }
 }
 
-/// A job's uid as bits or as a string, which seeds its `H` fields, jitter and shard.
+/// A job's uid as bits or as a string, which seeds its hashed cron fields (`H`), its jitter and its
+/// node ranking.
 enum JobSeed: Sendable {
     case bits(UIDBits)
     case text(String)
 
-    /// A hash to which the uid's text was added.
+    /// A hasher that has been fed the uid's text.
     var hash: StableHash {
         var hash = StableHash()
         switch self {

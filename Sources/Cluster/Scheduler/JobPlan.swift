@@ -3,10 +3,11 @@
 internal import LockLease
 internal import Vocabulary
 
-/// A job outline with its schedules compiled, from which due times are computed.
+/// A job's outline (its scheduling fields) with the schedules compiled, to compute due times.
 struct JobPlan: Sendable {
     typealias Index = Int
 
+    /// A period of the job's history with one schedule, which ends at `through`.
     struct Span: Sendable {
         let schedule: ScheduleLibrary.Index?
         let isPaused: Bool
@@ -46,8 +47,10 @@ struct JobPlan: Sendable {
     }
 
     let tenant: String
-    /// The time zone for the job's followers, set even if the job has no schedule.
+    /// The time zone inherited by jobs that run after this one, set even if the job has no
+    /// schedule.
     let timeZone: String
+    /// Identifies the nodes that may run the job, and their order.
     let audience: Ranking.Audience
     let misfires: Misfires
     let pause: Pause?
@@ -60,7 +63,9 @@ struct JobPlan: Sendable {
     var compileError: String?
     /// Whether all schedules could be parsed and the job can ever be due.
     var hasTimes = false
+    /// The end of the latest era, a past period whose schedule an edit has replaced.
     var lastEraEnd: Instant?
+    /// The time up to which the schedule is uncertain, because older eras were dropped.
     var uncertainThrough: Instant?
     var worker: WorkerRequirement?
     /// The calendar versions that scheduled times are computed from, which claims include.
@@ -84,12 +89,11 @@ struct PlanLibrary: Sendable {
     /// The number of plans that have timers.
     private(set) var timerCount = 0
 
-    /// The number of plans in use.
     var count: Int { plans.count - vacant.count }
 
     subscript(index: JobPlan.Index) -> JobPlan { plans[index] }
 
-    /// Reads `hasTimes` without copying the plan, since every added or resting job needs it.
+    /// Reads `hasTimes` without copying the plan, since it is read for very many jobs.
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
     func pause(of index: JobPlan.Index, at now: Instant) -> Pause? { plans[index].pause(at: now) }
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
@@ -152,7 +156,6 @@ struct PlanLibrary: Sendable {
         return index
     }
 
-    /// Adds `count` references to the plan.
     mutating func retain(_ index: JobPlan.Index, by count: Int = 1) {
         plans[index].users += count
     }

@@ -7,10 +7,12 @@ extension Reasons {
 }
 
 /// The warnings and failures of `rota doctor`, and their fixes where those are more than a command.
+///
+/// Each is shown next to the name of the checked member, which is the "it" in a message.
 package final class CheckReasons: Catalogue {
     package let noSelfCheck = Sentence<Int>(
         "check-no-self-check",
-        "it returned no self-check results (HTTP {status})"
+        "the member returned no self-check results (HTTP {status})"
     )
     package let policyOutdated = Sentence<String>(
         "check-policy-outdated",
@@ -20,7 +22,7 @@ package final class CheckReasons: Catalogue {
     package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
     package let spansNotSent = Sentence<String>(
         "check-spans-not-sent",
-        "its latest spans could not be exported: {why}"
+        "the node's latest trace spans could not be exported: {why}"
     )
     package let checkCollector = PlainSentence(
         "check-collector",
@@ -44,11 +46,11 @@ package final class CheckReasons: Catalogue {
     )
     package let entriesUnreadable = Sentence<Int>(
         "check-entries-unreadable",
-        "it cannot decode {count} of the entries in the store, and treats them as missing"
+        "the member cannot decode {count} of the entries in the store, and treats them as missing"
     )
     package let replaceEntries = PlainSentence(
         "check-replace-entries",
-        "finish any upgrade; then replace or delete the keys that it logs as ledger.unreadable"
+        "finish any upgrade; then replace or delete the store entries logged as ledger.unreadable"
     )
     package let logLimitReached = Sentence<Instant>(
         "check-log-limit-reached",
@@ -60,7 +62,7 @@ package final class CheckReasons: Catalogue {
     )
     package let noServeLine = Sentence<String>(
         "check-no-serve-line",
-        "{path}: it has no serve line, so all other tenants share the node's task user"
+        "{path}: the host rule has no serve line, so all other tenants share the node's task user"
     )
     package let unserved = Sentence<String, String>(
         "check-unserved",
@@ -95,11 +97,11 @@ package final class CheckReasons: Catalogue {
     package let stopped = PlainSentence("check-stopped", "it was stopped")
     package let listStale = PlainSentence(
         "check-list-stale",
-        "its job list is too far out of date to use"
+        "the member's job list is too far out of date to use"
     )
     package let listDiverged = PlainSentence(
         "check-list-foreign",
-        "its job list has diverged from the cluster's"
+        "the member's job list has diverged from the cluster's"
     )
     package let listBehind = Sentence<Int>(
         "check-list-behind",
@@ -117,11 +119,11 @@ package final class CheckReasons: Catalogue {
     )
     package let containersAsRoot = PlainSentence(
         "check-containers-as-root",
-        "its tasks run as root, which is not allowed for containers"
+        "the node's tasks run as root, which is not allowed for containers"
     )
     package let noPodman = PlainSentence(
         "check-no-podman",
-        "its host rule allows images, but programs for containers are missing"
+        "the host rule allows images, but programs for containers are missing"
     )
     package let noSubordinateIDs = Sentence<String>(
         "check-no-subordinate-ids",
@@ -129,7 +131,7 @@ package final class CheckReasons: Catalogue {
     )
     package let namespaceClosed = Sentence<String, String>(
         "check-namespace-closed",
-        "it cannot list the Pods of {site}: {why}"
+        "the node cannot list the Pods of {site}: {why}"
     )
     package let keyFileOutdated = Sentence<String>(
         "check-key-file-outdated",
@@ -138,7 +140,7 @@ package final class CheckReasons: Catalogue {
     package let saveKeys = PlainSentence(
         "check-save-keys",
         """
-        replace it with the file named keys in a master's data folder: see Rota on Kubernetes, Keys
+        replace the key file with "keys" from a master's data folder: see Rota on Kubernetes, Keys
         """
     )
     package let newerImage = PlainSentence(
@@ -164,7 +166,7 @@ package final class CheckReasons: Catalogue {
     )
     package let useUnits = PlainSentence(
         "check-use-units",
-        "run it with the systemd units of the rota-node package"
+        "run the node with the systemd units of the rota-node package"
     )
     package let noCgroups = PlainSentence(
         "check-no-cgroups",
@@ -176,7 +178,7 @@ package final class CheckReasons: Catalogue {
     )
     package let noTimeService = PlainSentence(
         "check-no-time-service",
-        "no time service synchronizes its clock"
+        "no time service synchronizes the host's clock"
     )
     package let zoneMissing = Sentence<String>(
         "check-zone-missing",

@@ -53,13 +53,14 @@ package struct CheckResult: Equatable, Sendable {
         Self(check: check, status: .fail, reason: detail.asReason, remedy: fix.asReason)
     }
 
+    /// Returns this result attributed to `member`, rather than to the member that checked.
     package func about(_ member: NodeName) -> Self {
         var result = self
         result.subject = member
         return result
     }
 
-    /// Converts a failure found by member `me` for the list of problems; otherwise `nil`.
+    /// This result as a problem that member `me` reports; `nil` unless the check failed.
     func failure(foundBy me: NodeName) -> FailedCheck? {
         guard status == .fail else { return nil }
         let advice = Reasons.checks.toFix((Self.isInImage ? forImage : self).remedy)
@@ -70,7 +71,7 @@ package struct CheckResult: Equatable, Sendable {
         )
     }
 
-    /// Whether this program runs in one of Rota's images.
+    /// Whether this program runs in one of Rota's container images.
     package static let isInImage = ProcessVariables.value(of: "ROTA_IMAGE") != nil
 
     /// The programs that an image lacks.

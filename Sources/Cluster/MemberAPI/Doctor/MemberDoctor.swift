@@ -72,7 +72,7 @@ package struct MemberDoctor: Sendable {
         _ = await (watching, reviewing)
     }
 
-    /// Periodically logs the keys of unreadable ledger entries.
+    /// Periodically logs undecodable keys of the ledger, the store's records beside the job list.
     ///
     /// Keys go only to the log, since they contain user names and ping secrets.
     private func reviewLedger() async {
@@ -133,6 +133,7 @@ package struct MemberDoctor: Sendable {
         return await own + unreadable + [CheckResult.store { store }] + more() + ports
     }
 
+    /// Checks that the next `peerCount` members by name respond over HTTP and gossip.
     private func ports(of peerCount: Int) async -> [CheckResult] {
         let present = gossip.members.filter(\.isPresent)
         let ring =

@@ -26,7 +26,9 @@ extension LeaseStore {
         }
     }
 
-    /// Returns `members`, adding in `state` nodes with a session that are missing or stopped there.
+    /// Returns `members` plus the nodes with a live session that gossip omits or lists as stopped.
+    ///
+    /// The added nodes get the given `state`.
     package func members(
         completing members: [Member],
         as state: MemberState

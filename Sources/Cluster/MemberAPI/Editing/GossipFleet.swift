@@ -13,10 +13,12 @@ struct GossipFleet: Fleet {
     let keys: GossipKeys
     let replica: Replica
 
+    /// Encrypts and decrypts stored secrets with the cluster's keys.
     var vault: Vault { keys.ring.vault }
 
     var nodes: [NodeName] { gossip.members.filter { $0.role == .node }.map(\.name) }
 
+    /// The members whose release is too old for `feature`.
     func lacking(_ feature: ClusterFeature) -> [NodeName] {
         gossip.members.lacking(feature).map(\.name).sorted()
     }

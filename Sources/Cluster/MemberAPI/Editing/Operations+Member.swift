@@ -1,4 +1,4 @@
-// Sets up `Operations` on any member, and converts a principal to their caller.
+// Sets up `Operations`, the services behind user requests, and identifies their callers.
 
 package import CronEval
 internal import LockLease
@@ -8,7 +8,7 @@ package import Operations
 package import Vocabulary
 
 extension Operations {
-    /// The operations of a master, or of a node that serves workers and compatible endpoints.
+    /// The operations of a master, or of a node that serves workers and other schedulers' APIs.
     package init(_ services: MemberServices, zones: ZoneCatalog, clock: EditClock) {
         self.init(
             store: services.store,

@@ -38,6 +38,7 @@ package enum FeedFormat: Sendable {
         return bytes
     }
 
+    /// Appends the framing that precedes an event's JSON; `close` appends what follows it.
     func open(at position: FeedPosition?, _ bytes: inout [UInt8]) {
         guard self == .serverSentEvents else { return }
         if let position { bytes += Array("id: \(position)\n".utf8) }
@@ -50,7 +51,7 @@ package enum FeedFormat: Sendable {
     }
 }
 
-/// How often an idle feed sends keep-alives and bookmarks.
+/// How often an idle feed sends keep-alives and bookmarks, which are events with only a revision.
 package struct FeedIntervals: Equatable, Sendable {
     /// The interval between keep-alives, which stop proxies from dropping the connection.
     package var keepAlive = Duration.seconds(5)
@@ -83,7 +84,7 @@ package final class FeedBody: HTTPBodyStream {
         var hasEnded = false
     }
 
-    /// Shared by the whole process, because it divides the process's CPU time.
+    /// Lets each tenant encode one feed at a time; shared by the whole process.
     private static let turns = TenantSerialQueue()
 
     private let cursor: FeedCursor
@@ -136,7 +137,6 @@ package final class FeedBody: HTTPBodyStream {
         )
     }
 
-    /// The response that carries this body.
     package var response: HTTPResponse { Self.response(form, self) }
 
     /// The response that carries a feed of either form.
@@ -166,7 +166,7 @@ package final class FeedBody: HTTPBodyStream {
                 bytes(of: isListing ? try await cursor.next(timeout: intervals.keepAlive) : changes)
             }
         } catch {
-            return ending(error)
+            return endWithReset(error)
         }
     }
 
@@ -231,7 +231,7 @@ package final class FeedBody: HTTPBodyStream {
         }
     }
 
-    private func ending(_ error: FeedError) -> [UInt8]? {
+    private func endWithReset(_ error: FeedError) -> [UInt8]? {
         state.withLock { $0.hasEnded = true }
         guard let (reason, head) = error.resetEvent else { return nil }
         return form.event(EventView(reset: reason, error.description, head: head), at: nil)

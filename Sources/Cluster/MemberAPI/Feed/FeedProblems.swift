@@ -6,7 +6,7 @@ extension Problems {
     package static let feeds = FeedProblems()
 }
 
-/// The refusals of watches and events.
+/// The errors returned to clients that watch job changes or run events.
 package final class FeedProblems: Catalogue {
     package let sinceInvalid = ProblemType<String>(
         "since-invalid",
@@ -22,7 +22,7 @@ package final class FeedProblems: Catalogue {
         "feed-expired",
         .revisionExpired,
         "{why}",
-        hint: "GET the list, then watch from its rev"
+        hint: "GET the list, then watch with since set to the rev in that response"
     )
     package let noSuchTopic = ProblemType<String, String?, [String]>(
         "no-such-topic",
@@ -46,6 +46,6 @@ package final class FeedProblems: Catalogue {
         "revision-before-tenant",
         .revisionExpired,
         "{revision} is from before tenant {tenant} was created.",
-        hint: "GET the list, then watch from its rev"
+        hint: "GET the list, then watch with since set to the rev in that response"
     )
 }

@@ -14,7 +14,7 @@ package enum FeedResponse {
     /// A response that follows the job list from `since`, or starts with a full listing.
     ///
     /// If `kinds` is `nil`, it covers all watchable kinds in every tenant that the caller may see,
-    /// unless the request names one. Otherwise it covers the same tenant as without `watch`.
+    /// unless the request names one. Otherwise it covers the tenants that a plain listing would.
     package static func make(
         for call: Call,
         feed: ChangeFeed,

@@ -34,7 +34,7 @@ struct FeedTopics: Equatable, Sendable {
         }
     }
 
-    /// Whether the store's events are needed.
+    /// Whether run events (starts, ends or skips) must be read from the store.
     var hasEvents: Bool { hasRuns || hasSkips }
 
     func matches(_ event: RunEvent) -> Bool {

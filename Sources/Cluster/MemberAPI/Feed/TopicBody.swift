@@ -97,7 +97,7 @@ final class TopicBody: HTTPBodyStream {
         return nil
     }
 
-    // MARK: Writing
+    // MARK: Encoding updates
 
     private func bytes(of update: Update) -> [UInt8] {
         switch update {

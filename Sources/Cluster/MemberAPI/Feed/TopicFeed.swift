@@ -46,7 +46,7 @@ package struct TopicFeed: Sendable {
             return try await FeedResponse.make(for: call, feed: feed, kinds: nil)
         }
         let topics = try FeedTopics(names)
-        if topics.hasEvents { try checkReleases() }
+        if topics.hasEvents { try requireRunEventSupport() }
         let since = try FeedResponse.position(call)
         let start = try await start(since, topics)
         let tenants = FeedResponse.tenants(of: call, kinds: nil)
@@ -68,7 +68,7 @@ package struct TopicFeed: Sendable {
         return FeedBody.response(form, body)
     }
 
-    private func checkReleases() throws(Problem) {
+    private func requireRunEventSupport() throws(Problem) {
         let old = members().lacking(.runEvents).sorted { $0.name < $1.name }
         guard let first = old.first else { return }
         let names = old.map(\.name)

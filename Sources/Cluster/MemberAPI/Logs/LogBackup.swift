@@ -72,6 +72,7 @@ package struct LogBackup: Sendable {
         }
     }
 
+    /// The progress and results that the run's task printed.
     private func facts() async throws(LogError) -> RunFacts {
         do throws(LogError) {
             return try await remote.facts(of: run.id, timeout: Self.timeout)

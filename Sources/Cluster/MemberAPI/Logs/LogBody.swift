@@ -68,7 +68,7 @@ package actor LogBody: HTTPBodyStream {
     private let streams: LogStreams
     private let follows: Bool
     private var offset: Int64
-    private var rest: Int
+    private var bytesLeft: Int
     private var hasBegun = false
     private var hasEnded = false
     private var last: LogPage?
@@ -95,26 +95,26 @@ package actor LogBody: HTTPBodyStream {
         self.streams = streams
         self.offset = offset
         self.follows = follows
-        rest = limit
+        bytesLeft = limit
     }
 
     package func next() async throws -> [UInt8]? {
         if offset < 0 { try await findStart() }
         while !hasEnded, !isCancelled.withLock({ $0 }) {
-            guard rest > 0 else { return end() }
+            guard bytesLeft > 0 else { return end() }
             let page = try await page()
             let start = offset
             let bytes = format == .segments ? copy(page) : encode(page, from: start)
             last = page
             if !bytes.isEmpty { return bytes }
-            if rest == 0 { return end() }
+            if bytesLeft == 0 { return end() }
             // Every line of a page may have been filtered out.
             if offset > start, offset < page.end { continue }
             // No progress: stop, or the unreadable part would be requested forever.
             if offset < page.end { return end() }
             if page.isComplete || !follows { return end() }
             await reader.wait(for: run, beyond: offset, timeout: Self.timeout)
-            if format == .events, await isQuiet() { return Array(": waiting\n\n".utf8) }
+            if format == .events, await hasNoNewOutput() { return Array(": waiting\n\n".utf8) }
         }
         return nil
     }
@@ -130,14 +130,18 @@ package actor LogBody: HTTPBodyStream {
 
     private func page() async throws(LogError) -> LogPage {
         if format == .segments {
-            return try await reader.read(run, from: offset, limit: min(rest, LogPage.copyingBytes))
+            return try await reader.read(
+                run,
+                from: offset,
+                limit: min(bytesLeft, LogPage.copyingBytes)
+            )
         }
         // When filtering by stream, the other lines do not count toward the limit.
-        let limit = streams == .both ? min(rest, LogPage.readingBytes) : LogPage.readingBytes
+        let limit = streams == .both ? min(bytesLeft, LogPage.readingBytes) : LogPage.readingBytes
         return try await reader.read(run, from: offset, limit: limit)
     }
 
-    private func isQuiet() async -> Bool {
+    private func hasNoNewOutput() async -> Bool {
         guard let page = await ifSuccessful({ try await reader.read(run, from: offset, limit: 1) })
         else { return false }
         return page.end == offset && !page.isComplete
@@ -148,7 +152,7 @@ package actor LogBody: HTTPBodyStream {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(page.segments.reduce(0) { $0 + $1.text.count + 100 })
         for segment in page.segments {
-            rest = max(0, rest - segment.text.count)
+            bytesLeft = max(0, bytesLeft - segment.text.count)
             guard streams.includes(segment.stream) else { continue }
             if segment.stream == .note {
                 for (offset, line) in segment.lines {
@@ -174,8 +178,8 @@ package actor LogBody: HTTPBodyStream {
         var reached = start
         for (offset, line) in page.lines {
             let isWanted = streams.includes(line.stream)
-            if isWanted, hasBegun, line.size > rest {
-                rest = 0
+            if isWanted, hasBegun, line.size > bytesLeft {
+                bytesLeft = 0
                 self.offset = reached
                 return bytes
             }
@@ -183,7 +187,7 @@ package actor LogBody: HTTPBodyStream {
             reached = offset + Int64(line.size)
             guard isWanted else { continue }
             hasBegun = true
-            rest = max(0, rest - line.size)
+            bytesLeft = max(0, bytesLeft - line.size)
             switch format {
             case .plain:
                 bytes += line.text

@@ -3,8 +3,9 @@
 internal import LogSink
 internal import Vocabulary
 
-/// Interprets a closed log: a runner closes it when the work has ended, or after a note that
-/// explains why it may not have.
+/// Checks whether the log of a lost run (one whose node never reported) proves that its task ended.
+///
+/// A runner closes a log only once the task has ended, or after noting why it may still be running.
 enum LogClosing {
     /// The number of bytes at the end of the log to search for the note.
     private static let tailBytes = 4_096

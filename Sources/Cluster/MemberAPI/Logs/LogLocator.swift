@@ -98,7 +98,7 @@ struct LogLocator {
 
     /// Searches the other nodes for a copy of the log, likeliest first.
     ///
-    /// A neighbour that became unavailable has only the beginning, so the longest copy wins.
+    /// A node that failed while copying has only the beginning, so the longest copy wins.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = proxy.members().aliveNodes
         var further = Self.extraCandidates

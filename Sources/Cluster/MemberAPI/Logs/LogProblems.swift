@@ -6,7 +6,7 @@ extension Problems {
     package static let logs = LogProblems()
 }
 
-/// The refusals of logs.
+/// The errors returned when a run's log cannot be read, searched or restored.
 package final class LogProblems: Catalogue {
     package let logNodeDown = ProblemType<RunID, NodeName>(
         "log-node-down",

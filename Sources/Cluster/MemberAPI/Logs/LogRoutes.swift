@@ -5,7 +5,7 @@ internal import HTTPService
 internal import LogSink
 internal import Vocabulary
 
-/// The routes of logs; they are read from the nodes that hold them.
+/// The HTTP routes that serve run logs, by reading them from the nodes that hold them.
 package struct LogRoutes: Sendable {
     private let proxy: LogProxy
 

@@ -12,6 +12,7 @@ package struct LogSearchOptions: Equatable, Sendable {
     package static let textLimit = 4_096
 
     package let text: String
+    /// Whether the search is case-sensitive.
     package let letters: LogNeedle.CaseMode
     /// The maximum number of lines returned; all matches are still counted.
     package let limit: Int

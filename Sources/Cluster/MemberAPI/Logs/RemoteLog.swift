@@ -21,10 +21,9 @@ struct RemoteLog: LogReader {
         case copy(of: NodeName)
     }
 
-    /// The node to read from.
     let node: NodeName
     let location: Location
-    /// The tenant whose connection share the node charges for a wait.
+    /// The tenant against whose connection limit the node counts a long poll.
     private let tenant: String?
     private let address: String
     private let client: MemberClient
@@ -113,6 +112,7 @@ struct RemoteLog: LogReader {
         )
     }
 
+    /// The progress and results that the run's task printed.
     func facts(of run: RunID) async throws(LogError) -> RunFacts {
         try await facts(of: run, timeout: .seconds(1))
     }

@@ -106,8 +106,8 @@ package final class OpenResponse: Sendable {
 
     /// Whether the response is long-lived, so that ``AccessWatch`` must recheck it.
     ///
-    /// A quick request may revoke its own token and still get its response. Members wait for each
-    /// other for seconds at most, even while the cluster's key changes.
+    /// A quick request may revoke its own token and still get its response. Unstreamed calls
+    /// between members are exempt: they last only seconds, and must survive a key rotation.
     var isLongLived: Bool {
         state.withLock { state in
             state.stream != nil

@@ -3,7 +3,7 @@
 internal import HTTPService
 package import Vocabulary
 
-/// A holder of connections, and the group whose share it draws on.
+/// The client that a connection counts against, and its group; each has a connection limit (share).
 package enum ShareParty: Sendable {
     /// A token or user acting in a tenant.
     case caller(Principal, tenant: String)

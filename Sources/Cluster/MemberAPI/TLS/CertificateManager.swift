@@ -159,7 +159,6 @@ package final class CertificateManager: CertificateSource {
 }
 
 extension Certificate {
-    /// The certificate's lifetime, from issuance to expiry.
     var lifetime: Duration { notBefore.duration(to: notAfter) - CertificateAuthority.backdating }
 }
 

@@ -6,7 +6,7 @@ extension Reasons {
     package static let timers = TimerReasons()
 }
 
-/// The verdicts of timers.
+/// The sentences that explain the state of a timer, a one-off start of a job at a given time.
 package final class TimerReasons: Catalogue {
     package let timerWaits = Sentence<Instant, Reason?>(
         "timer-waits",
@@ -34,22 +34,22 @@ package final class TimerReasons: Catalogue {
     )
     package let timerCancelledEarly = Sentence<Instant>(
         "timer-cancelled-early",
-        "it was cancelled at {at}, before it was set; setting it starts nothing"
+        "it was cancelled at {at}, before it was set; setting the timer now starts nothing"
     )
     package let timerStopped = PlainSentence(
         "timer-stopped",
-        "it was cancelled after its start, so no further attempt follows"
+        "the timer was cancelled after its start, so no further attempt follows"
     )
     package let timerExpired = PlainSentence(
         "timer-expired",
-        "nothing started it within the job's timers.deadline"
+        "no node started the timer within the job's timers.deadline"
     )
     package let timerInDoubt = PlainSentence(
         "timer-in-doubt",
-        "it was due during the period lost in a restore, so it may have run"
+        "the timer was due in the period lost by restoring a backup, so it may have run"
     )
     package let timerFollowed = Sentence<Instant>(
         "timer-followed",
-        "a replacement follows, due at {due}"
+        "a replacement timer follows, due at {due}"
     )
 }

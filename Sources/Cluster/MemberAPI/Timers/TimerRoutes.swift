@@ -11,6 +11,8 @@ internal import Sealing
 package import Vocabulary
 
 /// The routes under `/v1/jobs/{name}/timers`, and `/hooks`.
+///
+/// A timer is a one-off start of a job, with its own key, time and payload. A webhook sets one.
 package struct TimerRoutes: Sendable {
     private let operations: Operations
     private let member: NodeName
@@ -46,7 +48,7 @@ package struct TimerRoutes: Sendable {
             Route(Endpoints.changeTimers, access, batch),
             Route(Endpoints.timer, .roleOrApp(.reader), show),
             Route(Endpoints.timers, .roleOrApp(.reader), list),
-            Route(Endpoints.hook, .open, replying: deliver),
+            Route(Endpoints.hook, .open, replying: receiveWebhook),
         ]
     }
 
@@ -179,7 +181,7 @@ package struct TimerRoutes: Sendable {
         return Listing(page, more: more)
     }
 
-    private func deliver(
+    private func receiveWebhook(
         _ request: APIRequest<HookPath, Nothing, Nothing>
     ) async throws(Problem) -> Reply<HookView> {
         let sent = request.call.request

@@ -1,4 +1,4 @@
-// A timer as the API shows it.
+// Converts a stored timer, a one-off start of a job, to its API form.
 
 internal import API
 internal import Documents
@@ -28,6 +28,7 @@ extension TimerView {
 }
 
 extension TimerRecord {
+    /// The sentences that explain the timer's last attempt and its current state.
     fileprivate func reasons(at now: Instant, wait: Reason?) -> [Reason] {
         let messages = Reasons.timers
         var past: [Reason] = []
@@ -78,7 +79,7 @@ extension TimerChangeView {
         state = OpenEnum(timer.state)
         due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
         run = timer.hasStarted ? timer.run?.run : nil
-        // A repeated cancel refers to a round that has since been replaced.
+        // The cancel is a repeat and the timer has been set again since, so name the earlier run.
         if answer.result == .started, !timer.hasStarted { run = timer.attempts.last?.run }
     }
 }

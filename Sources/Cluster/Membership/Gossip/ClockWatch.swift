@@ -6,10 +6,11 @@ internal import Vocabulary
 ///
 /// Beyond ``limit`` the skew is reported, once until it recovers. Beyond ``bound`` the node stops
 /// competing for runs until its clock is well within range. If no majority of clocks agrees, every
-/// node flags its own; a flag that all nodes have excludes none.
+/// node flags its own clock, and the scheduler then ignores the flags.
 package struct ClockWatch: Sendable {
     /// A change in clock status to report.
     package enum Update: Equatable, Sendable {
+        /// The clock is off by this much, but the node still competes for runs.
         case off(Duration)
         /// The node stops competing for runs.
         case out(Duration)

@@ -102,6 +102,7 @@ extension GossipDriver {
         }
     }
 
+    /// Sends `request` over a stream, and passes the reply to the state machine under `number`.
     private func exchange(
         _ number: UInt64,
         _ request: StreamRequest,
@@ -171,6 +172,7 @@ extension GossipDriver {
         }
     }
 
+    /// Installs the job list of the member at `address`, which must be ahead of revision `above`.
     func fetchList(
         from address: SocketAddress,
         above: Revision

@@ -1,4 +1,4 @@
-// Background maintenance of the replica: retention, scrubbing and audits.
+// Maintains the local job list: retention, disk checks (scrubs) and peer comparisons (audits).
 
 internal import Gossip
 internal import JobList
@@ -24,7 +24,7 @@ struct UpkeepSchedule {
 }
 
 extension GossipDriver {
-    /// The number of buckets per audit request; all differ only between unrelated replicas.
+    /// The most buckets (groups of rows with one checksum) compared in one audit request.
     private static let bucketsPerRequest = 64
     private static let requestsPerAudit = 64
 
@@ -36,7 +36,7 @@ extension GossipDriver {
         }
     }
 
-    /// Fetches from the store what no member could give.
+    /// Fetches from the store the changes that no member could supply.
     func catchUp() async {
         guard let store else { return }
         let report = await store.catchUp()
@@ -142,10 +142,10 @@ extension GossipDriver {
     }
 
     private enum AuditError: Error {
-        case moved
+        case positionChanged
         case stream(GossipStreamError)
         case list(ReplicaError)
-        case nonsense
+        case invalidResponse
     }
 
     private func sendAudit(
@@ -162,7 +162,7 @@ extension GossipDriver {
         } catch {
             throw .stream(error)
         }
-        throw .nonsense
+        throw .invalidResponse
     }
 
     /// The buckets whose checksums differ; none if the other replica is at another position.
@@ -173,9 +173,9 @@ extension GossipDriver {
         switch try await sendAudit(.root(mine.sums.root, at: mine.position), address) {
         case .same, .otherPosition: return []
         case .checksums(let bytes):
-            guard let theirs = BucketSums(bytes: bytes) else { throw .nonsense }
+            guard let theirs = BucketSums(bytes: bytes) else { throw .invalidResponse }
             return mine.sums.differences(from: theirs)
-        case .rowDigests: throw .nonsense
+        case .rowDigests: throw .invalidResponse
         }
     }
 
@@ -190,8 +190,8 @@ extension GossipDriver {
             throw .list(error)
         }
         let response = try await sendAudit(.rowDigests(buckets), address)
-        guard case .rowDigests(let theirs, let at) = response else { throw .nonsense }
-        guard mine.position == position, at == position else { throw .moved }
+        guard case .rowDigests(let theirs, let at) = response else { throw .invalidResponse }
+        guard mine.position == position, at == position else { throw .positionChanged }
         return RowDigest.differences(mine.marks, theirs)
     }
 

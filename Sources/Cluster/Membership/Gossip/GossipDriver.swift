@@ -17,7 +17,7 @@ package actor GossipDriver {
         case exchange(UInt64, StreamRequest, with: PeerAddress)
         case install(UInt64, from: PeerAddress, above: Revision)
         case serve(Socket)
-        /// Ask the store for what no member could give.
+        /// Ask the store for the changes that no member could supply.
         case catchUp
         /// Run replica maintenance.
         case upkeep
@@ -132,7 +132,8 @@ package actor GossipDriver {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Binds the sockets and takes the next boot epoch; nothing is sent before ``start()``.
+    /// Binds the sockets and advances the boot epoch (restart number); nothing is sent before
+    /// ``start()``.
     ///
     /// - Parameters:
     ///   - settings: Validated here, as a whole.
@@ -245,7 +246,7 @@ package actor GossipDriver {
         post(.published(batch))
     }
 
-    /// Reports that the replica advanced outside gossip, for example through the store tailer.
+    /// Reports that the replica advanced outside gossip, for example by reading the store.
     package func listAdvanced(to position: Position) {
         handle(.advanced(position))
     }
@@ -542,7 +543,7 @@ package actor GossipDriver {
         }
     }
 
-    /// Compares rosters with a peer that asked.
+    /// Compares our member list with the one in a peer's request, and returns the reply.
     func compare(_ request: StreamRequest, from address: SocketAddress?) -> StreamReply {
         requestCount += 1
         switch request {

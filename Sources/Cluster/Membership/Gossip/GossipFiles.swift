@@ -7,7 +7,7 @@ internal import Vocabulary
 enum GossipFiles {
     static let memberLimit = 1_000
 
-    /// A boot epoch above all earlier ones, stored before it is used.
+    /// Saves and returns a new boot epoch, a number that grows with each start of this member.
     static func nextBootEpoch(_ path: String) throws(SystemError) -> UInt64 {
         // If the file is unreadable, fall back to the clock.
         let stored = ifSuccessful { try FileStore.read(path, limit: 64) }.flatMap(number) ?? 0

@@ -19,7 +19,7 @@ package struct GossipSettings: Sendable {
     package var seeds: [String] = []
     /// The cluster's shared key; required unless gossip is bound to loopback.
     package var key: SecretKey?
-    /// Instead of `key` and `clusterID`: a ring that may change while gossip runs.
+    /// Instead of `key` and `clusterID`: a set of keys that may change while gossip runs.
     package var keys: GossipKeys?
     /// Peers of different clusters cannot read each other, whatever their keys.
     package var clusterID: String
@@ -33,7 +33,7 @@ package struct GossipSettings: Sendable {
     /// The file with the last known members' addresses, used as seeds at the next start.
     package var membersFile: String
     package var tuning = GossipTuning()
-    /// The intervals at which the replica is scrubbed and audited.
+    /// The intervals at which the local job list is checked for damage and compared with peers.
     package var upkeep = UpkeepTuning()
 
     package init(
@@ -173,7 +173,7 @@ extension GossipSettings {
     private static let tagLimit = 32
     private static let tagByteLimit = 480
 
-    /// Whether a member can start with `tags`.
+    /// Whether `tags` are within gossip's limits on count and size.
     package static func canCarry(_ tags: [String: String]) -> Bool {
         tags.count <= tagLimit && size(of: tags) <= tagByteLimit
     }

@@ -6,7 +6,8 @@ internal import Vocabulary
 
 /// Rules for which member addresses to accept, and how many bytes to send to non-members.
 enum PacketFilter {
-    /// Returns `frames` without statements that give a member a loopback or link-local address.
+    /// Returns `frames` without the membership updates that give a member a loopback or link-local
+    /// address.
     ///
     /// Such an address is accepted only from a sender that is equally local.
     static func sanitized(

@@ -59,9 +59,9 @@ extension StreamHandshake {
 
 /// The keys of one stream's two directions.
 ///
-/// They derive from both handshakes, the ephemeral shared secret and the ring's key. So reading or
-/// writing requires the ring's key, handshakes cannot be altered, streams cannot be replayed, and a
-/// ring key that leaks later decrypts no recorded stream.
+/// They derive from both handshakes, the ephemeral shared secret and a cluster key. So reading or
+/// writing requires that key, handshakes cannot be altered, streams cannot be replayed, and a
+/// cluster key that leaks later decrypts no recorded stream.
 struct StreamKeys {
     let fromClient: SecretKey
     let fromServer: SecretKey

@@ -68,7 +68,6 @@ final class Readiness: Sendable {
 /// of ``FrameSealer``. The client's first frame is empty and proves that it has the key, so an
 /// outsider can never make the server hold more than a few hundred bytes.
 struct StreamPipe {
-    /// The maximum size of an encrypted frame.
     static let frameLimit = 1 << 20
     private static let chunk = frameLimit - FrameSealer.overhead
 

@@ -102,7 +102,6 @@ extension StreamService {
         }
     }
 
-    /// Restarts the connection's timeout.
     private func resetTimeout(of pipe: inout StreamPipe, _ ticket: UInt64) {
         let readiness = makeReadiness(Self.chunkTimeout)
         open[ticket] = readiness

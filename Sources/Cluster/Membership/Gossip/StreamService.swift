@@ -28,6 +28,7 @@ actor StreamService {
     let keys: GossipKeys
     private let list: any ReplicatedList
     private let name: NodeName
+    /// The deadline of each open stream, by ticket.
     var open: [UInt64: Readiness] = [:]
     private var openCount: UInt64 = 0
     private var snapshotsServed = 0
@@ -68,7 +69,7 @@ actor StreamService {
 
     /// Serves requests until the peer closes the connection.
     ///
-    /// `compare` handles roster requests; `me` returns this peer's identity as a sender.
+    /// `compare` handles member list requests; `me` returns this peer's identity as a sender.
     func serve(
         _ socket: Socket,
         comparing compare: @Sendable (StreamRequest) async -> StreamReply,
@@ -178,7 +179,7 @@ actor StreamService {
         }
         snapshotsServed += 1
         defer { snapshotsServed -= 1 }
-        if let base, let horizon = await missing(base) {
+        if let base, let horizon = await historyStart(base) {
             return try await pipe.send(reply: .compacted(oldest: horizon))
         }
         var next = await Self.chunk(of: list, after: key)
@@ -213,7 +214,7 @@ actor StreamService {
     }
 
     /// The revision from which this replica has changes, or `nil` if it has all after `base`.
-    private func missing(_ base: Position) async -> Revision? {
+    private func historyStart(_ base: Position) async -> Revision? {
         let have = await list.position()
         if have == base { return nil }
         do throws(ReplicaError) {
@@ -225,7 +226,6 @@ actor StreamService {
         }
     }
 
-    /// Creates a `Readiness` that times out after `limit`.
     func makeReadiness(_ limit: Duration) -> Readiness {
         Readiness(on: loop, until: SystemClock.monotonic + limit)
     }
@@ -233,11 +233,11 @@ actor StreamService {
     /// Writes a small file on this thread, since syncing it may be slow.
     func write(_ save: @Sendable () throws -> Void) throws { try save() }
 
-    /// Ends every open stream.
     func closeAll() {
         for readiness in open.values { readiness.expire() }
     }
 
+    /// Registers a stream in `open` with a deadline; the caller removes its ticket afterwards.
     func begin(_ timeout: Duration) -> (ticket: UInt64, readiness: Readiness) {
         openCount += 1
         let readiness = self.makeReadiness(timeout)

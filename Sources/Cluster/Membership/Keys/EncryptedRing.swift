@@ -6,8 +6,8 @@ package import Vocabulary
 
 /// The body of the `keyring` object.
 ///
-/// The ring is encrypted with a one-time key, and that key is encrypted for each member's identity.
-/// The keys' non-secret metadata is stored alongside in plaintext.
+/// The ring is encrypted with a one-time key, and that key is encrypted for each member's public
+/// key. The keys' non-secret metadata is stored alongside in plaintext.
 package struct EncryptedRing: Equatable, Sendable {
     /// The non-secret metadata of a key.
     package struct Label: Equatable, Sendable {
@@ -25,6 +25,7 @@ package struct EncryptedRing: Equatable, Sendable {
     package static let key = ObjectKey(tenant: "system", kind: .keyring, name: "gossip")
 
     package let version: Int64
+    /// The id of the active key, which encrypts.
     package let used: KeyID
     /// The cluster's fingerprint.
     package let cluster: String
@@ -46,8 +47,8 @@ package struct EncryptedRing: Equatable, Sendable {
             )
         }
         let oneTimeKey = SecretKey.random()
-        let binding = Self.binding(version, cluster)
-        encrypted = Sealer.box(Array(ring.text.utf8), additional: binding, key: oneTimeKey)
+        let additionalData = Self.additionalData(version, cluster)
+        encrypted = Sealer.box(Array(ring.text.utf8), additional: additionalData, key: oneTimeKey)
         wrappedKeys = recipients.compactMapValues { identity in
             identity.seal(Array(oneTimeKey.base64.utf8)).map {
                 WrappedKey(identity: identity, box: $0)
@@ -68,12 +69,12 @@ package struct EncryptedRing: Equatable, Sendable {
         guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicKey else {
             return nil
         }
-        let binding = Self.binding(version, cluster)
+        let additionalData = Self.additionalData(version, cluster)
         guard let text = identity.open(wrapped.box),
             let oneTimeKey = ifValid({
                 try SecretKey(base64: String(decoding: text, as: UTF8.self))
             }),
-            let plain = Sealer.unbox(encrypted, additional: binding, key: oneTimeKey)
+            let plain = Sealer.unbox(encrypted, additional: additionalData, key: oneTimeKey)
         else { throw .unreadable("the key ring in the store is damaged") }
         let ring = try KeyRing(text: String(decoding: plain, as: UTF8.self))
         guard ring.version == version, ring.clusterFingerprint == cluster else {
@@ -82,7 +83,7 @@ package struct EncryptedRing: Equatable, Sendable {
         return ring
     }
 
-    private static func binding(_ version: Int64, _ cluster: String) -> [UInt8] {
+    private static func additionalData(_ version: Int64, _ cluster: String) -> [UInt8] {
         Array("rota ring \(version) \(cluster)".utf8)
     }
 

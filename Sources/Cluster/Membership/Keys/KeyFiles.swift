@@ -30,7 +30,7 @@ package enum KeyFiles {
         try FileStore.replace(ringPath(in: folder), with: Array(ring.text.utf8), mode: 0o600)
     }
 
-    /// This member's identity; made at the first start.
+    /// Loads this member's key pair, creating it at the first start.
     package static func identity(in folder: String) throws(SystemError) -> Identity {
         let path = "\(folder)/identity"
         if let bytes = try FileStore.readIfPresent(path),

@@ -9,7 +9,7 @@ internal import Platform
 package enum KeyChangeError: Error, Equatable, Sendable {
     case ring(KeyRingError)
     case store(StoreError)
-    /// This master was not given the ring that the store has.
+    /// This master cannot decrypt the store's key ring.
     case lacking
     /// Concurrent changes to the ring made every attempt conflict.
     case contended
@@ -127,6 +127,7 @@ extension KeyManager {
         throw .lacking
     }
 
+    /// The edits that store `ring` for the remaining members, and unregister the others.
     private func edits(
         _ ring: KeyRing,
         over record: ObjectRecord?,

@@ -8,7 +8,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Registers this member in the store, and installs every newer ring encrypted for it.
+/// Registers this member in the store, and installs every newer key ring encrypted for it.
 ///
 /// Keys travel only through the store, so a member that was offline still gets them. Gossip merely
 /// signals a change, because a holder of an old key can still gossip.
@@ -34,7 +34,7 @@ package final class KeyManager: Sendable {
     let log: DaemonLog
     private let warningLimiter = Mutex(WarningLimiter())
     private let isSynced = Mutex(false)
-    private let isBarred = Mutex(false)
+    private let removalFlag = Mutex(false)
 
     init(
         local: LocalMember,
@@ -55,7 +55,7 @@ package final class KeyManager: Sendable {
     }
 
     /// Whether this member has found out that it was removed from the cluster; it must stop then.
-    package var isRemoved: Bool { isBarred.withLock(\.self) }
+    package var isRemoved: Bool { removalFlag.withLock(\.self) }
 
     private var me: Member? { gossip.members.first { $0.name == local.name } }
     private var isMaster: Bool { me?.role == .master }
@@ -198,7 +198,7 @@ package final class KeyManager: Sendable {
         if let record, !record.isDeleted, record.body == document.body { return }
         guard MemberRemoval(record)?.bars(keys.ring) != true else {
             log.error("member.removed", ["why": "\(MemberRemoval.removedError(of: local.name))"])
-            return isBarred.withLock { $0 = true }
+            return removalFlag.withLock { $0 = true }
         }
         // Expect this version, so that a concurrent removal is not overwritten.
         try await commit([Self.edit(key, document.body, expecting: Self.unchanged(record))])

@@ -7,12 +7,12 @@ package import Sealing
 internal import Vocabulary
 
 extension KeyRing {
+    /// Encrypts stored secrets with the active key, and decrypts them with any key.
     package var vault: Vault { Vault(activeKey, others: entries.map(\.key)) }
 }
 
 extension KeyManager {
-    /// The most objects and bytes re-encrypted per commit; commits are bounded, unlike the job
-    /// list.
+    /// The most objects and bytes re-encrypted per commit.
     private static let objectsPerCommit = 100
     private static let bytesPerCommit = 256 << 10
 

@@ -22,7 +22,6 @@ package struct KeyID: Hashable, Comparable, Sendable, CustomStringConvertible {
 ///
 /// A ring is replaced as a whole, and the one with the greater version wins.
 package struct KeyRing: Equatable, Sendable {
-    /// The maximum number of keys in a ring.
     package static let limit = 8
 
     package struct Entry: Equatable, Sendable {

@@ -14,7 +14,6 @@ package struct MemberDocument: Equatable, Sendable {
     /// The fingerprint of the cluster it belongs to.
     package var cluster: String
 
-    /// The key of the `member` object for `name`.
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .member, name: name.text)
     }

@@ -7,7 +7,8 @@ package import Vocabulary
 
 /// Replaces a ``MemberDocument``, so that no more keys are encrypted for that member.
 ///
-/// Its host cannot rejoin until it gets a newer ring, by an invitation or manually.
+/// Its host cannot rejoin until it gets a newer key ring (the cluster's keys), by an invitation or
+/// manually.
 package struct MemberRemoval: Equatable, Sendable {
     /// The version of the last ring that the member can have received.
     let ringVersion: Int64

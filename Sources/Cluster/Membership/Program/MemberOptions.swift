@@ -63,7 +63,7 @@ package struct MemberOptions: Sendable {
 
     package static let configOption = Option.filePath(
         "config",
-        "A settings file, NAME = VALUE; defaults to this host's unless a store is given"
+        "A settings file, NAME = VALUE; without a store option, the host's file is the default"
     )
 
     package let settings: MemberSettings
@@ -247,12 +247,10 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
 }
 
 extension Option {
-    /// An option whose value is the path of a file.
     package static func filePath(_ name: String, _ help: String) -> Self {
         .text(name, "FILE", help, from: .files)
     }
 
-    /// An option whose value is the path of a folder.
     package static func folderPath(_ name: String, _ help: String) -> Self {
         .text(name, "FOLDER", help, from: .files)
     }

@@ -12,7 +12,6 @@ package struct MemberServices: Sendable {
     package struct Plan: Sendable {
         package var member: MemberSettings
         package var role: MemberRole
-        /// The HTTP address that this member advertises.
         package var httpAddress: String
         package var tags: [String: String]
 
@@ -54,6 +53,7 @@ package struct MemberServices: Sendable {
 
     package var store: any LeaseStore
     package let monitor: ActivityMonitor
+    /// The local copy of the job list, which `tailer` updates from the store.
     package let replica: Replica
     package let feed: ChangeFeed
     package let tailer: StoreTailer

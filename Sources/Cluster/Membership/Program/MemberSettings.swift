@@ -16,7 +16,7 @@ package struct MemberSettings: Sendable {
     package var dataFolder: String
     /// The store's URL, such as `sqlite:///var/lib/rota/store.db`.
     package var store: FileSetting<String>
-    /// The ring from the operator's key file; the data folder may have a newer one.
+    /// The cluster's keys from the operator's file; the data folder may have newer ones.
     package var keyRing: KeyRing
     /// The path from which `keyRing` was read.
     package var keyFile: String?

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// One value of an `image` line.
+/// A pattern of allowed images, from an `image` line of the host's rule file.
 struct ImagePattern: Equatable, Sendable, CustomStringConvertible {
     private enum Scope: Equatable {
         /// Registry and path, with a slash at the end.
@@ -44,7 +44,7 @@ extension HostRule {
         !images.isEmpty || tenants.values.contains { !$0.images.isEmpty }
     }
 
-    /// The users that run containers which specify none; `own` is the node's task user.
+    /// The default users of containers, over all tenants; `own` is the node's default task user.
     package func containerUsers(own: String) -> [String] {
         let rules = (served.names ?? Set(tenants.keys).union([""])).map {
             tenants[$0] ?? TenantRule()

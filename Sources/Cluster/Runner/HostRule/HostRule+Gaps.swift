@@ -5,8 +5,11 @@ internal import Vocabulary
 extension HostRule {
     /// A likely mistake in the host rule.
     package enum Gap: Equatable, Sendable {
+        /// The rule has per-tenant settings, but no `serve` line to keep other tenants out.
         case noServeLine
+        /// The tenant has settings, but is missing from the `serve` line.
         case unserved(tenant: String)
+        /// The tenant has no Unix user of its own.
         case sharedUser(tenant: String)
     }
 

@@ -24,7 +24,7 @@ package struct KubernetesCluster: Equatable, Sendable {
 }
 
 extension HostRule {
-    /// All sites at which some tenant may run Pods, with their clusters.
+    /// All sites (Kubernetes namespaces) at which some tenant may run Pods, with their clusters.
     package var podSites: [PodSite: KubernetesCluster] {
         (sites + tenants.values.flatMap(\.sites)).reduce(into: [:]) {
             $0[$1] = cluster(named: $1.cluster)
@@ -40,6 +40,7 @@ extension HostRule {
         clusters[name] ?? (name == PodSite.defaultName ? .inCluster : nil)
     }
 
+    /// Returns the cluster of `site`, or throws if Pods are not allowed there.
     func permit(_ site: PodSite) throws(HostDeniedError) -> KubernetesCluster {
         guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
             throw refusal(

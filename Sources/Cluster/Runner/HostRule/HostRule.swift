@@ -37,7 +37,6 @@ package struct HostRule: Equatable, Sendable {
     package var allowsNewPrivileges = true
     /// The tenants whose runs this host accepts.
     package var served = ServedTenants.all
-    /// The per-tenant rules, keyed by tenant name.
     package var tenants: [String: TenantRule] = [:]
     /// The users reserved for other tenants; see ``narrowed(to:)``.
     private var reservedUsers: Set<String> = []
@@ -51,7 +50,6 @@ package struct HostRule: Equatable, Sendable {
     package struct TenantRule: Equatable, Sendable {
         /// The users that the tenant's tasks may run as; the first is the default.
         package var users: [String] = []
-        /// The folders that contain the tenant's secrets.
         package var secretFolders: [String] = []
         /// The images allowed for this tenant, in addition to those allowed for all.
         var images: [ImagePattern] = []
@@ -85,7 +83,6 @@ package struct HostRule: Equatable, Sendable {
 
     /// The user, limits and command with which an allowed task starts.
     package struct Permit: Equatable, Sendable {
-        /// The user that the task runs as.
         package let user: String
         package let limits: TaskLimits
         /// The program's path and arguments; a script's path is appended later.
@@ -210,7 +207,8 @@ extension HostRule {
                 databases.contains(source)
             else {
                 let all = databases.joined(separator: ", ")
-                return "\(refusal("this database", "write one of \(all), and a Uid at most"))"
+                return
+                    "\(refusal("this database", "write one of \(all), with an optional Uid"))"
             }
         } else if programs != nil || directories != nil, !connection.isDataSourceOnly {
             let fix = "use a data source from /etc/odbc.ini, as DSN=NAME with an optional Uid"

@@ -85,7 +85,6 @@ package struct HostRuleReader {
     private var rule = HostRule()
     private var line = 0
 
-    /// Parses `text`, the contents of the file at `path`.
     package static func read(_ text: String, path: String) throws(HostRuleError) -> HostRule {
         var reader = Self(path: path)
         reader.rule.origin = path

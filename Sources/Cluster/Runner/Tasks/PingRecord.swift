@@ -1,4 +1,4 @@
-// Records a received ping as a run.
+// Records as a run a ping: a request by which work outside Rota reports its outcome.
 
 internal import LogSink
 internal import Platform

@@ -7,7 +7,6 @@ package import Vocabulary
 ///
 /// Values go only to the task and the log's mask, never into errors, records or the job list.
 package struct SecretResolver: Equatable, Sendable {
-    /// The default folder for secrets.
     package static let standardFolder = "/etc/rota/secrets"
 
     private var folders: [String]

@@ -25,7 +25,6 @@ package struct TaskHost: Sendable {
     package var rules: RuleSource
     /// The root of the runs' cgroups; `nil` if runs get none.
     package var cgroups: CgroupRoot?
-    /// Where the values of secrets are found.
     package var secrets: SecretResolver
     /// Which addresses HTTP tasks may reach.
     package var addresses: AddressRule

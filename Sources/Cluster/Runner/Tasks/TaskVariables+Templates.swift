@@ -12,7 +12,7 @@ extension TaskVariables {
     ) -> [String: String] {
         var own: [String: String] = [:]
         for variable in RunVariable.allCases {
-            // A job with timers may also start by hand or by schedule.
+            // A job with timers may also start manually or by schedule.
             let isBlank = variable.isTimerVariable && order.spec.timers != nil
             own[variable.rawValue] = order[variable] ?? (isBlank ? "" : nil)
         }
@@ -21,9 +21,9 @@ extension TaskVariables {
         ) { mine, _ in mine }
     }
 
-    /// `task` with its parameters and the results of other jobs in its environment.
+    /// Like `filling`, and also passes a timer's payload as standard input unless `task` has some.
     ///
-    /// The host rule checks these afterwards, like all other variables.
+    /// The host rule checks the added variables afterwards, like all others.
     static func applying<Process: ProcessTask>(
         _ values: [String: String],
         to task: Process,
@@ -36,7 +36,7 @@ extension TaskVariables {
         return try filling(task, of: spec, with: values)
     }
 
-    /// `task` with its parameters and results as variables.
+    /// Returns `task` with the job's parameters and other jobs' results as environment variables.
     static func filling<Program: ProgramTask>(
         _ task: Program,
         of spec: JobSpec,

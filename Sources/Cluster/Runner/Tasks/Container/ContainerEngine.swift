@@ -43,7 +43,6 @@ final class ContainerEngine: Sendable {
         self.log = log
     }
 
-    /// The process ids of the podman calls in progress.
     var processIDs: [Int32] { calls.withLock { $0.values.map(\.child.processID) } }
 
     /// The cgroup of podman's own processes, which may not exist.
@@ -72,14 +71,14 @@ final class ContainerEngine: Sendable {
                     if let forward {
                         forward(stream, bytes)
                     } else {
-                        keep(bytes, stream, of: number)
+                        bufferOutput(bytes, stream, of: number)
                     }
                 case .closed: break
                 case .exited(let exit): finish(number, with: exit).map(completion)
                 }
             }
             calls.withLock { $0[number] = Call(child: child) }
-            if let timeout { limit(number, to: timeout) }
+            if let timeout { scheduleTimeout(number, to: timeout) }
             return child
         } catch {
             loop.call { completion(.failed("\(error)")) }
@@ -165,14 +164,14 @@ final class ContainerEngine: Sendable {
         loop.call(next)
     }
 
-    private func keep(_ bytes: [UInt8], _ stream: ChildStream, of number: Int) {
+    private func bufferOutput(_ bytes: [UInt8], _ stream: ChildStream, of number: Int) {
         calls.withLock { calls in
             let all = (calls[number]?.printed[stream] ?? []) + bytes
             calls[number]?.printed[stream] = Array(all.suffix(Self.keptBytes))
         }
     }
 
-    private func limit(_ number: Int, to timeout: Duration) {
+    private func scheduleTimeout(_ number: Int, to timeout: Duration) {
         loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
             self?.calls.withLock { calls in
                 calls[number]?.overrun = timeout

@@ -24,7 +24,8 @@ package enum SubordinateIDs {
 
     /// A free range for `user`, or `nil` if it has one in each of `tables`.
     ///
-    /// Users with neighbouring ids get different ranges, since all suggestions may be applied.
+    /// Users with neighbouring ids get different ranges, so that suggestions for several users do
+    /// not overlap.
     package static func missing(for user: HostUser, in tables: [String]) -> ClosedRange<Int>? {
         let rows = tables.map { table in
             table.split(separator: "\n").map { $0.split(separator: ":") }.filter { $0.count == 3 }

@@ -6,7 +6,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Implements the admin's side of the XXL-JOB protocol, versions 2.2 to 3.4.
+/// Implements the scheduler's (admin's) side of the XXL-JOB protocol, versions 2.2 to 3.4.
 struct ExecutorCall: Sendable {
     struct Executor: Sendable {
         let address: String
@@ -66,7 +66,7 @@ struct ExecutorCall: Sendable {
         var fallbacks: [(executor: Executor, isThere: Bool)] = []
         for executor in executors {
             let response = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
-            // Accept any JSON for a beat: if the run is then refused, its error gives the cause.
+            // `beat` is a liveness check. Accept any JSON; a refused run then gives the cause.
             if task.pick == .idle ? response.isSuccess : response.body != .null { return executor }
             // The executor lacks `beat`, or a proxy responded in its place.
             if task.pick != .idle, response.status != nil {

@@ -20,7 +20,7 @@ struct ExecutorResponse: Sendable {
     /// Whether the executor itself responded, rather than a proxy in its place.
     var isFromExecutor: Bool { status.map { !(502...504).contains($0) } ?? false }
 
-    /// The executor's status, if this is a response to `idleBeat`.
+    /// Whether the executor is busy with the job, if this responds to that query (`idleBeat`).
     var beat: ExecutorWatch.Beat? {
         guard isFromExecutor else { return nil }
         return isSuccess ? .idle : body["code"] == 500 ? .busy : .unsupported

@@ -120,6 +120,6 @@ final class ExecutorRun: ProcesslessTask {
             emit(.output(.out, Array(page.text.utf8)))
             copy.line = page.next
         }
-        copy.failure = "it has too many pages"
+        copy.failure = "the log has too many pages"
     }
 }

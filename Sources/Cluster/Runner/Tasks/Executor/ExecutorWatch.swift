@@ -2,12 +2,12 @@
 
 internal import Vocabulary
 
-/// Decides when to stop waiting for a run's callback.
+/// Decides when to stop waiting for an XXL-JOB executor to call back with a run's outcome.
 ///
 /// XXL-JOB's admin calls `idleBeat` only to choose an executor. So some executors lack it, some
 /// always report busy or idle, and Java's reports idle as soon as it has interrupted a handler.
 struct ExecutorWatch {
-    /// An executor's response to `idleBeat`.
+    /// An executor's response to `idleBeat`, which asks whether it is running the job.
     enum Beat { case busy, idle, unsupported }
 
     /// The silence after which an executor counts as gone; they repeat a callback every 30 s.
@@ -46,6 +46,7 @@ struct ExecutorWatch {
     mutating func recordKillAccepted(at now: MonotonicInstant) {
         killAcceptedAt = killAcceptedAt ?? now
     }
+    /// Records that the grace period of a kill is over.
     mutating func endGrace(at now: MonotonicInstant) { graceEndedAt = graceEndedAt ?? now }
 
     /// Whether the run ends without its callback.

@@ -165,7 +165,7 @@ extension HTTPRun {
                 try await http.stream(call) { self.receive($0, rules) }
             } catch {
                 guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
-                    return broken(error)
+                    return transferFailure(error)
                 }
                 addNote("\(error). Nothing was sent; trying \(next)")
                 continue
@@ -188,7 +188,7 @@ extension HTTPRun {
         }
     }
 
-    private func broken(_ error: HTTPClientError) -> RunMachine.Ending {
+    private func transferFailure(_ error: HTTPClientError) -> RunMachine.Ending {
         guard let status = state.withLock({ $0.status }) else { return .failed("\(error)") }
         return .failed("HTTP \(status), but the response was cut off: \(error)")
     }

@@ -1,4 +1,4 @@
-// Sending without a runner.
+// Delivers a message directly, rather than through a node's runner process.
 
 internal import HTTPClient
 package import Messages

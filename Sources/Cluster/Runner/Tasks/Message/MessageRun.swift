@@ -11,7 +11,7 @@ package struct MessageOrder: Equatable, Sendable {
     package let run: RunID
     /// The template values, without secrets.
     package let values: [String: String]
-    /// The header and the rows of its statement, if it has one.
+    /// The header and the rows of the task's SQL query, if it has one.
     package let table: [[String]]
 }
 
@@ -81,6 +81,7 @@ final class MessageRun: RunningTask {
     /// The pending message order, which must be resent to a restarted node.
     var waiting: MessageOrder? { state.withLock { $0.isOver ? nil : $0.order } }
 
+    /// Ends the run with the delivery outcome that the node reported.
     func settle(_ outcome: CallbackOutcome) {
         guard waiting != nil else { return }
         receive(.note(outcome.message))

@@ -8,7 +8,7 @@ internal import Vocabulary
 extension Sender {
     /// Sends a request and any follow-up of the same attempt, within ``Sender/timeout``.
     struct Exchange: Sendable {
-        /// How long to wait for the other replicas once one has accepted the request.
+        /// How long to wait for a channel's redundant servers (replicas) once one has accepted.
         ///
         /// A channel makes one attempt at a time, so a hung replica would delay all alerts.
         private static let replicaGrace = Duration.seconds(1)

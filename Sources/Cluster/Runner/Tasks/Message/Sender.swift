@@ -6,7 +6,7 @@ internal import Platform
 internal import Spreadsheet
 internal import Vocabulary
 
-/// Performs the I/O for a channel's pure functions.
+/// Sends one message through its channel, such as a chat or a mail server.
 ///
 /// The host's rules on secrets, programs and addresses apply, as for a task of the same tenant.
 struct Sender: Sendable {

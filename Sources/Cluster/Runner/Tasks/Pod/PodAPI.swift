@@ -191,7 +191,7 @@ package struct PodAPI: Sendable {
         let token: String
         do {
             token = try TextFileDecoder.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
-        } catch { throw Failure(message: "its token cannot be read: \(error)") }
+        } catch { throw Failure(message: "the Kubernetes token cannot be read: \(error)") }
         return HTTPCall(
             method: method,
             url: url + path,

@@ -110,6 +110,7 @@ struct PodDocument: Equatable, Sendable {
         }
     }
 
+    /// How a container terminated.
     struct End: Equatable, Sendable {
         let exitCode: Int32
         let time: Instant

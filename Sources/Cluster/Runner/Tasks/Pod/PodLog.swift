@@ -22,6 +22,7 @@ struct PodLog {
     /// How many duplicate lines to expect per timestamp, until the read yields a new line.
     private var repeats: [String: Int]?
     private var oldest = ""
+    /// Whether the current read has repeated a known line, which proves that none was missed.
     private var overlaps = false
     private var unfinished: [UInt8] = []
     /// Whether the long line in progress is new; `nil` between lines.
@@ -43,6 +44,7 @@ struct PodLog {
         return first
     }
 
+    /// Consumes bytes of the current read, and returns the text not seen before.
     mutating func append(_ chunk: [UInt8]) -> [Piece] {
         let hadGap = isAtGap
         var text: [UInt8] = []

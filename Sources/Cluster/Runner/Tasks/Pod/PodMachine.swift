@@ -10,7 +10,7 @@ internal import Vocabulary
 struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
         case create, read
-        /// Removes the scheduling gate; allowed only while the run's session is trusted.
+        /// Removes the scheduling gate; allowed only while this node certainly still owns the run.
         case openGate(uid: String, index: Int)
         /// Makes the Pod's deadline expire, which stops it but keeps its log.
         case expire(uid: String)
@@ -39,6 +39,7 @@ struct PodMachine: Sendable {
     private static let kubeletTimeout = Duration.seconds(10)
 
     private let startWithin: Duration
+    /// Whether the Pod was taken over from an earlier run.
     private let isAdopted: Bool
     private var mayCreate: Bool
     /// Whether any node may have opened the Pod's gate.
@@ -79,6 +80,7 @@ struct PodMachine: Sendable {
         seenAt = now
     }
 
+    /// The next request to send.
     var call: Call {
         guard let pod else { return mayCreate ? .create : .read }
         guard isKilled || startTimeoutReason != nil || missedDeadline != nil else {
@@ -115,7 +117,7 @@ struct PodMachine: Sendable {
             if case .expire = request { failedExpiries += 1 }
             if case .openGate = request, response == .unanswered(why) { mayStart = true }
             if !mayStart, isKilled || isOverdue(at: now) {
-                return reportWait("") + [.end(unstarted(why))]
+                return reportWait("") + [.end(notStartedEnding(why))]
             }
             if request != .read, request != .create { refusedSince = refusedSince ?? now }
             // Hand over only once, or nodes that share an account would pass it around forever.
@@ -147,12 +149,13 @@ struct PodMachine: Sendable {
                 ending = .overdue(exit, missedDeadline)
             }
             return actions
-                + end(pod.hasStarted ? ending : startTimeoutReason.map(unstarted) ?? ending)
+                + end(pod.hasStarted ? ending : startTimeoutReason.map(notStartedEnding) ?? ending)
         }
         actions += watchKubelet(of: pod, at: now)
         if call == .read { refusedSince = nil }
         if isStuck {
-            // A sweep removes the finalizer once a second kill has closed the run.
+            // A node's periodic cleanup removes the finalizer once a second kill has closed the
+            // run.
             let isSwept = isKilled && pod.isDeleted && pod.finalizer == nil
             if pod.isForced || isSwept { return actions + end(.vanished) }
             if refusedSince == nil { actions += reportWait(stuckMessage(of: pod)) }
@@ -210,7 +213,7 @@ struct PodMachine: Sendable {
         waitingSince.duration(to: now) >= startWithin
     }
 
-    private func unstarted(_ why: String) -> RunMachine.Ending {
+    private func notStartedEnding(_ why: String) -> RunMachine.Ending {
         .failed(Reasons.endings.podNotStarted(startWithin, why))
     }
 

@@ -52,6 +52,7 @@ struct PodPlan: Sendable {
         manifest = ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
     }
 
+    /// Encodes the task's start timeout and exit codes for ``PodLabel/terms``.
     private static func terms(of task: PodTask) -> String {
         var terms = PodTask(anyOf: PodSite.defaultName)
         terms.startWithin = task.startWithin

@@ -25,7 +25,6 @@ final class PodRun: ProcesslessTask {
     private let emit: TaskReceiver
     private let state: Mutex<State>
     private let log = Mutex(PodLog())
-    /// The HTTP status of the current log read.
     private let logStatus = Atomic(0)
     private let flowControl = TransferFlowControl()
 

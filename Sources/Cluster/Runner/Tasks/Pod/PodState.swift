@@ -38,8 +38,8 @@ package struct PodState: Equatable, Sendable {
     var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
     var container: String { pod.metadata.annotations[PodLabel.container] ?? "" }
-    var image: String { own?.image ?? "" }
-    var hasStarted: Bool { own?.isRunning == true || own?.end != nil }
+    var image: String { mainContainer?.image ?? "" }
+    var hasStarted: Bool { mainContainer?.isRunning == true || mainContainer?.end != nil }
 
     /// The Kubernetes Node of the Pod; empty until it is scheduled.
     var machine: String { pod.spec.machine }
@@ -50,7 +50,7 @@ package struct PodState: Equatable, Sendable {
     /// Whether the Pod was force-deleted, without waiting for its kubelet.
     var isForced: Bool { pod.metadata.deletionGrace == .zero && pod.spec.grace > .zero }
 
-    /// The indexes of Rota's own gate and finalizer, while the Pod has them.
+    /// The indexes of Rota's scheduling gate and finalizer, while the Pod has them.
     var gate: Int? { pod.spec.gates.firstIndex(of: PodLabel.gate) }
     var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodLabel.finalizer) }
 
@@ -60,6 +60,7 @@ package struct PodState: Equatable, Sendable {
     /// The container whose log to copy: the run's own, or the init container that failed.
     var logContainer: String? { hasStarted ? container : failedStep?.name }
 
+    /// Whether the Pod only reports being set up, so that its events must explain any delay.
     var waitsWithoutReason: Bool {
         !isPreparing && [.creating, .initializing].contains(waitReason?.code)
     }
@@ -71,16 +72,17 @@ package struct PodState: Equatable, Sendable {
         // The condition outlasts the last gate.
         let isOutdated = pod.status.unscheduled?.code == .gated && pod.spec.gates.isEmpty
         let outer = [warning, isOutdated ? nil : pod.status.unscheduled]
-        let all = (outer + pod.status.initContainers.map(\.wait) + [own?.wait]).compactMap(\.self)
+        let all = (outer + pod.status.initContainers.map(\.wait) + [mainContainer?.wait])
+            .compactMap(\.self)
         return all.first { $0.code != .initializing } ?? all.first
     }
 
     /// How the run's container ended; `nil` while it is running or may yet start.
     var ending: RunMachine.Ending? {
-        if let end = own?.end { return ending(by: end) }
+        if let end = mainContainer?.end { return ending(by: end) }
         guard pod.status.hasFailed || isDeleted && machine.isEmpty else { return nil }
         // Kubernetes has given up a silent kubelet, or the kubelet has lost the container.
-        if hasStarted || own?.hasEndedBefore == true { return .vanished }
+        if hasStarted || mainContainer?.hasEndedBefore == true { return .vanished }
         if let overdue { return .overdue(nil, overdue) }
         let step = failedStep.map {
             "the init container \($0.name) ended with exit \($0.end?.exitCode ?? 0)"
@@ -107,7 +109,9 @@ package struct PodState: Equatable, Sendable {
         return .limited(exit, Reasons.endings.podFailed(end.statusReason.text))
     }
 
-    private var own: PodDocument.Container? { pod.status.containers.first { $0.name == container } }
+    private var mainContainer: PodDocument.Container? {
+        pod.status.containers.first { $0.name == container }
+    }
 
     /// The init containers that are not sidecars.
     private var steps: [PodDocument.Container] {
@@ -116,6 +120,7 @@ package struct PodState: Equatable, Sendable {
 
     private var failedStep: PodDocument.Container? { steps.first { $0.end?.exitCode ?? 0 != 0 } }
 
+    /// The deadline for which Kubernetes stopped the Pod, if it did.
     private var overdue: Duration? {
         pod.status.statusReason.code == .deadlineExceeded ? deadline : nil
     }

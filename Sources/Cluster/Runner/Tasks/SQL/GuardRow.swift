@@ -6,7 +6,7 @@ internal import ODBC
 internal import Sealing
 internal import Vocabulary
 
-/// One attempt's row in the target's `rota_guard` table, and the check of another attempt's.
+/// A row in the target database's `rota_guard` table, which records that a run has committed.
 ///
 /// The row is written in the task's own transaction, so it exists if and only if the effect does.
 /// It is keyed by scheduled time rather than by attempt, so the database itself rejects a second
@@ -24,6 +24,7 @@ struct GuardRow: Equatable {
     let job: String
     /// The scheduled time, followed by the shard or timer if several runs share that time.
     let scheduledTime: String
+    /// The fencing token, a number that grows with each claim of the job.
     let fence: Int64
     let run: String
 

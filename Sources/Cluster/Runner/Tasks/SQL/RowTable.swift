@@ -1,4 +1,4 @@
-// Rows of a database that fill messages.
+// Reads the SQL rows from which a message task builds its messages.
 
 internal import Documents
 internal import ODBC
@@ -35,7 +35,7 @@ enum RowTable {
             size += JSON.bytes(.of(row)).count
             guard size <= Self.byteLimit else {
                 throw SQLFailure(
-                    "the rows have more than \(SizeText.format(Self.byteLimit)); select fewer"
+                    "the rows total more than \(SizeText.format(Self.byteLimit)); select fewer"
                 )
             }
             table.append(row)

@@ -2,10 +2,10 @@
 
 internal import ODBC
 
-/// Tab-separated text: what a value holds of tabs, line ends and backslashes is escaped.
+/// Formats rows as tab-separated text, escaping tabs, line ends and backslashes in values.
 ///
 /// As in PostgreSQL's `COPY`: `\t`, `\n`, `\r`, `\\`, and `\N` for NULL; bytes are `\x` with
-/// hexadecimal digits. A value that is longer than is fetched ends in `…`.
+/// hexadecimal digits. A truncated value ends in `…`.
 enum RowText {
     static func line(_ columns: [Column]) -> [UInt8] {
         join(columns.map { escaped($0.name) })
@@ -28,6 +28,7 @@ enum RowText {
         }
     }
 
+    /// Encodes `bytes` in hexadecimal.
     static func digits(of bytes: [UInt8]) -> [UInt8] {
         let digits = Array("0123456789abcdef".utf8)
         return bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }

@@ -23,7 +23,6 @@ struct SQLWork {
         wantsTable = request.wantsTable
     }
 
-    /// Executes the request and returns its outcome.
     func run() -> SQLEnd {
         var table: [[String]] = []
         do {
@@ -108,7 +107,7 @@ struct SQLWork {
 
     private static func rows(_ count: Int) -> String { count == 1 ? "1 row" : "\(count) rows" }
 
-    // MARK: Once
+    // MARK: At-most-once execution (`once`), by a guard row in the task's transaction
 
     /// Ensures that the guard table exists, creating it in a separate transaction.
     private func prepareGuard(_ row: GuardRow, on session: Connection) throws {
@@ -174,7 +173,9 @@ struct SQLWork {
             )
             try guardRow.remove(on: session)
         } catch {
-            hooks.addNote("if its row has stayed in rota_guard, a retry will do nothing: \(error)")
+            hooks.addNote(
+                "if this run's row is still in rota_guard, a retry will do nothing: \(error)"
+            )
         }
     }
 

@@ -38,7 +38,6 @@ final class RunFolders: Sendable {
         var path: String { "\(root)/\(name)" }
     }
 
-    /// Whether a folder is being removed.
     var isRemoving: Bool { removals.load(ordering: .acquiring) > 0 }
 
     /// Creates a folder that contains `files` and that only `owner` can access.

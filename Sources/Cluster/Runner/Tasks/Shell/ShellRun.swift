@@ -135,7 +135,7 @@ final class ShellRun: RunningTask {
 }
 
 extension RunReport {
-    /// Adds the result that a runner before 0.4.0 omits when it ignores a `#!` line in `task`.
+    /// Records which shell ran `task` when a runner before 0.4.0 ignored its `#!` line.
     package mutating func recordIgnoredInterpreter(of task: TaskSpec?) {
         guard exit != nil, case .shell(let task)? = task, task.effective != task else { return }
         results[Completion.interpreterResult] =
