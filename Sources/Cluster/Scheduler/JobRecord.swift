@@ -6,6 +6,8 @@ internal import Vocabulary
 typealias JobSlot = Int
 
 /// The part of a job's scheduling state that changes every time it fires.
+///
+/// A job's cursor, kept in the store, is the time up to which all its runs are claimed or skipped.
 struct JobState: Equatable, Sendable {
     /// What a job waits for.
     enum Phase: UInt8, Sendable {
@@ -37,7 +39,7 @@ struct JobState: Equatable, Sendable {
         }
     }
 
-    /// The time up to which no claim is needed: the cursor, or a time reported as settled.
+    /// The time up to which no claim is needed: the cursor, or a time left to other nodes.
     var position = Instant.startOfTime
     var phase = Phase.dormant
     /// Whether ``position`` is believed to equal the cursor, or did before ``isAhead`` was set.
@@ -71,7 +73,7 @@ struct JobState: Equatable, Sendable {
 /// bits for the queue. `links` holds the job's neighbours in the queue, or its alarm time. `origin`
 /// has 28 bits of plan and 36 of revision: one of 16 bases, and an offset from it.
 struct JobRecord: Sendable {
-    /// How the queue holds a slot.
+    /// Where ``FireQueue`` has the job: nowhere, a one-second bucket, the alarms, or the due list.
     enum Place: UInt64, Sendable {
         case unfiled, bucket, alarm, run
     }
@@ -87,7 +89,7 @@ struct JobRecord: Sendable {
     private static let bias: Int64 = 1 << 43
     /// Reserved position codes: the start of time, and a position stored outside the record.
     private static let beginning: UInt64 = 0
-    private static let elsewhere: UInt64 = 1
+    private static let overflowCode: UInt64 = 1
     private static let shardShift: UInt64 = 44
     private static let phaseShift: UInt64 = 54
     private static let cursorFlag: UInt64 = 1 << 58
@@ -101,7 +103,6 @@ struct JobRecord: Sendable {
         state = UInt64(shard.number) << Self.shardShift
     }
 
-    /// Returns a copy of this record with another key and shard.
     func copied(for key: JobKey, shard: VirtualShard) -> Self {
         var copy = self
         copy.key = key
@@ -134,7 +135,7 @@ struct JobRecord: Sendable {
         }
     }
 
-    /// A flag whose value, true or false, marks the last load of the job list that had this job.
+    /// A bit that flips with each full load of the job list, to find the jobs that a load omits.
     var loadMarker: Bool {
         get { state & Self.loadMarkerFlag != 0 }
         set { state = newValue ? state | Self.loadMarkerFlag : state & ~Self.loadMarkerFlag }
@@ -147,7 +148,7 @@ struct JobRecord: Sendable {
         job.position =
             switch code {
             case Self.beginning: .startOfTime
-            case Self.elsewhere: overflow().map { Instant(unixMilliseconds: $0) } ?? .startOfTime
+            case Self.overflowCode: overflow().map { Instant(unixMilliseconds: $0) } ?? .startOfTime
             default: Instant(unixMilliseconds: Int64(code) - Self.bias)
             }
         job.phase = phase
@@ -164,7 +165,7 @@ struct JobRecord: Sendable {
         if time > 1 - Self.bias, time < Self.bias {
             code = UInt64(time + Self.bias)
         } else if job.position != .startOfTime {
-            (code, overflow) = (Self.elsewhere, time)
+            (code, overflow) = (Self.overflowCode, time)
         }
         let kept: UInt64 = 0x3FF << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
         state =

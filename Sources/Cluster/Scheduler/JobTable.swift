@@ -4,8 +4,8 @@ internal import Vocabulary
 
 /// The scheduler's table of each job's uid, revision, position, phase and plan.
 ///
-/// A job's schedule is in its plan, which jobs with the same outline share; its task stays on disk.
-/// Records are stored in pages, so that growing the table copies nothing.
+/// A slot is a job's row number. A plan holds compiled schedules, and is shared by jobs with equal
+/// scheduling settings. Records are stored in pages, so that growing the table copies nothing.
 struct JobTable: Sendable {
     /// The values that do not fit into a job's record.
     private struct Overflow {
@@ -65,7 +65,6 @@ struct JobTable: Sendable {
         return slot
     }
 
-    /// Looks for a job whose key has that hash.
     func find(_ key: JobKey, _ hash: UInt64) -> UIDTable.LookupResult {
         table.find(hash) { self[record: $0].key == key }
     }

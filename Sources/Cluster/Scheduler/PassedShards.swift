@@ -2,18 +2,18 @@
 
 internal import Vocabulary
 
-/// The shards whose due runs other nodes have passed on, or this node is about to pass on.
+/// Tracks passes: a node's notice that it leaves the due runs of a shard (a job group) to others.
 struct PassedShards: Sendable {
     private struct Pass: Sendable {
         let node: NodeName
         var through: Instant
     }
 
-    /// The most nodes tracked per shard; in a race that matters, no more rank above this node.
+    /// The most passing nodes remembered for each shard; the oldest entry is dropped first.
     private static let limit = 8
 
     private var passedShards: [VirtualShard: [Pass]] = [:]
-    private var ours: [VirtualShard: Instant] = [:]
+    private var ownPasses: [VirtualShard: Instant] = [:]
     /// The time up to which this node has already announced a pass, for each shard.
     private var announced: [VirtualShard: Instant] = [:]
 
@@ -39,7 +39,7 @@ struct PassedShards: Sendable {
     }
 
     mutating func pass(_ shard: VirtualShard, through: Instant) {
-        ours[shard] = max(ours[shard] ?? through, through)
+        ownPasses[shard] = max(ownPasses[shard] ?? through, through)
     }
 
     /// Whether this node has announced that it passes on the runs due at `time`.
@@ -49,9 +49,9 @@ struct PassedShards: Sendable {
 
     /// Returns this node's unannounced passes in shard order, and marks them as announced.
     mutating func takeUnannounced() -> [SettledNote] {
-        guard !ours.isEmpty else { return [] }
-        let unannounced = ours.filter { $0.value > announced[$0.key] ?? .startOfTime }
-        ours = [:]
+        guard !ownPasses.isEmpty else { return [] }
+        let unannounced = ownPasses.filter { $0.value > announced[$0.key] ?? .startOfTime }
+        ownPasses = [:]
         for (shard, through) in unannounced { announced[shard] = through }
         return unannounced.sorted { $0.key < $1.key }
             .map { SettledNote(shard: $0.key, through: $0.value) }

@@ -52,17 +52,18 @@ struct ClaimRequest: Sendable {
     ///
     /// The duration of such a request does not measure the store's latency.
     var mayHaveCommitted = false
-    /// The tenant in whose lane the shell sends the request, so that it blocks no other claim.
+    /// The tenant whose lane (a separate queue to the store) carries the request, if any.
     var lane: String?
 
     var isInLane: Bool { lane != nil }
 }
 
-/// The claims under way.
+/// This node's unanswered claims, which are requests to the store for the right to start runs.
 struct PendingClaims: Sendable {
     private(set) var requests: [ClaimRequest] = []
+    /// Until when this node may rely on its session in the store, and so may send claims.
     var trustedUntil: MonotonicInstant?
-    /// The free slots last reported by the shell, minus the runs started since.
+    /// The node's last reported capacity for more runs, minus the runs started since.
     var free = 0
     var backoff = Backoff()
     /// Whether the first claim of the current burst has been sent.
@@ -156,7 +157,6 @@ struct PendingClaims: Sendable {
         return !moved.isEmpty
     }
 
-    /// Whether an earlier sending of this request has an unknown outcome.
     func mayHaveCommitted(_ id: RequestID) -> Bool {
         requests.contains { $0.id == id && $0.mayHaveCommitted }
     }

@@ -2,9 +2,9 @@
 
 internal import Vocabulary
 
-/// This node's rank for every kind of job, cached until the members change.
+/// This node's place in the order in which nodes try to claim a job, cached until members change.
 struct Ranking: Sendable {
-    /// Identifies jobs with the same terms and route, which share eligible nodes and ordering.
+    /// Identifies jobs with equal node requirements and routing policy, which share one ranking.
     typealias Audience = Int
 
     private struct Key: Hashable, Sendable {
@@ -15,8 +15,7 @@ struct Ranking: Sendable {
     private struct Cache: Sendable {
         let key: Key
         var referenceCount: Int
-        /// The eligible nodes as of `membership`; empty before first use or if this node is not
-        /// one.
+        /// The eligible nodes as of `membership`; empty if unused or this node is ineligible.
         var eligible: [Candidate] = []
         var ranks: [Int16] = []
         var membership = 0
@@ -158,7 +157,7 @@ struct Ranking: Sendable {
         return caches[audience]?.eligible.count ?? 0
     }
 
-    /// Whether these jobs have the default nodes and order, so that shard notes apply to them.
+    /// Whether these jobs rank the same nodes in the same order as jobs that any node may run.
     mutating func usesDefaultOrder(_ audience: Audience) -> Bool {
         guard audience != Self.everybody else { return true }
         refreshIfStale(audience)

@@ -5,8 +5,8 @@ internal import Vocabulary
 
 /// A cache that compiles each schedule once and frees it with its last reference.
 ///
-/// An expression with `H` is one entry, whose schedules are compiled on first use. Jobs that hash
-/// to the same `H` values share one. Jitter is applied at each lookup.
+/// `H` in a cron field stands for a value hashed from the job's seed. Such an expression is one
+/// entry, compiled on first use for each set of values. Jitter is applied at each lookup.
 struct ScheduleLibrary: Sendable {
     typealias Index = Int
 
@@ -83,7 +83,6 @@ struct ScheduleLibrary: Sendable {
 
     private struct RuleCache {
         let rule: CalendarRule
-        /// The number of schedules that use the rule.
         var referenceCount: Int
     }
 
@@ -118,7 +117,6 @@ struct ScheduleLibrary: Sendable {
         caches.reduce(0) { $0 + ($1.map { max(1, $0.compiled.count) } ?? 0) }
     }
 
-    /// The number of cached calendar rules.
     var ruleCount: Int { ruleCaches.count }
 
     /// Retains a schedule, compiling it on first use.
@@ -225,7 +223,7 @@ struct ScheduleLibrary: Sendable {
         return schedule(index, for: seed)?.next(after: instant)
     }
 
-    /// How the fires of a schedule depend on the job.
+    /// How due times vary by job: not at all, only by cached `H` values, or in other ways.
     enum Spreading {
         case none, hash, other
     }

@@ -1,4 +1,4 @@
-// Builds claims for due runs, and handles their outcomes.
+// Builds claims, which ask the store for the right to start due runs, and handles their outcomes.
 
 internal import LockLease
 internal import Vocabulary
@@ -9,7 +9,9 @@ extension SchedulerMachine {
 
     // MARK: Making claims
 
-    /// The next claim, if one may be made: one that is to be sent again, or a new one.
+    /// The next claim, if one may be sent: a repeat of one with an unknown outcome, or a new one.
+    ///
+    /// See ``SchedulerMachine`` for cursors, ranks and staggers, and ``Lanes`` for lanes.
     mutating func nextClaim(at now: Moment) -> [SchedulerAction] {
         guard pendingClaims.isTrusted(at: now.monotonic),
             pendingClaims.backoff.isOver(at: now.monotonic)
@@ -238,7 +240,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Catches up missed runs within the budget.
+    /// Retries the missed runs that waited for the catch-up rate limit.
     mutating func retryPaced(at now: Moment) {
         guard !paced.isEmpty, ready.isEmpty else { return }
         let permits = budget.available(at: now.monotonic)
@@ -252,7 +254,6 @@ extension SchedulerMachine {
         }
     }
 
-    /// Retries the items that wait for a quota.
     mutating func retryQuotas(at now: Moment) {
         guard !quotaWaits.isEmpty else { return }
         let released = quotaWaits.release(at: now.monotonic) { [jobs, triggers] item in
@@ -303,6 +304,7 @@ extension SchedulerMachine {
 
     // MARK: Trust
 
+    /// Sets how long this node may rely on its store session; `nil` abandons all pending claims.
     mutating func setTrusted(until: MonotonicInstant?, at now: Moment) {
         let wasTrusted = pendingClaims.isTrusted(at: now.monotonic)
         pendingClaims.trustedUntil = until
@@ -484,7 +486,7 @@ extension SchedulerMachine {
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
     }
 
-    /// Removes the jobs that the shell cannot read from a request, and retries each later.
+    /// Removes jobs whose definitions cannot be read from a request, and retries each later.
     mutating func withdraw(_ uids: [UID], from id: RequestID, at now: Moment) {
         for (subject, item) in pendingClaims.withdraw(Set(uids), from: id) {
             jobsToRefresh.append(item.job)
@@ -511,7 +513,7 @@ private struct ClaimBatch {
     let sentAt: Moment
     /// The number of scheduled times examined so far.
     var examined = 0
-    /// The number of runs that the shell will send in each tenant's lane.
+    /// The number of runs planned for each tenant's lane, its separate queue to the store.
     var laneRuns: [String: Int] = [:]
     private(set) var items: [ClaimItem] = []
     private(set) var subjects: [ClaimRequest.Subject] = []

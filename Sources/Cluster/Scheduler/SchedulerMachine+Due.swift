@@ -9,7 +9,7 @@ struct ReadyItem: Comparable, Sendable {
         case trigger(TriggerID)
     }
 
-    /// A sort key for a uid, which stores a string only for irregular uids.
+    /// A sort key for a uid, which stores a string only if the uid is not 32 hexadecimal digits.
     struct Order: Comparable, Sendable {
         private let key: JobKey
         private let text: String
@@ -37,8 +37,7 @@ struct ReadyItem: Comparable, Sendable {
     var isReleased = false
     let tenant: String
     let scheduledTime: Instant
-    /// This node's rank for the item, so that busy nodes claim their own items first and don't
-    /// clash.
+    /// This node's rank for the item; busy nodes clash less if each claims its best ranks first.
     var rank = 0
     let job: Order
     let subject: Subject
@@ -131,7 +130,7 @@ extension SchedulerMachine {
         while let entry = triggers.popDue(at: now.wall) { handleDue(entry, at: now) }
     }
 
-    /// Expands the queue's next list into slots that can be taken one by one.
+    /// Replaces the queue's earliest one-second bucket by its jobs, each at its exact due time.
     private mutating func expandNextList() {
         guard let list = fires.takeList(&jobs) else { return }
         let start = Instant(unixSeconds: list.second)
@@ -180,6 +179,7 @@ extension SchedulerMachine {
         }
     }
 
+    /// Ends the wait for higher-ranked nodes, and goes on to claim the run if it is undecided.
     private mutating func takeTurn(_ slot: JobSlot, at now: Moment) {
         guard let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall else {
             return waitUntilDue(slot, at: now)
@@ -270,7 +270,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// When a node with `rank` tries to claim: `rank` staggers after `due`, plus jitter.
+    /// When a node with `rank` tries to claim: `due`, plus one delay (stagger) per rank and jitter.
     ///
     /// For long overdue runs, the staggers count from now. Nodes of rank 3 and later all try at
     /// about the same time. Jobs due at the same time share the jitter, so that one read serves
@@ -330,7 +330,7 @@ extension SchedulerMachine {
 
     // MARK: Notes and wake-ups
 
-    /// Announces the settled shards in which this node ranks first.
+    /// Announces the shards (job groups) that this node leads and whose due runs are all decided.
     mutating func settleActions(at now: Moment) -> [SchedulerAction] {
         // A due job that has not been examined yet is not settled.
         if let first = fires.first(jobs), first.at <= now.wall { return [] }

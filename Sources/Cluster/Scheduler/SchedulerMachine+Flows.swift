@@ -1,4 +1,4 @@
-// The context that the scheduler gives the store for claims of chains and shards.
+// The extra data that the store needs for claims of sharded jobs and chains of dependent jobs.
 
 internal import CronEval
 package import LockLease
@@ -7,7 +7,7 @@ package import Vocabulary
 extension SchedulerMachine {
     /// Builds the context to send to the store with the claim of `item`.
     ///
-    /// `creationTimes` has the creation times of the first jobs in `links`.
+    /// `creationTimes` says when the first job of each chain in `links` was created.
     package mutating func claimContext(
         for item: ClaimItem,
         _ spec: JobSpec,
@@ -53,7 +53,7 @@ extension SchedulerMachine {
 
     /// The time that `grant` was scheduled for, without jitter; `nil` if the host lacks the zone.
     ///
-    /// A follower has the time of its chain's first job, and its zone too unless it has its own.
+    /// A downstream job inherits the time of its chain's first job, and by default its time zone.
     package func localTime(of grant: Grant, _ spec: JobSpec) -> LocalTime? {
         var time = grant.key.scheduledTime
         let first = spec.isFollower ? grant.firstJob : nil
@@ -78,8 +78,7 @@ extension SchedulerMachine {
         jobs.slot(of: job).flatMap(timeline)?.periods ?? []
     }
 
-    /// Claims this node's shard of a broadcast at once, and another's only after its start
-    /// deadline.
+    /// Handles a shard meant for node `owner`; other nodes claim it only after its start deadline.
     mutating func handleDue(
         _ entry: TriggerTable.Entry,
         of owner: NodeName,

@@ -4,7 +4,7 @@ package import CronEval
 package import LockLease
 package import Vocabulary
 
-/// A reading of both clocks: wall time for schedules, monotonic time for delays and trust.
+/// A reading of both clocks: wall time for schedules, monotonic time for delays and timeouts.
 package struct Moment: Equatable, Sendable {
     package var wall: Instant
     package var monotonic: MonotonicInstant
@@ -21,7 +21,7 @@ package struct JobEntry: Equatable, Sendable {
     package var name: ObjectKey
     package var revision: Revision
     package var job: Job
-    /// The cursor's position when the job was created.
+    /// When the job was created; only later scheduled times can be due.
     package var createdAt: Instant
 
     package init(uid: UID, name: ObjectKey, revision: Revision, job: Job, createdAt: Instant) {
@@ -40,7 +40,7 @@ package struct JobPage: Equatable, Sendable {
         /// The zero-based index among the outlines of this page and all earlier ones.
         package var outline: Int
         package var revision: Revision
-        /// The cursor's position when the job was created.
+        /// When the job was created; only later scheduled times can be due.
         package var createdAt: Instant
 
         package init(uid: UIDBits, outline: Int, revision: Revision, createdAt: Instant) {
@@ -51,10 +51,10 @@ package struct JobPage: Equatable, Sendable {
         }
     }
 
-    /// Outlines that no page before this one had.
+    /// The distinct scheduling settings (outlines) that first appear on this page.
     package var outlines: [JobOutline]
     package var rows: [Row]
-    /// Jobs with irregular uids.
+    /// Jobs whose uid is not 32 hexadecimal digits, and so does not fit into a row.
     package var others: [JobEntry]
     /// About how many jobs the whole list has.
     package var total: Int
@@ -100,7 +100,7 @@ package struct CalendarEntry: Equatable, Sendable {
     }
 }
 
-/// A report that a virtual shard's runs up to `through` are all decided, or left to other nodes.
+/// A report that a job group's runs up to `through` are claimed, skipped or left to other nodes.
 package struct SettledNote: Hashable, Sendable {
     package let shard: VirtualShard
     package let through: Instant
@@ -127,15 +127,15 @@ package enum SchedulerEvent: Equatable, Sendable {
     case zonesRenewed
     /// Alive members, this node included.
     case members([Candidate])
-    /// The session may be trusted until then; `nil`: there is none.
+    /// This node may rely on its store session until then; `nil` if it has no session.
     case trusted(until: MonotonicInstant?)
     /// The number of additional runs this node can take.
     case slots(free: Int)
     /// The workers with open polls on this node, after all started runs have been offered.
     case workers([WorkerSlots])
-    /// The store's current triggers.
+    /// The pending starts that no schedule caused, such as retries and manual starts.
     case triggers([Trigger])
-    /// Cursor positions read from the store.
+    /// The stored cursors: for each job, the time up to which all runs are claimed or skipped.
     case cursors([UID: Instant])
     case cursorsUnavailable([UID])
     case claimed(RequestID, [ClaimOutcome])
@@ -156,13 +156,13 @@ package enum SchedulerEvent: Equatable, Sendable {
     case deadlineReached
 }
 
-/// An action for the shell to perform.
+/// An action for the shell, which is the code that does the scheduler's I/O.
 package enum SchedulerAction: Equatable, Sendable {
     case claim(RequestID, [ClaimItem])
-    /// Start the granted run; the shell checks trust and digest immediately before.
+    /// Start the claimed run, if the session is still valid and the job's digest matches.
     case start(Grant)
     case readCursors([UID])
-    /// Notify the other nodes that these shards are settled.
+    /// Notify the other nodes that all due runs of these job groups are claimed or skipped.
     case settle([SettledNote])
     /// Notify the other nodes that this node has no slot for the runs that these notes cover.
     case pass([SettledNote])

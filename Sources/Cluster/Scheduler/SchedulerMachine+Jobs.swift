@@ -170,7 +170,7 @@ extension SchedulerMachine {
         return job.isAhead && job.position > now.wall + settings.noteLead
     }
 
-    /// Queues a job that predates this process for a cursor read, in slot order or once it is due.
+    /// Queues a job that predates this process to read its cursor: how far its runs are decided.
     mutating func awaitCursorRead(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
         jobs[slot].position = now.wall
@@ -241,7 +241,7 @@ extension SchedulerMachine {
 
     // MARK: Queries
 
-    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
+    /// The job's next scheduled time after `instant`, or its last schedule change if that is first.
     mutating func nextDueTime(_ slot: JobSlot, after instant: Instant) -> Instant? {
         guard let plan = jobs.plan(of: slot) else { return nil }
         let due = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
@@ -324,14 +324,14 @@ extension SchedulerMachine {
         }
     }
 
-    /// Adjusts the stagger to the measured claim latency and clock skew.
+    /// Adjusts the delay between successive nodes' claims to the measured latency and clock skew.
     mutating func measureStagger() {
         let measured = max((latency.p99 ?? .zero) * 4, ranking.clockSpread * 2)
         stagger = min(max(settings.stagger, measured), settings.staggerLimit)
         lanes.stagger = min((lanes.latency.p99 ?? .zero) * 4, settings.staggerLimit)
     }
 
-    /// The time up to which notes have settled the job; they cover only jobs that any node may run.
+    /// The time up to which peers report the job's runs as decided, if any node may run the job.
     mutating func settledThrough(_ slot: JobSlot) -> Instant {
         guard let audience = audience(of: slot), ranking.usesDefaultOrder(audience) else {
             return .startOfTime

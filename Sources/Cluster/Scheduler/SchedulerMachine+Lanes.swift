@@ -1,16 +1,16 @@
-// Separate lanes for claims of jobs with a flow, limited so that they cannot take all slots.
+// Keeps the slower claims of chains, shards and pools from delaying others or taking all run slots.
 
 internal import LockLease
 package import Vocabulary
 
-/// The state of the lanes in which the shell claims each tenant's chains, shards and pools.
+/// The state of the lanes: per-tenant queues to the store for claims of chains, shards and pools.
 struct Lanes: Sendable {
     /// The jobs whose last claim went to a lane, which the index does not record.
     var jobs: Set<JobSlot> = []
     /// Each tenant's items that wait for its lane to reserve fewer slots; no heap is empty.
     var waiting: [String: BinaryHeap<ReadyItem>] = [:]
     var latency = ClaimLatency()
-    /// The equivalent of ``SchedulerMachine/stagger`` for the claim latency in lanes.
+    /// The delay between successive nodes' attempts, derived from the claim latency in lanes.
     var stagger = Duration.zero
     /// The backoff for the items of a refused claim.
     var backoff = Backoff()
@@ -57,7 +57,7 @@ extension SchedulerMachine {
         return hasMoved ? target : nil
     }
 
-    /// Whether the shell is expected to send `item` in a tenant's lane.
+    /// Whether `item` is expected to go to a tenant's lane, because its job's last claim did.
     func isForLane(_ item: ReadyItem) -> Bool {
         guard !lanes.jobs.isEmpty else { return false }
         let slot =

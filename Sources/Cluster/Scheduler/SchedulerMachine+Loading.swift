@@ -3,6 +3,8 @@
 internal import Vocabulary
 
 /// The state of a full load of the job list.
+///
+/// Jobs with the same scheduling settings (an outline) share their compiled form (a plan).
 struct Loading: Sendable {
     /// When a plan's jobs are first due after now.
     enum FirstDue: Sendable {
@@ -26,7 +28,7 @@ struct Loading: Sendable {
         var first = FirstDue.other
     }
 
-    /// The first due time for each combination of `H` values of one schedule.
+    /// The first due time for each combination of values of a schedule's hashed (`H`) fields.
     struct Spread: Sendable {
         let schedule: ScheduleLibrary.Index
         var firsts: [FirstDue]
@@ -42,7 +44,7 @@ struct Loading: Sendable {
     /// The number of references taken on each plan up front, which exceeds the job limit.
     static let reservedReferences = UIDTable.limit + 1
 
-    /// The mark carried by the records of jobs in the current or most recent load.
+    /// The value of ``JobRecord/loadMarker`` for jobs in the latest load; it flips with each load.
     var generation = false
     /// Whether the last page is still missing; stays `true` if reading the job list failed midway.
     var isInProgress = false

@@ -1,4 +1,4 @@
-// Reading cursors: at the start, before taking over from others, and whenever in doubt.
+// Reads jobs' cursors from the store: the time up to which each job's runs are claimed or skipped.
 
 internal import Vocabulary
 
@@ -14,8 +14,7 @@ extension SchedulerMachine {
         requestRead(slot)
     }
 
-    /// Issues the pending cursor reads in batches, within the limits, and then those of unread
-    /// jobs.
+    /// Issues the requested cursor reads in batches, then those of jobs that were never read.
     mutating func nextReads(at now: Moment) -> [SchedulerAction] {
         guard !pendingReads.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
         else { return [] }
@@ -44,8 +43,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Continues the scan for unread jobs within the read limit, covering part of the table per
-    /// call.
+    /// Scans the next part of the table for jobs whose cursor was never read, and reads them.
     private mutating func readUnread(in batches: inout [[UID]], at now: Moment) {
         guard var slot = unreadSlot else { return }
         let end = min(jobs.end, slot + 100 * settings.jobsPerCall)
@@ -109,7 +107,7 @@ extension SchedulerMachine {
     /// Rereads cursors that may be out of date, in small steps that never delay due runs.
     ///
     /// After a membership change, it reads the jobs for which this node now ranks first and that
-    /// only notes have advanced, since the sender may have died without deciding their runs. After
+    /// it left to a peer, since that peer may have died without deciding their runs. After
     /// the clock jumped back, it reads all jobs that were left to other nodes up to a future time.
     mutating func audit(at now: Moment) {
         guard let start = auditSlot, let auditAt, auditAt <= now.monotonic, pendingReads.isEmpty,

@@ -2,17 +2,16 @@
 
 package import Vocabulary
 
-/// This node's share of the work on one job's timers.
+/// This node's share of the work on one job's timers, which are one-off starts at given times.
 package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
-    /// The timer lanes in which this node ranks first.
+    /// The partitions (lanes) of the job's timers that this node tries to claim before other nodes.
     package let lanes: TimerLanes
     /// The free slots of the job's workers; `nil` if the job needs no worker.
     package let workerCapacity: Int?
 }
 
 extension SchedulerMachine {
-    /// Whether any job has timers.
     package var hasTimers: Bool { plans.timerCount > 0 }
 
     /// The free slots that no claim in flight has reserved.

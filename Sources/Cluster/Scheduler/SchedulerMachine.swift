@@ -5,10 +5,10 @@ package import Vocabulary
 
 /// Decides which runs this node claims and when, without doing any I/O.
 ///
-/// The shell passes in each event with a reading of both clocks, and performs the actions in order.
-/// It must respond to every `claim` and every `readCursors` with one event, at the latest after its
-/// own timeout. It must report the end of a session with `trusted(until: nil)` before it reports
-/// the next one.
+/// The caller (the *shell*) passes in each event with a reading of both clocks, and performs the
+/// actions in order. It must respond to every `claim` and `readCursors` with one event, at the
+/// latest after its own timeout. It must report the end of a session with `trusted(until: nil)`
+/// before it reports the next one.
 ///
 /// How a run is claimed:
 /// - The machine holds no job definitions. Schedules are in shared plans, and the shell looks up a
@@ -72,7 +72,7 @@ package struct SchedulerMachine: Sendable {
     var latency = ClaimLatency()
     /// The delay between successive nodes' attempts: the setting, raised by measurements.
     var stagger: Duration
-    /// Catch-up runs used up by jobs in the midst of a long `all(limit)`.
+    /// How many missed runs each job has caught up so far under the misfire policy `all(limit)`.
     ///
     /// The store enforces the limit. This count only spares claims that it would turn into skips.
     var catchUps: [JobSlot: (cursor: Instant, runs: Int)] = [:]
@@ -82,7 +82,7 @@ package struct SchedulerMachine: Sendable {
     /// The slot at which the scan for unread jobs continues; `nil` if there are none.
     var unreadSlot: JobSlot?
     var readBackoff = Backoff()
-    /// The slot at which the audit after a membership change continues; `nil` if it is finished.
+    /// The slot at which cursors are reread next after a membership change; `nil` if finished.
     var auditSlot: JobSlot?
     var auditAt: MonotonicInstant?
 
@@ -167,7 +167,6 @@ package struct SchedulerMachine: Sendable {
         return actions
     }
 
-    /// The names of the calendars that the scheduler has received.
     package var calendarNames: Set<ObjectKey> { calendars.names }
 
     /// The index's size in bytes, including reserved and vacant capacity.

@@ -16,7 +16,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     package var catchUpRate = 20
     /// How long other nodes wait for the first to make progress on a job's missed runs.
     ///
-    /// Applies to jobs owed several runs, which the first node counts. At least `staggerLimit`.
+    /// Applies under the misfire policy `all(limit)`. At least `staggerLimit`.
     package let catchUpTimeout = Duration.seconds(60)
     /// The age up to which a run is on time even though a newer one is also due; 0 to 60 s.
     ///
@@ -36,9 +36,9 @@ package struct SchedulerSettings: Equatable, Sendable {
     package var firstBatch = 16
     /// Items in any further claim; at least `firstBatch`.
     package var batchLimit = 250
-    /// The most claims in flight at once, excluding those in tenants' lanes; at least 1.
+    /// The most claims in flight at once, excluding those of chains, shards and pools; at least 1.
     package let requestLimit = 2
-    /// Jobs in one read of cursors; at least 1.
+    /// The most jobs whose cursor (last decided time) is fetched in one store read; at least 1.
     package var readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
     package var readLimit = 4_000
@@ -48,7 +48,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     package let timesPerCall = 20_000
     /// Jobs that one call may find due before the rest waits for the next call; at least 1.
     package let jobsPerCall = 10_000
-    /// How far ahead of this node's clock a note may settle a shard; 0 to 60 s.
+    /// How far ahead of this node's clock a peer may report runs as decided; 0 to 60 s.
     package let noteLead = Duration.seconds(1)
 
     package init() {}

@@ -1,8 +1,8 @@
-// Tracks the time up to which each virtual shard is settled, locally and as reported by peers.
+// Tracks how far each virtual shard (a job group) is settled: all due runs are claimed or skipped.
 
 internal import Vocabulary
 
-/// Tracks the notes received from other nodes, and the ones that this node may send.
+/// Tracks the reports of settled shards (notes) from other nodes, and those this node may send.
 struct SettledShards: Sendable {
     /// The latest note for each shard.
     private var reported = Array(repeating: Instant.startOfTime, count: VirtualShard.count)

@@ -6,7 +6,7 @@ internal import Vocabulary
 struct StoreOutages: Equatable, Sendable {
     /// Why the store counts as unavailable; each reason is cleared by a different event.
     enum Reason: Int, CaseIterable {
-        /// The session is not to be trusted; a renewal ends it.
+        /// This node's store session is missing or was not renewed in time; a renewal clears this.
         case untrusted
         /// A claim was refused; a claim or a read that succeeds ends it.
         case refused

@@ -20,10 +20,10 @@ struct Timeline: Sendable {
 
     /// Oldest first.
     let periods: [Period]
-    /// The end of the last era, which the cursor must pass even if nothing was due.
+    /// When the job's last era ended; an era is a past period with one schedule and pause state.
     ///
-    /// A job keeps only its latest eras. A cursor left before a discarded era would produce runs
-    /// from a schedule that was not in force then.
+    /// The job's cursor (last decided time) must move past it even if nothing was due. Old eras are
+    /// discarded, so a cursor left in one would produce runs from the wrong schedule.
     let lastEraEnd: Instant?
     /// The time up to which the oldest era may be standing in for discarded ones.
     var uncertainThrough: Instant?

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// This node's copy of the triggers that the store currently lists.
+/// This node's copy of the store's triggers: pending starts such as retries and manual runs.
 struct TriggerTable: Sendable {
     enum Step: Sendable {
         /// Waits for its start time or its next retry.

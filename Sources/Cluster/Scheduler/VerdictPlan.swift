@@ -1,4 +1,4 @@
-// The misfire rules: a pure function that runs or skips each time between a cursor and now.
+// The misfire rules, which run or skip each time between a job's last decided one (cursor) and now.
 
 internal import Vocabulary
 
@@ -67,7 +67,7 @@ struct VerdictPlan: Equatable, Sendable {
     private(set) var runs: [Run] = []
     /// Disjoint, oldest first; none covers a run.
     private(set) var skips: [SkipRange] = []
-    /// The last time decided, or the last era's end; the cursor itself if nothing was decided.
+    /// The job's new cursor: the last time decided, or its last schedule change if that is later.
     private(set) var to: Instant
     private(set) var end = End.complete
     /// The number of scheduled times examined.

@@ -22,7 +22,7 @@ struct WorkerWaits: Sendable {
         waiting[need, default: BinaryHeap()].insert(item)
     }
 
-    /// How many runs may be claimed, besides those that claims under way have `reserved`.
+    /// How many runs may be claimed, besides those that claims in flight have `reserved`.
     func capacity(for need: WorkerRequirement, besides reserved: [WorkerRequirement: Int]) -> Int {
         let able = slots[need.app]?.filter { $0.serves(need) } ?? []
         let competing = [won, reserved].joined().filter { other in

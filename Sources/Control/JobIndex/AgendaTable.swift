@@ -80,8 +80,7 @@ extension AgendaView.Job {
 /// The current and planned pauses that have an end, each with the jobs that share it.
 package struct SharedPauses {
     private struct Key: Hashable {
-        /// The start; `nil` once the pause has begun, as jobs are paused one by one and starts
-        /// differ.
+        /// The start; `nil` once begun, since jobs paused together have slightly different starts.
         let from: Instant?
         let until: Instant
         let reason: String

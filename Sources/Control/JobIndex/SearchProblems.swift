@@ -6,7 +6,7 @@ extension Problems {
     package static let search = SearchProblems()
 }
 
-/// The refusals of filters and orders.
+/// The errors for invalid job filters and sort orders.
 package final class SearchProblems: Catalogue {
     package let searchTooLong = ProblemType<Int, Int>(
         "search-too-long",
@@ -39,6 +39,6 @@ package final class SearchProblems: Catalogue {
         "still-reading-list",
         .unavailable,
         "This master is still loading the job list.",
-        hint: "the same request again in a moment"
+        hint: "Try again in a moment"
     )
 }

@@ -26,7 +26,7 @@ package actor UpcomingJobs {
     /// The names of each tenant's sharded jobs.
     private var shardedJobs: [String: Set<String>] = [:]
     private var cursor: FeedCursor?
-    private var isListed = false
+    private var hasReadJobList = false
     private var isReading = false
     /// Whether the job list is being read in the background.
     package private(set) var isIndexing = false
@@ -157,7 +157,7 @@ package actor UpcomingJobs {
                 // The replica was repaired or restored, or is too far ahead, so start over.
                 self.cursor = nil
                 (tables, unreadable, summaries, shardedJobs) = ([:], [:], [:], [:])
-                isListed = false
+                hasReadJobList = false
                 return false
             }
             for item in items {
@@ -166,7 +166,7 @@ package actor UpcomingJobs {
                 case .delete(let record): remove(record)
                 case .lagging: break
                 case .bookmark:
-                    isListed = true
+                    hasReadJobList = true
                     return true
                 }
             }
@@ -243,6 +243,6 @@ package actor UpcomingJobs {
                 tables[tenant]?.remove(name)
             }
         }
-        return isListed
+        return hasReadJobList
     }
 }

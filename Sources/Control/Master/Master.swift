@@ -15,7 +15,7 @@ package import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// One `rota-master`.
+/// A running `rota-master` process: its API server, gossip and background loops.
 package struct Master: Sendable {
     /// The timeout of a long poll of the store.
     private static let pollTimeout = Duration.seconds(1)
@@ -116,7 +116,6 @@ package struct Master: Sendable {
         )
     }
 
-    /// Where the API is served.
     package var port: Int { server.port }
     package var gossipPort: Int { context.gossip.boundPort }
 
@@ -189,6 +188,7 @@ package struct Master: Sendable {
         }
     }
 
+    /// Periodically deletes expired store records, old audit entries and removed tenants' data.
     private func pruneLedger() async {
         await context.monitor.loop("prune", every: .seconds(300), isSlow: true) {
             // The time that most members agree on: one wrong clock must not empty the log.

@@ -44,6 +44,7 @@ struct MasterContext: Sendable {
     var monitor: ActivityMonitor { services.monitor }
     var replica: Replica { services.replica }
     var feed: ChangeFeed { services.feed }
+    /// Applies the store's changes to the replica, this master's copy of the job list.
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
@@ -94,7 +95,6 @@ struct MasterContext: Sendable {
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 
-    /// The caller of `call`, in the form that operations take.
     func caller(_ call: Call) -> Caller { sessions.caller(of: call) }
 
     /// The audit log's entry for what `call` does to the cluster.

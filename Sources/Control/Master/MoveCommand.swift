@@ -27,7 +27,7 @@ enum MoveCommand {
                 "A file that contains the new store's URL; use it if the URL has a password",
                 from: .files
             ),
-            .flag("start-over", "Copy a retired store again, if its first copy is lost"),
+            .flag("start-over", "Repeat a move from the old store, if the new store was lost"),
             .text(
                 "output",
                 short: "o",
@@ -44,6 +44,7 @@ enum MoveCommand {
         ]
     )
 
+    /// Lets the move translate the notifier's saved position in the event feed to the new store.
     private static let notifier = LedgerFeedReader(
         key: MessageKeys.notifier,
         position: { bytes, _ in NotifierRecord(bytes).checkpoint.position },

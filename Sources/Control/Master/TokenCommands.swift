@@ -25,7 +25,7 @@ enum TokenCommands {
                 .text(
                     "tenant",
                     "TENANT",
-                    "The tenant that it may access (default), or * for all tenants"
+                    "The token's tenant, or * for all; if omitted, the tenant named default"
                 ),
                 .text(
                     "role",

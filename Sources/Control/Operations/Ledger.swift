@@ -1,4 +1,4 @@
-// Access to the store's ledger as JSON documents, with errors converted to `Problem`.
+// Access to the ledger, the store's key-value area for users, the audit log and other records.
 
 internal import Documents
 package import LockLease
@@ -6,7 +6,7 @@ internal import Manifests
 package import Vocabulary
 internal import Platform
 
-/// Reads and writes JSON in the ledger; an entry that is not JSON is passed over and reported.
+/// Reads and writes JSON in the ledger; an entry that is not JSON is ignored and reported.
 package struct Ledger: Sendable {
     private let store: any LeaseStore
 

@@ -1,4 +1,4 @@
-// What a node writes to the ledger about itself.
+// What a node writes to the store about itself.
 
 package import Fields
 package import LockLease

@@ -16,7 +16,7 @@ struct ClusterRoutes: RouteGroup {
 
     var routes: [Route] {
         Route.health
-        Route.readiness(checks)
+        Route.readiness(checkReadiness)
         Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none)
         Route.metrics { await MasterMetrics.text(of: master, for: $0) }
         Route(Endpoints.index, .role(.reader)) { _ in index }
@@ -36,7 +36,7 @@ struct ClusterRoutes: RouteGroup {
         return index
     }
 
-    private func checks() async throws(Problem) -> [String] {
+    private func checkReadiness() async throws(Problem) -> [String] {
         _ = try await master.withStore { try await $0.pulse() }
         return ["store", "list"]
     }

@@ -147,13 +147,13 @@ struct IdempotencyKeys {
 }
 
 extension Route {
-    /// Whether responses are saved; not for readers, who change nothing and must not fill the
-    /// store.
+    /// Whether responses are saved; not for read-only roles, which must not fill the store.
     fileprivate var savesResponses: Bool {
         let reading: [Access] = [.signedIn, .role(.reader), .clusterRole(.reader)]
         return !handlesIdempotency && !reading.contains(access)
     }
 
+    /// This route, flagged as handling retries itself, so that its responses are not saved.
     var markedIdempotent: Route {
         var route = self
         route.handlesIdempotency = true

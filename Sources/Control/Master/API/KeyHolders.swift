@@ -6,7 +6,7 @@ internal import MemberAPI
 internal import Membership
 internal import Vocabulary
 
-/// The keys that the live members report.
+/// The cluster encryption keys that each live member reports having.
 struct KeyHolders: Sendable {
     private static let timeout = Duration.seconds(3)
 

@@ -12,6 +12,7 @@ internal import Verdicts
 
 /// Puts the routes of all resources together.
 enum MasterAPI {
+    /// All routes; those `markedIdempotent` handle retries themselves, and need no saved response.
     static func routes(_ master: MasterContext) -> [Route] {
         let tables: [[Route]] = [
             JobRoutes(master: master).routes,
@@ -62,10 +63,12 @@ enum MasterAPI {
         return tables.flatMap(\.self)
     }
 
+    /// Builds the router, adding rate limits, replay of retried requests, and default headers.
     static func router(
         _ master: MasterContext,
         shares: ConnectionShares = ConnectionShares()
     ) -> Router {
+        // Error messages quote numbers exactly as the request spelled them.
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
             guard route.access != .open else { return route }
             var guarded = route

@@ -11,9 +11,9 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/cluster/members`, and what `/v1/nodes` tells beyond it.
+/// Lists the members as this master sees them, and as each member sees the others (its viewpoint).
 struct MemberRoutes: RouteGroup {
-    /// The JSON bytes of one entry under `sees`, excluding the member's name.
+    /// The JSON size of one member's state in a viewpoint, excluding the member's name.
     private static let stateBytes = "\"\":\"suspect\",".utf8.count
 
     let master: MasterContext

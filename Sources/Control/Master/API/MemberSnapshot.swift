@@ -110,7 +110,7 @@ struct MemberSnapshot: Sendable {
         FleetChecks.of(member, clockOffset: clocks.offset(of: member), lag: lag(of: member))
     }
 
-    /// How many revisions the member's replica is behind ours; `nil` if their epochs differ.
+    /// How many revisions the member's job list lags; `nil` if a store restore separates the two.
     func lag(of member: Member) -> Int64? {
         let position = position(of: member)
         // An empty replica is the start of every history.

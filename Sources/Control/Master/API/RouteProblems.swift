@@ -6,7 +6,7 @@ extension Problems {
     package static let routes = RouteProblems()
 }
 
-/// The refusals of requests that only masters take.
+/// The errors of the API routes that only masters serve.
 package final class RouteProblems: Catalogue {
     package let rateExceeded = Sentence<Reason, Int>(
         "rate-exceeded",

@@ -119,8 +119,7 @@ struct RunRoutes: RouteGroup {
         return view
     }
 
-    /// The view of a single run, including whether its end is unconfirmed, which may cost a
-    /// request.
+    /// The view of one run, including whether its task may still be alive; may ask its node.
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
         let unconfirmedEnd = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)

@@ -1,4 +1,4 @@
-// Starts that wait: for a run to end, for their time, or for a node.
+// Routes for triggers: pending starts that wait for a run to end, for their time, or for a node.
 
 internal import API
 internal import HTTPService

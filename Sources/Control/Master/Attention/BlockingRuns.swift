@@ -9,7 +9,7 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// Finds open runs that have caused later runs of their job to be skipped.
+/// Finds open runs that have caused later runs to be skipped, or whose Pod no node is watching.
 struct BlockingRuns: Sendable {
     /// The number of skips examined; nearly all skips during a run are caused by that run.
     private static let skipLimit = 10

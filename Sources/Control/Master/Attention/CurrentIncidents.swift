@@ -105,8 +105,7 @@ struct CurrentIncidents {
         }
     }
 
-    /// Member problems that only the notifier has: failed checks, and deaths that gossip has
-    /// dropped.
+    /// Member problems known only from the store: failed checks, and deaths that gossip forgot.
     private static func storedMemberIncidents(
         among stored: [Incident],
         besides seen: [Entry],
@@ -166,7 +165,7 @@ struct CurrentIncidents {
         return read
     }
 
-    /// Merges the `seen` entries, for their wording, with stored incidents, for their recipients.
+    /// Merges what this master has `seen` with the stored incidents, which record who was notified.
     private static func merging(
         _ alerts: AlertMachine,
         _ seen: [Entry],
@@ -253,12 +252,11 @@ extension Incident {
 
     /// Whether the incident has recovered and only waits for its quiet period to end.
     ///
-    /// An unstable cause is listed as an incident of its own.
+    /// A flapping incident never counts, unless it lacks a node and that cause is listed by itself.
     fileprivate var isAwaitingQuietPeriod: Bool {
         healthySince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }
 
-    /// The command to suggest next.
     fileprivate var hint: String {
         switch topic.kind.subject {
         case .job:

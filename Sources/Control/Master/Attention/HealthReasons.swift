@@ -37,7 +37,7 @@ package final class HealthReasons: Catalogue {
     )
     package let stillReading = PlainSentence(
         "still-reading",
-        "it is still loading the job list, so there may be more incidents"
+        "this master is still loading the job list, so there may be more incidents"
     )
     package let memberIncident = Sentence<NodeName, Reason>(
         "member-has-trouble",

@@ -16,7 +16,7 @@ struct IncidentDetails {
     private static let timeout = Duration.seconds(2)
     /// The most recipients listed as notified, and the most listed as still to be notified.
     private static let noticeLimit = 10
-    /// The number of rounds searched for an alert, which exceeds the levels of any policy.
+    /// The most alerts looked up per recipient, which exceeds any policy's escalation levels.
     private static let roundLimit = 10
 
     private let master: MasterContext
@@ -107,8 +107,7 @@ extension AttentionView.Notice {
         self.state = OpenEnum(state)
     }
 
-    /// Creates the notice from the first of `alerts` to `address`; `nil` if it was never a
-    /// recipient.
+    /// Describes the first of `alerts` to `address`; `nil` if that was never a recipient.
     fileprivate init?(of incident: Incident, to address: MessageAddress, among alerts: [Message]) {
         if let alert = alerts.first(where: { $0.address == address }) {
             let state = alert.wasRefused && !alert.state.isFinal ? .refused : alert.state

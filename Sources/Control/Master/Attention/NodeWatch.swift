@@ -15,7 +15,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Detects that all nodes are gone or have silent runners, and alerts from the first master.
+/// Detects that no node can run tasks; the live master whose name sorts first sends the alert.
 final class NodeWatch: Sendable {
     private struct State {
         var aliveSince: Instant?
@@ -54,7 +54,7 @@ final class NodeWatch: Sendable {
         }
     }
 
-    /// Checks the nodes once per notifier beat, until cancelled.
+    /// Checks the nodes at a fixed interval and sends the alerts, until cancelled.
     func run(_ master: MasterContext) async {
         var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
         let watch = MessageRuleCache(master.replica)

@@ -39,7 +39,7 @@ struct BackupRoutes: RouteGroup {
             return (page, next)
         }
         let marker = try await backup.begin()
-        // A store that is full or refused can still be backed up.
+        // A store that rejects the audit entry, as when it is full, can still be backed up.
         do throws(StoreError) {
             try await master.store.post([.audit(master.audit("backup.create", marker.id, call))])
         } catch {

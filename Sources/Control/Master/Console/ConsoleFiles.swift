@@ -44,8 +44,7 @@ struct ConsoleFiles: Sendable {
         return needed.sorted()
     }
 
-    /// A script's imports, from lines that end in `from './NAME.js';` or `from
-    /// '../FOLDER/NAME.js';`.
+    /// The paths that a script imports, from lines that end in a quoted relative `.js` path.
     private func imports(of path: String) -> [String] {
         let folder = path.prefix { $0 != "/" }
         return (contents[path] ?? []).split(separator: UInt8(ascii: "\n")).compactMap { bytes in

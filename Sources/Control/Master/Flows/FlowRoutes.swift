@@ -1,11 +1,14 @@
-// Routes that show and control chains, and approve runs.
+// Routes that show, retry and kill chains of dependent jobs, show pool usage, and approve runs.
 
 internal import API
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The graph, grid and tree of a chain, the use of a pool, `:approve` and `:refuse`.
+/// The routes for chains (jobs linked by `after`), pools (shared run limits) and approvals.
+///
+/// `graph` shows the linked jobs' states at one scheduled time, `tree` at the time of a given run,
+/// and `grid` at several recent times. A ``SteeredView`` lists the jobs retried or killed.
 struct FlowRoutes: RouteGroup {
     let master: MasterContext
 

@@ -7,7 +7,7 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Combines a graph with the stored steps of its jobs.
+/// Combines a job dependency graph with its steps: each job's stored state at one scheduled time.
 struct GraphViewer {
     /// The time limit after which a grid leaves its older columns blank.
     private static let timeout = Duration.seconds(3)
@@ -15,8 +15,7 @@ struct GraphViewer {
     let master: MasterContext
     let graph: JobGraph
 
-    /// The graph around `name` at its chain's scheduled time `requested`, or at the newest if
-    /// `nil`.
+    /// The jobs linked to `name`, with their states at `requested` or the newest scheduled time.
     func view(around name: String, at requested: Instant?) async throws(Problem) -> GraphView {
         let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var view = GraphView()
@@ -106,7 +105,7 @@ struct GraphViewer {
         return (steps, isInProgress)
     }
 
-    /// Whether code no longer declares this job or any after it, so the chain now ends before it.
+    /// Whether the app that defined this job has stopped declaring it and all jobs after it.
     private func isDroppedTail(_ name: String) -> Bool {
         func isDropped(_ name: String) -> Bool { graph.members[name]?.job.isUndeclared == true }
         return isDropped(name) && graph.followers(of: name).allSatisfy(isDropped)
@@ -131,8 +130,7 @@ struct GraphViewer {
 
     /// Adds the state of `step` to `item`.
     ///
-    /// `isChainActive` says whether the chain is still going, and so may yet reach a job that has
-    /// no `step`.
+    /// While `isChainActive`, a job without a `step` may still run, and is shown as waiting.
     private func adding(
         _ step: FlowStep?,
         at scheduledTime: Instant,

@@ -1,4 +1,4 @@
-// Pools and their use.
+// Reports the usage of pools, which limit the simultaneous runs of several jobs.
 
 internal import API
 internal import JobIndex

@@ -1,4 +1,4 @@
-// Builds the views of runs, with details from their steps and jobs.
+// Builds the API's views of runs, with details that their records lack.
 
 internal import API
 internal import JobList
@@ -7,7 +7,7 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// Adds shards, approvals, values and manual marks to the views of runs.
+/// Adds shard counts, approvals, inputs, results and manually set outcomes to the views of runs.
 struct RunViewer {
     let master: MasterContext
 
@@ -62,7 +62,7 @@ struct RunViewer {
         }
     }
 
-    /// Adds a single run's inputs and results to `view`, and any later manual mark.
+    /// Adds a run's inputs and results to `view`, and any outcome that a user set afterwards.
     func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
         var values = run.values
         if values.inputs.isEmpty, run.cause.isShard,

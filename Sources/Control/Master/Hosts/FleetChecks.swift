@@ -46,6 +46,7 @@ enum FleetChecks {
         }
     }
 
+    /// Checks that all `members` report the same `value`; `nil` if there are no members.
     private static func agreement(
         _ check: CheckResult.Check,
         on what: String,

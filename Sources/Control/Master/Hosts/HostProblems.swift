@@ -6,7 +6,7 @@ extension Problems {
     package static let hosts = HostProblems()
 }
 
-/// The refusals of members and keys.
+/// The errors of requests that invite or remove members, or rotate the cluster's encryption keys.
 package final class HostProblems: Catalogue {
     package let memberToForgetPresent = ProblemType<String>(
         "member-to-forget-present",
@@ -56,7 +56,7 @@ package final class HostProblems: Catalogue {
         "keys-not-given",
         .unavailable,
         "This master has not received the cluster's current keys.",
-        hint: "another master, or search this master's log for keys.lacking and keys.refused"
+        hint: "Try another master, or search this master's log for keys.lacking and keys.refused"
     )
     package let keyInUse = ProblemType<String>(
         "key-in-use",
@@ -73,14 +73,14 @@ package final class HostProblems: Catalogue {
     package let noAuthority = PlainProblemType(
         "no-authority",
         .conflict,
-        "This cluster has no certificate authority, so an invited host could not verify it.",
+        "This cluster has no certificate authority, which invited hosts need in order to trust it.",
         hint: "rota-master authority generate --help"
     )
     package let authorityKeyMissing = PlainProblemType(
         "authority-key-missing",
         .conflict,
         "This master does not have the certificate authority's private key.",
-        hint: "another master, or set tls-authority-key"
+        hint: "Try another master, or set tls-authority-key"
     )
     package let joinTooLarge = PlainProblemType(
         "join-too-large",

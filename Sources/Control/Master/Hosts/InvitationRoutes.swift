@@ -13,7 +13,7 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// The routes of a cluster with a certificate authority; a plain HTTP cluster gives out no secret.
+/// Creates invitations, admits hosts and issues certificates; all require a certificate authority.
 struct InvitationRoutes: RouteGroup {
     let master: MasterContext
 

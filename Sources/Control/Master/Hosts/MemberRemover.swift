@@ -67,7 +67,7 @@ struct MemberRemover: Sendable {
     /// Takes over the node's runs, since no other node may be left to; returns how many were lost.
     private func closeRuns() async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
-            // The node's runs may continue unseen for as long as it may trust its session.
+            // Wait until the node must consider its session expired, in case it is only cut off.
             if !session.isGone { try await pause(session.term * 1.2) }
             _ = try await master.withStore {
                 try await $0.expire(session.id, observed: session.beat)
@@ -89,8 +89,7 @@ struct MemberRemover: Sendable {
 
     /// Takes over the runs of `dead` sessions, which requires opening a session.
     ///
-    /// That session has the removed node's name, so that a retry ends it if this master dies
-    /// meanwhile.
+    /// The session has the removed node's name, so that a retry ends it if this master dies.
     private func takeOver(
         _ dead: [SessionID],
         in store: any LeaseStore
@@ -122,7 +121,7 @@ struct MemberRemover: Sendable {
 
     // MARK: Keys
 
-    /// The steps of `rota cluster key use` and `rm`, each as soon as all members are ready for it.
+    /// Switches to the `new` key and deletes the `old` ones, waiting for all members at each step.
     private func retire(_ old: [KeyID], for new: KeyID) async throws(Problem) {
         try await waitForAll { $0.lacking(new) }
         _ = try await master.changeKeys { ring throws(KeyRingError) in try ring.using(new) }

@@ -85,7 +85,7 @@ struct JobPage {
         return Found(page: page)
     }
 
-    /// - Complexity: O(jobs), in memory.
+    /// Filters and sorts all jobs in the in-memory index, in O(jobs).
     private func search(_ limit: Int) async throws(Problem) -> Found {
         let now = master.clock.now
         var terms = try JobQuery(query.search.filter ?? "", at: now)

@@ -156,8 +156,7 @@ extension MasterContext {
         }
     }
 
-    /// The response for a job that an operation changed, or would change; `complete` extends the
-    /// view.
+    /// The response for a job that was or would be changed; `complete` adds to the view.
     ///
     /// Once the change is committed, a failed read is only a warning.
     func reply(

@@ -8,8 +8,7 @@ internal import Operations
 internal import Vocabulary
 
 extension MasterContext {
-    /// Calls `visit` for each matching job of `tenant`, or of all, with the facts that `order`
-    /// needs.
+    /// Calls `visit` for each matching job of `tenant`, or of all, with the data to sort by.
     ///
     /// - Complexity: O(jobs), in memory.
     func forEachJob(

@@ -28,8 +28,7 @@ struct StartRoutes: RouteGroup {
         Route(Endpoints.runUnsaved, .to(.editJob), runUnsaved)
     }
 
-    /// Runs a spec as a temporary, unscheduled job, which is kept until a node claims it or none
-    /// will.
+    /// Runs a spec as a temporary job, which is deleted once claimed or after five seconds.
     private func runUnsaved(
         _ request: APIRequest<Nothing, Nothing, UnsavedRunRequest>
     ) async throws(Problem) -> StartView {

@@ -14,7 +14,7 @@ extension MasterContext {
     /// The number of a job's latest runs that are searched for one that may still be alive.
     private static let searchedRuns = 5
 
-    /// Warns of runs of `job` and of its followers that may still be alive after their takeover.
+    /// Warns of runs of `job` or its downstream jobs that may be alive on an unreachable node.
     ///
     /// A node that is cut off ends its task before the job's next scheduled run, but it cannot
     /// learn of a manual start in the meantime.

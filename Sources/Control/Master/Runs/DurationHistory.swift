@@ -24,7 +24,6 @@ struct DurationHistory {
 
     init(_ samples: [Sample]) { self.samples = samples.sorted { $0.time < $1.time } }
 
-    /// Creates a history from the `runs` that succeeded.
     init(runs: [RunRecord]) {
         self.init(
             runs.compactMap { run -> Sample? in
@@ -40,8 +39,7 @@ struct DurationHistory {
         )
     }
 
-    /// Creates a history of daily means of successful runs, as frequent jobs keep runs only for
-    /// hours.
+    /// Creates a history of daily means, for frequent jobs whose runs are pruned within hours.
     ///
     /// A few long runs lift a mean far above the median, so no history mixes days and runs.
     init(days: [(day: CivilDate, totals: RunTotals)]) {

@@ -77,7 +77,7 @@ struct WhyRoutes: RouteGroup {
         if job.spec.isFollower {
             facts.chainRoot = (first.record.key.name, steps.contains(question.at))
         }
-        try await addFlow(of: record, to: &facts)
+        try await addChainAndPoolState(of: record, to: &facts)
         try await addQuotas(request.call, to: &facts)
         facts.refusals = try await operations.rejections.refusals(
             of: record,
@@ -96,7 +96,7 @@ struct WhyRoutes: RouteGroup {
         return VerdictView(facts, of: record.uid)
     }
 
-    /// Resolves `given` to a scheduled time; if it is `nil`, picks the newest that has a verdict.
+    /// Picks the scheduled time to explain: the one that matches `given`, or else the newest.
     private func question(
         _ given: Instant?,
         about job: UID,
@@ -145,6 +145,7 @@ struct WhyRoutes: RouteGroup {
         return (newest.map(\.key) + waiting.map(\.key)).map(\.scheduledTime).max()
     }
 
+    /// The scheduled times with stored progress, for a job in a chain or pool, or with shards.
     private func stepTimes(
         of record: ObjectRecord,
         _ job: Job
@@ -153,13 +154,16 @@ struct WhyRoutes: RouteGroup {
         return try await master.withStore { try await $0.stepInstants(of: record.uid) }
     }
 
-    private func podWait(_ run: RunRecord) async -> Reason? {
+    private func podWaitReason(_ run: RunRecord) async -> Reason? {
         guard !run.isUnwatched else { return Reasons.endings.podUnwatched() }
         let detail = await master.logs.facts(of: run)?.results[PodTask.waitResult]
         return detail.map { Reasons.waits.awaitsKubernetes($0) }
     }
 
-    private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
+    private func addChainAndPoolState(
+        of record: ObjectRecord,
+        to facts: inout WhyFacts
+    ) async throws(Problem) {
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
         facts.step = try await master.withStore { try await $0.steps(of: [key])[0] }
@@ -234,7 +238,9 @@ struct WhyRoutes: RouteGroup {
         if facts.runs.contains(where: \.state.isOpen) {
             facts.liveSessions = try await master.liveSessions()
         }
-        if let run = facts.runs.last(where: \.outlivesNode) { facts.podWait = await podWait(run) }
+        if let run = facts.runs.last(where: \.outlivesNode) {
+            facts.podWait = await podWaitReason(run)
+        }
         facts.placement = Placement(
             of: record.uid,
             facts.job.spec,
@@ -270,8 +276,7 @@ struct WhyRoutes: RouteGroup {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// A run that was running at `time`, or else one that had yet to begin, if its record is
-    /// still kept.
+    /// The retained run that was running at `time`, or else one that had yet to begin.
     private func overlappingRun(
         _ job: UID,
         _ time: Instant,

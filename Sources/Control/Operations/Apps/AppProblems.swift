@@ -6,7 +6,7 @@ extension Problems {
     package static let apps = AppProblems()
 }
 
-/// The refusals of apps, their workers and pings.
+/// The errors returned to applications, their workers, and senders of pings.
 package final class AppProblems: Catalogue {
     package let tooManyExecutors = ProblemType<String>(
         "too-many-executors",

@@ -6,7 +6,7 @@ internal import LockLease
 internal import Sealing
 package import Vocabulary
 
-/// Reads and writes the ledger's entries about applications.
+/// Stores each app's executors (processes that run jobs by XXL-JOB's protocol) and drained hosts.
 package struct AppRegistry: OperationService {
     /// An XXL-JOB executor that has registered within the last 90 s, or was entered manually.
     package struct Executor: Sendable {

@@ -143,7 +143,7 @@ package struct AppService: OperationService {
         var spec = declared
         spec.chooseAnchor(replacing: nil)
         guard let text = spec.schedule else { return [] }
-        // The notes are the same for every seed.
+        // The warnings are the same whichever seed hashes the `H` fields.
         let schedule = ifValid {
             try Schedule(parsing: text, zone: spec.timeZone, in: editor.zones, seed: "0")
         }
@@ -184,7 +184,7 @@ package struct AppService: OperationService {
                 tenant: tenant,
                 at: pointer + "/spec"
             )
-            // An anchor that the code does not name is chosen later, when the job is known.
+            // Unless the code sets it, the time that intervals count from is chosen later.
             if written[CodePlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
             if case .worker(var task) = spec.task {
                 // Restore the payload, whose nulls the merge has dropped.

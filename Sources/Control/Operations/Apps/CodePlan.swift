@@ -6,7 +6,7 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The edits that result from one declaration.
+/// The edits that result from one declaration: the list of jobs that an app's process sends.
 struct CodePlan {
     typealias Outcome = DeclarationView.Outcome
 
@@ -21,7 +21,7 @@ struct CodePlan {
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
 
-    /// The results, which also name the fields in which a `kept` spec is not the `declared` one.
+    /// The results, listing each field whose `declared` value lost to a conflicting `kept` spec.
     func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
         results.map { result in
             guard let old = kept[result.name], let new = declared[result.name] else {
@@ -91,7 +91,7 @@ struct CodePlan {
             let scope = AppScope(caller)
             let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var present = job.spec
-            // Rota chose the anchor, so do not report it as a user's change.
+            // Rota chose the anchor (where intervals count from), so it is not a user's change.
             if jobs[name]?["spec"]?[Self.anchorField] == nil {
                 present.rules.bounds.anchor = nil
             }

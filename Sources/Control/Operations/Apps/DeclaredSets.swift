@@ -27,8 +27,7 @@ struct DeclaredSets: Equatable {
         private static let sorted = Format.anyStrings.mapped({ Set($0) }, back: { $0.sorted() })
     }
 
-    /// The timeout for a silent worker, which has then missed two of its once-a-minute
-    /// declarations.
+    /// How long until a process counts as gone; each repeats its declaration once a minute.
     static let timeout = Duration.seconds(180)
     /// The resolution of stored times, so that many processes cause no more writes than one.
     private static let precision = Duration.seconds(30)
@@ -104,7 +103,7 @@ struct DeclaredSets: Equatable {
         return kept
     }
 
-    /// The jobs that have been contested since `time` or longer.
+    /// The jobs whose processes have declared conflicting specs since `time` or earlier.
     func contested(since time: Instant) -> Set<String> {
         Set(conflicts.filter { $1.since <= time }.keys)
     }
@@ -129,6 +128,7 @@ struct DeclaredSets: Equatable {
         entries[0].seen = max(entries[0].seen, oldest.seen)
     }
 
+    /// Returns `now`, or `time` if that is recent enough to save a write.
     static func renewed(_ time: Instant, at now: Instant) -> Instant {
         time <= now && time.duration(to: now) < precision ? time : now
     }
@@ -137,7 +137,6 @@ struct DeclaredSets: Equatable {
 extension DeclaredSets: Document {
     static let blank = Self()
 
-    /// The fields as stored in the ledger.
     static let table = FieldTable<Self>(
         [
             Field(

@@ -23,7 +23,6 @@ package struct ExecutorGroup: Equatable, Sendable {
 extension ExecutorGroup: Document {
     package static let blank = Self()
 
-    /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("name", \.name, .anyText, help: "The app's name as it was entered."),
         Field("title", \.title, .anyText, help: "The group's display name."),

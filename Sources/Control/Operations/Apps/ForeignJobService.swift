@@ -51,7 +51,7 @@ package struct ForeignJobService: OperationService {
                 let former = try present.map(Editor.decode).flatMap {
                     JobDocument.encodeSpec($0.spec).object
                 }
-                // The editor keeps an anchor for as long as there is an interval for it.
+                // Omit the anchor (where intervals count from); the editor keeps it if needed.
                 let anchor = ScheduleRules.name(of: \.bounds.anchor)
                 var merged = Value.object(
                     (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
@@ -111,8 +111,7 @@ package struct ForeignJobService: OperationService {
         }
     }
 
-    /// Makes `spec` refer to the job's ``URLSecret`` only if it uses it; returns the secret's
-    /// edits.
+    /// Adds or removes the password secret's reference in `spec`, and returns the secret's edits.
     private func applyPassword(
         _ password: String?,
         of job: String,

@@ -9,11 +9,11 @@ internal import Manifests
 internal import Platform
 package import Vocabulary
 
-/// Records pings, and finds the jobs whose ping is overdue.
+/// Records pings, by which work outside Rota reports its start or end, and finds overdue ones.
 package struct PingService: OperationService {
     package let editor: Editor
 
-    /// The job whose address ends in these 32 digits: its `uuid`, or its uid if it has none.
+    /// The job whose ping URL ends in these 32 digits: its `uuid`, or its uid if it has none.
     package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
         if let record = try await editor.job(withUUID: digits) { return record }
         if try await editor.replica.object(uid: UID(digits)) == nil {
@@ -94,7 +94,6 @@ package struct PingService: OperationService {
 }
 
 extension LeaseStore {
-    /// Reads the ping state of the job `uid`.
     package func pingState(of uid: UID) async throws(Problem) -> PingState {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }

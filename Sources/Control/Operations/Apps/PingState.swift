@@ -4,7 +4,7 @@ internal import CronEval
 package import Fields
 package import Vocabulary
 
-/// The ledger's record for a job with a `ping` task; a job that was never pinged has none.
+/// The stored state of a job whose work runs outside Rota and reports by HTTP requests (pings).
 ///
 /// - SeeAlso: Healthchecks, "Pinging API".
 package struct PingState: Equatable, Sendable {
@@ -34,7 +34,7 @@ package struct PingState: Equatable, Sendable {
     package private(set) var started: Instant?
     /// The time of that start ping once the job is marked down, since its end may still arrive.
     private var measuredFrom: Instant?
-    /// The `rid` of the open start, and that of the last end with its outcome.
+    /// The sender's run id (`rid`) of the pending start, and that of the last end with its outcome.
     private var startID = ""
     private var lastEnd = ""
     /// What was logged since the last end.
@@ -126,7 +126,6 @@ package struct PingState: Equatable, Sendable {
 extension PingState: Document {
     package static let blank = Self()
 
-    /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("ended", \.ended, .instant, help: "When the last end ping arrived."),
         Field("started", \.started, .instant, help: "When the pending start ping arrived."),

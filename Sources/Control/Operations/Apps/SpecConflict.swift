@@ -65,7 +65,6 @@ struct SpecConflict: Equatable {
 extension SpecConflict: Document {
     static let blank = Self()
 
-    /// The fields as stored in the ledger.
     static let table = FieldTable<Self>([
         Field(
             "earlier",

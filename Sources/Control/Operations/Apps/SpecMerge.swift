@@ -10,7 +10,7 @@ struct SpecMerge: Equatable {
 
     /// Merges three specs in stored form, where `former` is the code's previous declaration.
     ///
-    /// A difference only in the `granted` jobs of `after` does not count as a change to that field.
+    /// `granted` names jobs outside the app that a user added to `after`; they are not a change.
     init(former: Value, next: Value, present: Value, granted: Set<String> = []) {
         func own(_ spec: Value) -> [String: Value] {
             Self.outcomes(in: spec["after"]).filter { !granted.contains($0.key) }

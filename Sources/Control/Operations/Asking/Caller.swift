@@ -17,8 +17,7 @@ package struct Caller: Equatable, Sendable {
     package var app: String?
     /// When the caller's token expires.
     package var expires: Instant?
-    /// The user to whom new tokens are attributed: the caller, or the creator of the caller's
-    /// token.
+    /// The user to whom new tokens are attributed: the caller, or whoever created its token.
     package var creator: String
 
     package init(name: String, tenant: String, role: Role, clusterRole: Role? = nil) {

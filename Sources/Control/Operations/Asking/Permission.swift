@@ -11,7 +11,7 @@ package enum Permission: CaseIterable, Sendable {
     case cancelStarts
     case killRun
     case retryRun
-    /// Marking a step as done manually.
+    /// Setting a run's outcome manually.
     case markRun
     case approveRun
     /// Setting, cancelling and retrying timers.

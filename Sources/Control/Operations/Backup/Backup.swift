@@ -26,11 +26,9 @@ package struct Backup: OperationService {
     private static let objectLimit = 200
     private static let entryLimit = 500
     private static let skipLimit = 1_000
-    /// The page size; a page is restored in one commit with each body twice, and etcd allows 1.5
-    /// MiB.
+    /// The page size; restoring a page commits each body twice, and etcd allows 1.5 MiB.
     static let pageBytes = 256 << 10
-    /// The time limit for a page of skips, which takes one store call per job while the client
-    /// waits.
+    /// The time limit for a page of skipped times, which takes one store call per job.
     private static let timeLimit = Duration.seconds(3)
     private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
 
@@ -77,8 +75,7 @@ package struct Backup: OperationService {
         return (objects, page.last?.key)
     }
 
-    /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
-    /// it.
+    /// Throws if a job was renamed since `start`, as paging by name could repeat or miss it.
     private func requireNoRename(since start: Revision) async throws(Problem) {
         let head = try await editor.storeRevision()
         var last: Revision? = start
@@ -93,7 +90,7 @@ package struct Backup: OperationService {
         }
     }
 
-    /// The new objects that `records` edited during the backup refer to, and whose page has passed.
+    /// The objects newer than `start` that `records` refer to, and that earlier pages may lack.
     private func newReferents(
         of records: [ObjectRecord],
         since start: Revision
@@ -196,7 +193,7 @@ package struct Backup: OperationService {
         }
     }
 
-    /// A page of the ledger after `key`; an empty page is the end.
+    /// A page of the ledger (tenants, users, audit log and so on) after `key`; empty at the end.
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
         var page: [LedgerEntry] = []
         var budget = ByteBudget(Self.pageBytes)

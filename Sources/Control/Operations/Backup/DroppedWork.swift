@@ -6,7 +6,7 @@ package import Vocabulary
 internal import Documents
 internal import LockLease
 
-/// The jobs of one tenant that have lost something of one kind in a restore.
+/// The jobs of one tenant that lost waiting starts, scheduled times or incidents in a restore.
 package struct DroppedWork: Document {
     enum Kind: String, CaseIterable {
         case waitingStarts = "waiting-starts"
@@ -42,7 +42,7 @@ package struct DroppedWork: Document {
             "jobs",
             \.jobs,
             .anyStrings,
-            help: "The first affected jobs by name, one more than are shown."
+            help: "The names of the first 11 affected jobs; the 11th shows that there are more."
         ),
     ])
 

@@ -19,7 +19,7 @@ package struct Restore: OperationService {
     package let editor: Editor
     let caller: Caller
 
-    /// Begins or resumes the restore of `backup`, in an epoch that its original cluster never had.
+    /// Begins or resumes the restore of `backup`, with revisions beyond all of its old cluster's.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
     package func begin(_ backup: BackupIdentity) async throws(Problem) {
@@ -31,7 +31,7 @@ package struct Restore: OperationService {
             try await commit(edit, auditing: "restore.begin", backup.id)
         }
         try await convertingErrors {
-            // Accepting twice would lose the runs of jobs that are already restored.
+            // Starting a new history twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
         }
@@ -72,8 +72,7 @@ package struct Restore: OperationService {
         try await convertingErrors { try await store.restore(past: past) }
     }
 
-    /// Adds timers to their jobs, which must be restored first; timers of deleted jobs are left
-    /// out.
+    /// Adds timers to their jobs, which must be restored first; ignores those of deleted jobs.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
             _ = try await convertingErrors {
@@ -147,8 +146,7 @@ package struct Restore: OperationService {
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
     }
 
-    /// Records the jobs that have come due since the backup; their calendars must be restored
-    /// first.
+    /// Records the jobs that came due since the backup; their calendars must be restored first.
     private func recordMissedTimes(
         of objects: [SavedObject],
         since: Instant,

@@ -6,7 +6,7 @@ extension Problems {
     package static let restores = RestoreProblems()
 }
 
-/// The refusals of a restore, and of what is asked while one is unfinished.
+/// The errors of a restore, and of requests that must wait until it has finished.
 package final class RestoreProblems: Catalogue {
     package let pageTooLargeForStore = ProblemType<String, Int>(
         "page-too-large-for-store",

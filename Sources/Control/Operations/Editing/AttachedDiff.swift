@@ -55,7 +55,7 @@ struct AttachedDiff {
         text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
     }
 
-    /// - Complexity: O(bytes of both), since it stops when no more lines can be shown.
+    /// Appends the differing lines, in linear time since it stops when no more can be shown.
     private mutating func compare(_ old: ArraySlice<Line>, _ new: ArraySlice<Line>, at path: String)
     {
         var old = old

@@ -73,7 +73,7 @@ package actor CalendarCache {
 }
 
 extension CalendarCache {
-    /// Refuses periods in a calendar that jobs use as `only`.
+    /// Refuses time ranges in a calendar used in a job's `calendar.only`, which needs whole days.
     ///
     /// `others` names the jobs of the same request, which are checked separately.
     func checkPeriods(

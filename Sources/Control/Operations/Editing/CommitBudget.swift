@@ -3,7 +3,7 @@
 internal import Manifests
 internal import Vocabulary
 
-/// Counts the objects of one commit while they are read or made.
+/// Enforces the size limit of one commit as objects are added to it.
 ///
 /// The first object always fits: whatever is stored can be paused, replaced and deleted.
 struct CommitBudget {

@@ -61,7 +61,8 @@ package final class EditProblems: Catalogue {
         "job-has-listeners",
         .conflict,
         """
-        {job} belongs to the app {app}, whose code would keep receiving its results in {listeners}.
+        {job} belongs to the app {app}, whose code would keep receiving this job's results in \
+        {listeners}.
         """,
         hint: """
             Give your job a different name, or remove it from the after field: rota job edit {first}
@@ -143,7 +144,7 @@ package final class EditProblems: Catalogue {
         "calendar-in-use",
         .conflict,
         "{calendar} is used by {jobs}[[ and {more} more]].",
-        hint: "rota job set {first} calendar=  , or give them another calendar"
+        hint: "rota job set {first} calendar=  , or give those jobs another calendar"
     )
     package let itemsNotAList = ProblemType<Int>(
         "items-no-list",

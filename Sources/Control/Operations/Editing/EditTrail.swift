@@ -1,4 +1,4 @@
-// The ledger writes of an edit: its audit log entry, and the version that it replaces.
+// The history that an edit leaves: its audit log entry, and a copy of the version it replaces.
 
 internal import Documents
 internal import Fields
@@ -6,7 +6,7 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Works out the writes that go into an edit's own commit.
+/// Builds the writes that record an edit's history, which are committed with the edit itself.
 package struct EditTrail {
     /// How many former versions of a job are kept.
     static let keptVersions: Int64 = 50
@@ -22,6 +22,7 @@ package struct EditTrail {
         self.now = now
     }
 
+    /// The key prefix of the job's former versions.
     static func versions(of job: UID) -> String { "\(versionsPrefix)\(job)/" }
 
     /// The form in which a job's version is stored: as it is shown, plus its planned pauses.
@@ -31,7 +32,6 @@ package struct EditTrail {
         return ObjectDocument.value(of: job).with(planned.map { [name: $0] } ?? [:])
     }
 
-    /// The writes for `edit`, which replaces `old`.
     package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {
         let key = edit.key
         let before = old.flatMap { JSON.parseIfValid($0.body) } ?? [:]
@@ -79,7 +79,7 @@ package struct EditTrail {
         return [.audit(entry)]
     }
 
-    /// What differs in the specs, pauses and sets of two objects.
+    /// The diff lines for two versions' specs, pauses, downstream jobs and `rota apply` sets.
     static func diff(from old: Value, to new: Value) -> [String] {
         let planned = Job.name(of: \.plannedPauses)
         func fields(_ stored: Value) -> Value {

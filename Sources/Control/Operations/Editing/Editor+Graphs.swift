@@ -9,8 +9,10 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
+    /// An edit, with the record that it replaces.
     typealias Replacement = (ObjectEdit, ObjectRecord?)
 
+    /// Whether the edit is of a pool, or of a job with ``JobFlow`` settings such as `after`.
     static func touchesFlows(_ edit: ObjectEdit, _ former: ObjectRecord?) -> Bool {
         if case .put(_, let gate) = edit.change, gate?.flow != nil { return true }
         guard edit.key.kind == .job else { return edit.key.kind == .pool }
@@ -37,8 +39,7 @@ extension Editor {
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let guardValue = try await ledger.value(key)
-            // Check after reading `guardValue`, which a job that joins a pool meanwhile would
-            // change.
+            // Read `guardValue` first, so that a job joining a pool meanwhile fails the commit.
             try await requireUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             let writes =

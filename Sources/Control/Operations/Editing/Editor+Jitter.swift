@@ -6,10 +6,10 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// The most eras that pending jitter edits may use; the rest are for pauses, which never fail.
+    /// The most entries of a job's schedule history for jitter edits; the rest are kept for pauses.
     private static let pendingJitterLimit = JobSpec.eraLimit - 2
 
-    /// Refuses a jitter edit while a scheduled time's delay depends on too many earlier ones.
+    /// Refuses a jitter edit while a pending run's delay depends on too many earlier jitter edits.
     func checkJitter(_ steps: [Replacement]) throws(Problem) {
         let now = clock.now
         for (edit, former) in steps {

@@ -78,7 +78,7 @@ extension Editor {
             + (outdated.isEmpty ? [] : [Reasons.warnings.shebangNeedsRelease(outdated)])
     }
 
-    /// Leaves out the parts of pauses and ``Era/keepsDelay`` while a member is too old for them.
+    /// Strips the newer fields of pauses and past schedules while a member is too old to read them.
     ///
     /// Unlike other features they are not refused: a pause cannot wait for an upgrade to end.
     func inCompatibleForm(_ edits: [ObjectEdit]) -> [ObjectEdit] {

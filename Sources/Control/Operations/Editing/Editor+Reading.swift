@@ -23,7 +23,6 @@ extension Editor {
         return record
     }
 
-    /// Reads and decodes the job called `name`.
     package func job(
         _ name: String,
         tenant: String
@@ -135,7 +134,7 @@ extension Editor {
         return spec
     }
 
-    /// Chooses the spec's anchor, unless a member could not read one; the schedule's notes say so.
+    /// Chooses the anchor, the time that intervals count from, unless a member is too old for it.
     package func chooseAnchor(of spec: inout JobSpec, replacing present: ObjectRecord?) {
         guard spec.canBeAnchored else { return }
         let former = present?.jobSpec

@@ -1,4 +1,4 @@
-// The checks on edits that affect timers and pool rates.
+// The checks on edits that affect timers (one-off starts of a job) and pool rate limits.
 
 internal import Documents
 internal import Fields
@@ -11,7 +11,7 @@ extension Editor {
     /// The number of timers that an edit is checked against; a job may have millions.
     private static let checkedTimers = 200
 
-    /// Refuses a job after one with timers, whose runs belong to no chain.
+    /// Refuses a job whose `after` names a job with timers, since timer runs start no other jobs.
     static func checkFollowersOfTimers(_ linked: [Replacement]) throws(Problem) {
         for (edit, _) in linked {
             guard let job = edit.job, job.spec.timers != nil,

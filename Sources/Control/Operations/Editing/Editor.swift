@@ -10,6 +10,7 @@ package import Vocabulary
 package struct Editor: Sendable {
     let store: any LeaseStore
     let replica: Replica
+    /// Applies the store's changes to `replica`, this member's copy of the job list.
     let tailer: StoreTailer
     package let zones: ZoneCatalog
     /// The time that edits are stamped with.
@@ -87,8 +88,7 @@ package struct Editor: Sendable {
             do throws(Problem) {
                 return try await commit(edits, id: id, as: caller, posting: guards + writes)
             } catch {
-                // etcd allows 1.5 MiB per request; an edit must not fail for its trail's size
-                // alone.
+                // etcd allows 1.5 MiB per request, so retry with a single short audit entry.
                 guard error.kind == .tooLarge else { throw error }
                 let summary = trail.summary(of: edits)
                 return try await commit(edits, id: id, as: caller, posting: guards + summary)
@@ -214,7 +214,6 @@ extension Editor {
         return ObjectEdit(key: record.key, expecting: expecting, uid: record.uid, change: .delete)
     }
 
-    /// Generates the uid for a new object.
     package static func newUID() -> UID { UID(RequestID.random.text) }
 }
 

@@ -1,4 +1,4 @@
-// The versions of one job that the ledger keeps.
+// The stored earlier versions of one job.
 
 internal import API
 internal import Documents
@@ -22,8 +22,7 @@ struct FormerVersions {
 
     /// The latest versions before `end`, oldest first: one page of `limit`, plus one more.
     ///
-    /// The ledger can only be read in ascending order, so this steps down through the version
-    /// numbers.
+    /// Keys can be read only in ascending order, so this steps down through the version numbers.
     ///
     /// - Complexity: O(versions returned), unless numbers are missing.
     func newest(

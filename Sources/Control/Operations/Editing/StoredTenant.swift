@@ -1,4 +1,4 @@
-// A tenant's settings as stored in the ledger.
+// A tenant's settings as stored in the ledger, the store's key-value area.
 
 internal import LockLease
 internal import Manifests
@@ -25,7 +25,6 @@ struct StoredTenant {
         )
     }
 
-    /// Whether the tenant has stored settings.
     var exists: Bool { entries[Self.settings + name] != nil }
 
     /// The compare-and-set writes that replace the settings with `new`; `nil` removes them.

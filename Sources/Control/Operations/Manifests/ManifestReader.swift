@@ -45,7 +45,7 @@ struct ManifestReader {
         self.moment = moment
     }
 
-    /// The step for each manifest, in order; each is read after the kinds that it may depend on.
+    /// The planned change (step) for each manifest, in order; dependencies are read first.
     ///
     /// - Throws: All errors at once, each with its location in `#/items`, or a size limit error.
     mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
@@ -184,8 +184,7 @@ struct ManifestReader {
         return step
     }
 
-    /// The job's schedule preview; `nil` without a schedule, or without notes late in a large
-    /// apply.
+    /// The preview of the job's schedule, if any; after 20 jobs, only of schedules with warnings.
     private mutating func preview(of job: Job, uid: UID) async throws(Problem) -> ScheduleView? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {

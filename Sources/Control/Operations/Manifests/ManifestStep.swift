@@ -57,8 +57,7 @@ package struct ManifestStep: Equatable, Sendable {
 
     var title: String { "\(subject.kindName)/\(name)" }
 
-    /// Puts the object of `manifest` into the set that `marking` gives, which may be the only
-    /// change.
+    /// Assigns the object to its apply set: the objects that one source applies and prunes.
     mutating func assignSet(
         _ manifest: Manifest,
         by marking: SetAssignment,

@@ -43,7 +43,6 @@ struct SettingsChange {
 }
 
 extension Caller {
-    /// Whether the caller may change the tenant's description and defaults, which go beyond any
-    /// app.
+    /// Whether the caller may change the tenant's settings; a token limited to an app may not.
     var maySetTenant: Bool { may(.editTenant) && app == nil }
 }

@@ -6,8 +6,7 @@ internal import Sealing
 internal import Vocabulary
 
 extension SpecWithEncryptedValues {
-    /// Splits a secret's spec; without a value, the stored one stays even if it cannot be
-    /// decrypted.
+    /// Encrypts the value in a secret's spec; if it has none, keeps the stored ciphertext.
     init(
         secret written: Value,
         key: ObjectKey,

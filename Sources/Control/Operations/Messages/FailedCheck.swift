@@ -18,7 +18,7 @@ package struct FailedCheck: Equatable, Sendable {
         self.reason = reason
     }
 
-    /// The notifier on `node` cannot do its work.
+    /// The failure of the notifier, which sends alerts and messages, on `node`.
     package static func notifier(on node: NodeName, _ reason: Reason) -> Self {
         Self(of: node, check: .notifier, reason: reason)
     }
@@ -28,7 +28,7 @@ package struct FailedCheck: Equatable, Sendable {
 
     package var isPortCheck: Bool { check == .ports }
 
-    /// Whether the check can also fail for a problem that the member's gossip flags report.
+    /// Whether gossip may already report the same problem, so that this would be a duplicate.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .notifier].contains(check)
     }

@@ -1,4 +1,4 @@
-// The ledger keys of messages, incidents and silences.
+// The keys of messages, incidents and silences in the ledger, the store's key-value area.
 
 internal import API
 internal import Documents
@@ -12,7 +12,7 @@ package import Vocabulary
 ///
 /// A space ends a tenant's name, which may have slashes in it.
 package enum MessageKeys {
-    /// The key that records which node is the notifier, and how far it has read the events.
+    /// The key that records which node sends messages (the notifier), and which events it has read.
     package static let notifier = LedgerKind.notifier.prefix
     /// The key parts for messages that the notifier has not seen yet, must send, or must withdraw.
     package static let inbox = LedgerKind.inbox.prefix
@@ -24,8 +24,7 @@ package enum MessageKeys {
     /// The prefix of each tenant's usage of its message quota.
     static let posted = LedgerKind.postedMessages.prefix
 
-    /// The tries that the log keeps besides the last; an alert is retried for as long as it
-    /// applies.
+    /// The most delivery attempts logged besides the last, since alerts may be retried without end.
     private static let keptTries = 20
 
     static func prefix(_ id: String) -> String { LedgerKind.message.key(id + "/") }
@@ -53,7 +52,7 @@ package enum MessageKeys {
         ]
     }
 
-    /// Hands a message to the notifier, which shares its time by tenant and size.
+    /// Queues a message for the notifier, with its tenant and size for fair scheduling.
     static func write(posting message: Message) -> LedgerWrite {
         .put(
             inbox + message.id,
@@ -61,7 +60,7 @@ package enum MessageKeys {
         )
     }
 
-    /// Withdraws a message, within its tenant's share; a notifier of 0.2.0 reads only the key.
+    /// Asks the notifier to cancel a message; a notifier of 0.2.0 reads only the key.
     static func write(withdrawing id: String, of tenant: String) -> LedgerWrite {
         .put(inbox + id + withdrawal, JSON.bytes(["tenant": .string(tenant)]))
     }

@@ -101,7 +101,7 @@ package struct MessageLog: Sendable {
         }
     }
 
-    /// A message with its text, tries and receipt; for a table, only its length is shown.
+    /// A message with its text, delivery attempts and receipt, but only the length of its table.
     package func entry(_ id: String, in tenant: String) async throws(Problem) -> MessageView? {
         guard id.allSatisfy(\.isHexDigit) else { return nil }
         let prefix = MessageKeys.prefix(id)

@@ -6,7 +6,7 @@ extension Problems {
     package static let messages = MessageProblems()
 }
 
-/// The refusals of messages, channels, incidents and silences.
+/// The errors of requests about messages, channels, incidents and silences.
 package final class MessageProblems: Catalogue {
     package let encryptedValueNotKept = PlainSentence(
         "seal-not-kept",

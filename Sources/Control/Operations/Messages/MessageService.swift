@@ -15,14 +15,13 @@ package struct MessageService: OperationService {
 
     var runs: RunService { RunService(editor: editor) }
 
-    /// The message rules of the caller's tenant, including every committed edit.
+    /// The channels, templates and policies of the caller's tenant, with every committed edit.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
     }
 
-    /// Queues the messages of `request`, once per `key` while the log keeps them; returns their
-    /// ids.
+    /// Queues the messages of `request` and returns their ids; `key` deduplicates retries.
     package func send(
         _ request: MessageRequest,
         key: String?,

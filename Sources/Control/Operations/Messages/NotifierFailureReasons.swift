@@ -1,4 +1,4 @@
-// What the notifier has left out.
+// The messages for failures of the notifier, the node that opens incidents and sends alerts.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let notifierFailures = NotifierFailureReasons()
 }
 
-/// Stored as text and read back by ``StoredSentences``.
+/// The notifier's failure messages, which are stored as text and parsed by ``StoredSentences``.
 package final class NotifierFailureReasons: Catalogue {
     package let incidentRefused = Sentence<String>(
         "incident-refused",

@@ -6,7 +6,7 @@ internal import JobList
 package import LockLease
 package import Vocabulary
 
-/// The value under ``MessageKeys/notifier``.
+/// The stored state of the notifier, the one node that sends alerts ("courier" in logs and codes).
 package struct NotifierRecord: Sendable {
     /// How far the notifier has processed the events.
     package struct Checkpoint: Equatable, Sendable {
@@ -31,6 +31,7 @@ package struct NotifierRecord: Sendable {
     /// The most channels with recorded errors, in total and for one tenant.
     private static let hostFailureLimit = 100
     private static let hostFailuresPerTenant = 10
+    /// Parses stored failure messages, including the wording of earlier releases.
     private static let failureSentences = StoredSentences(
         of: Reasons.notifierFailures,
         formerly: [
@@ -52,8 +53,7 @@ package struct NotifierRecord: Sendable {
     package var handOvers: [String: Instant] = [:]
     /// When each node failed on a channel because of its own host, keyed by the channel's hash.
     private var hostFailures: [String: [String: Instant]] = [:]
-    /// Each tenant's `NotifierFailure`, left undecoded since another release may have written more
-    /// fields.
+    /// Each tenant's `NotifierFailure`, left undecoded to keep the fields of other releases.
     private var tenantFailures: [String: Value] = [:]
     private var nonce = ""
 
@@ -97,8 +97,7 @@ package struct NotifierRecord: Sendable {
         hostFailures[Self.key(of: channel)] = nil
     }
 
-    /// Whether `node` is known to fail on `channel`; always `true` if there is no room to record
-    /// it.
+    /// Whether `node` is known to fail on `channel`; `true` if no more channels can be recorded.
     package func hasHostFailure(_ node: NodeName, at channel: ObjectKey, at now: Instant) -> Bool {
         guard let nodes = hostFailures[Self.key(of: channel)] else {
             return !hasCapacity(for: channel)
@@ -165,8 +164,7 @@ package struct NotifierRecord: Sendable {
 extension NotifierRecord: Document {
     package static let blank = Self()
 
-    /// The fields as stored in the ledger; the etcd store reads `commit` and `epoch` before
-    /// compacting.
+    /// The stored fields; the etcd store reads `commit` and `epoch` before compacting.
     package static let table = FieldTable<Self>(
         [
             Field("node", \.node, .anyText, help: "The node that runs the notifier."),
@@ -229,7 +227,7 @@ extension NotifierRecord: Document {
     }
 }
 
-/// What was last left out for a tenant.
+/// A tenant's latest notifier failure.
 private struct NotifierFailure: Document {
     var what = ""
     var time = Instant.epoch
@@ -260,9 +258,8 @@ package struct NotifierIncident: Equatable, Sendable {
 extension MessageService {
     /// The notifier's problems that affect `tenant`, or any tenant if it is `nil`.
     ///
-    /// They are inferred from the age of its record, since a notifier that cannot commit cannot
-    /// report that either. `nodesSince` is the time since which some node has been alive, if one
-    /// is.
+    /// A stall is inferred from the record's age, since a notifier that cannot commit cannot report
+    /// it. `nodesSince` is the time since which some node has been alive, if one is.
     package func notifierIncidents(
         of tenant: String?,
         nodesSince: Instant? = nil

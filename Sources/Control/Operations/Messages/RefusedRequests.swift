@@ -9,10 +9,10 @@ internal import Synchronization
 package struct RefusedRequests: Equatable, Sendable {
     package enum Source: String, CaseIterable, Sendable {
         case webhook
-        /// A webhook request without valid credentials, which is only counted as anyone can send
-        /// one.
+        /// A webhook request without valid credentials; anyone can send one, so it never alerts.
         case unverifiedWebhook = "unverified-webhook"
         case ping
+        /// A request in which an application's code defines its jobs.
         case declaration
     }
 
@@ -72,8 +72,7 @@ package struct RefusedRequests: Equatable, Sendable {
 }
 
 extension RefusedRequests.Source {
-    /// The most subjects tracked per tenant; only apps need a limit, as any name can be sent for
-    /// one.
+    /// The most subjects tracked per tenant; only apps need a limit, as clients choose their names.
     var subjectLimit: Int? { self == .declaration ? TenantLimit.apps.count : nil }
 
     func key(of subject: String, in tenant: String) -> String {

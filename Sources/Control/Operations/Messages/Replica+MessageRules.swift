@@ -8,7 +8,7 @@ package import Messages
 package import Vocabulary
 
 extension Replica {
-    /// The message rules of `tenant`, or of all tenants if it is `nil`.
+    /// The channels, templates and alert policies of `tenant`, or of all tenants if it is `nil`.
     package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
     {
         var rules = MessageRules()

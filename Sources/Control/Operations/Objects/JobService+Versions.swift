@@ -7,8 +7,7 @@ internal import Manifests
 package import Vocabulary
 
 extension JobService {
-    /// A page of a job's retained versions before `cursor`, newest first, even if the job is
-    /// deleted.
+    /// A page of the versions before `cursor`, newest first, of a job that may have been deleted.
     package func versions(
         of name: String,
         before cursor: Int64 = .max,
@@ -106,7 +105,7 @@ extension JobService {
         return found.map(JobVersionView.init(lenient:))
     }
 
-    /// One of ``versions(of:before:limit:as:)`` that has a spec.
+    /// The version `number` of the job `name`; throws if it is not retained or is a deletion.
     package func version(
         _ number: String,
         of name: String,

@@ -126,7 +126,7 @@ package struct PauseService: OperationService {
         }
     }
 
-    /// The scheduled times whose chain is still stopped at the job by its last pause, oldest first.
+    /// The scheduled times at which the job's last pause stopped its chain of jobs, if not retried.
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
     package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
@@ -146,8 +146,7 @@ package struct PauseService: OperationService {
         )
     }
 
-    /// The scheduled times whose chain stopped at `job` in `span` and is still stopped, oldest
-    /// first.
+    /// The scheduled times whose chain a pause of `job` stopped during `span`, oldest first.
     func scheduledTimes(
         of job: UID,
         interruptedIn span: Range<Instant>,
@@ -191,7 +190,7 @@ package struct PauseService: OperationService {
             let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
             let edit = Editor.put(changed, over: record, expecting: expecting)
                 .mappingBody { body ?? $0 }
-            // Pauses and eras are rewritten, so only errors in other fields are tolerated.
+            // Pauses and past schedules are rewritten, so only errors elsewhere are tolerated.
             let known = errors.filter { fieldError in
                 !["#/pause", "#/planned_pauses", "#/eras"].contains {
                     fieldError.pointer.hasPrefix($0)

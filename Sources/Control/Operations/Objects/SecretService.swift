@@ -35,8 +35,7 @@ package struct SecretService: OperationService {
         guard await ifSuccessful({ try await editor.catchUp(to: head) }) != nil else {
             return others
         }
-        // Check this first: a restore that ends during the read may add values that the read
-        // missed.
+        // Check this first: a restore that ends during the read may add values that it missed.
         guard let isRestoring = await ifSuccessful({ try await editor.restoreProblem() != nil })
         else {
             return others

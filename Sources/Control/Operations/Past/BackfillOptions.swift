@@ -14,12 +14,11 @@ package struct BackfillOptions: Equatable, Sendable {
     package let from: Instant
     /// The inclusive end of the range.
     package let to: Instant
-    /// How many of the oldest scheduled times to run; `nil` means all, if they fit in
-    /// ``defaultLimit``.
+    /// How many of the oldest scheduled times to run; `nil` for all, if within ``defaultLimit``.
     package let limit: Int?
     /// Whether to repeat scheduled times that have already run, or may have.
     package let isAgain: Bool
-    /// Whether several scheduled times may be in the job's chain at once.
+    /// Whether the job and its downstream jobs may work on several scheduled times at once.
     package var isParallel = false
     /// The backfill to extend, or `nil` to create one.
     package var continued: String?

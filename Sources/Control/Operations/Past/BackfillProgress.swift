@@ -4,7 +4,7 @@ package import API
 package import LockLease
 package import Vocabulary
 
-/// A backfill, with the state of each scheduled time across the whole chain.
+/// A backfill (runs for past times), with each time's state across the job and its downstream jobs.
 package struct BackfillProgress: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let scheduledTime: Instant
@@ -37,10 +37,10 @@ package struct BackfillProgress: Equatable, Sendable {
             by: \.key.scheduledTime
         )
         let waiting = Dictionary(grouping: records.waiting, by: \.key.scheduledTime)
-        var cut: [Instant: [UID]] = [:]
+        var pausedJobs: [Instant: [UID]] = [:]
         for (job, skips) in records.skips where job != record.job {
             for skip in skips where skip.reason == .paused {
-                cut[skip.through, default: []].append(job)
+                pausedJobs[skip.through, default: []].append(job)
             }
         }
         let unmet = Set(
@@ -67,7 +67,7 @@ package struct BackfillProgress: Equatable, Sendable {
             if let failure = Self.failure(among: own) {
                 return Item(scheduledTime: scheduledTime, state: .failed, run: failure)
             }
-            let paused = (cut[scheduledTime] ?? []).filter { job in
+            let paused = (pausedJobs[scheduledTime] ?? []).filter { job in
                 !own.contains { $0.key.job == job }
             }
             guard !paused.isEmpty else {

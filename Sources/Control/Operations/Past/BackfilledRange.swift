@@ -42,17 +42,16 @@ struct BackfilledRange {
     /// A lower bound on the claim time of the backfill's runs, by the store's clock.
     private var start: Instant { requestedAt - Self.slack }
 
-    /// The run count at which a backfilled run may be pruned, given the `least` retention since.
+    /// How many runs are certainly kept, given the job's `least` retention since the request.
     func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }
 
-    /// Whether a backfilled run may have been pruned, given the claim times of the job's newest
-    /// runs.
+    /// Whether a backfilled run may have been pruned; `claims` are the newest runs' claim times.
     func mayBePruned(under least: Retention, claims: [Instant], at now: Instant) -> Bool {
         start.duration(to: now) >= min(keep.age, least.age)
             || claims.count { $0 >= start } >= keptRuns(under: least)
     }
 
-    /// The shifted range if the job no longer records the original jitter, or `nil` if unshifted.
+    /// The range adjusted to the jitter that `timeline` now gives it; `nil` if that is unchanged.
     func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
         let shift = timeline.delay(at: scheduledTimes.lowerBound) - delay
         guard shift != .zero else { return nil }

@@ -159,8 +159,7 @@ package struct JobTimeline: Sendable {
         first(after: instant, in: spans.lazy.filter { !$0.period.isPaused })
     }
 
-    /// The latest scheduled time up to `limit` that was due to start by `end`, if an edit removed
-    /// it.
+    /// The latest start scheduled by `limit` and due by `end` that an edit cancelled, if any.
     package func withdrawnStart(
         scheduledBy limit: Instant,
         startingBy end: Instant = .endOfTime
