@@ -8,7 +8,7 @@ final class Restriction: Sendable {
     let blackouts: ExcludedPeriods
     /// Added to every fire, unless there are ``periods``.
     let delay: Duration
-    /// Empty unless the jitter has been edited.
+    /// The delay for each range of scheduled times; empty unless the jitter has been edited.
     let periods: [DelayPeriod]
     /// The members of a schedule list; if present, they supply the fire times instead of the
     /// timing.
@@ -69,7 +69,7 @@ final class Restriction: Sendable {
 
     func next(after instant: Instant, of schedule: Schedule) -> Instant? {
         var start = removingDelay(instant)
-        while let fire = ruledNext(after: start, of: schedule) {
+        while let fire = nextOnAllowedDay(after: start, of: schedule) {
             guard let period = blackouts.period(at: fire.unixSeconds) else { return fire + delay }
             start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)
         }
@@ -78,7 +78,7 @@ final class Restriction: Sendable {
 
     func previous(before instant: Instant, of schedule: Schedule) -> Instant? {
         var start = removingDelay(instant)
-        while let fire = ruledPrevious(before: start, of: schedule) {
+        while let fire = previousOnAllowedDay(before: start, of: schedule) {
             guard let period = blackouts.period(at: fire.unixSeconds) else { return fire + delay }
             start = Instant(unixSeconds: period.lowerBound)
         }
@@ -88,15 +88,15 @@ final class Restriction: Sendable {
     func count(in instants: Range<Instant>, of schedule: Schedule) -> Int {
         let range = removingDelay(instants.lowerBound)..<removingDelay(instants.upperBound)
         let seconds = range.lowerBound.unixSeconds..<range.upperBound.secondsRoundedUp
-        let all = ruledCount(in: range, of: schedule)
+        let all = countOnAllowedDays(in: range, of: schedule)
         return blackouts.overlaps(in: seconds).reduce(all) { sum, part in
             let closed =
                 Instant(unixSeconds: part.lowerBound)..<Instant(unixSeconds: part.upperBound)
-            return sum - ruledCount(in: closed.clamped(to: range), of: schedule)
+            return sum - countOnAllowedDays(in: closed.clamped(to: range), of: schedule)
         }
     }
 
-    private func ruledNext(after instant: Instant, of schedule: Schedule) -> Instant? {
+    private func nextOnAllowedDay(after instant: Instant, of schedule: Schedule) -> Instant? {
         guard alternatives.isEmpty else {
             return alternatives.lazy.compactMap { $0.next(after: instant) }.min()
         }
@@ -104,7 +104,7 @@ final class Restriction: Sendable {
         return schedule.timing.next(after: instant, by: schedule.clock, under: calendar)
     }
 
-    private func ruledPrevious(before instant: Instant, of schedule: Schedule) -> Instant? {
+    private func previousOnAllowedDay(before instant: Instant, of schedule: Schedule) -> Instant? {
         guard alternatives.isEmpty else {
             return alternatives.lazy.compactMap { $0.previous(before: instant) }.max()
         }
@@ -114,7 +114,7 @@ final class Restriction: Sendable {
         return schedule.timing.previous(before: instant, by: schedule.clock, under: calendar)
     }
 
-    private func ruledCount(in range: Range<Instant>, of schedule: Schedule) -> Int {
+    private func countOnAllowedDays(in range: Range<Instant>, of schedule: Schedule) -> Int {
         guard alternatives.isEmpty else { return alternatives.countDistinct(in: range) }
         guard let calendar else { return schedule.timing.count(in: range, by: schedule.clock) }
         return schedule.timing.count(in: range, by: schedule.clock, under: calendar)

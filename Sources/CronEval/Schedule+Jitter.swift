@@ -1,4 +1,4 @@
-// The fires of a schedule whose jitter has been edited.
+// Fire times (scheduled time plus jitter delay) of a schedule whose jitter has been edited.
 
 package import Vocabulary
 
@@ -14,6 +14,7 @@ struct DelayPeriod: Equatable, Sendable {
     /// If set, restricts the period to times that this schedule also matches.
     var filter: Schedule?
 
+    /// The scheduled time of `fire`, which is `fire` without the delay.
     fileprivate func time(of fire: Instant) -> Instant {
         min(max(fire, Self.earliest), Self.latest) - delay
     }
@@ -80,7 +81,7 @@ extension Schedule {
             let era = change.former
             let delay = Spread.delay(upTo: era.rules.jitter, of: seed)
             guard era.keepsDelay else {
-                // This kind of edit took effect by fire time, not by scheduled time.
+                // Edits by releases up to 0.3.0 took effect by fire time, not by scheduled time.
                 add(through: era.until - delay, delay)
                 start = era.until - Spread.delay(upTo: change.newJitter, of: seed)
                 continue
@@ -101,7 +102,7 @@ extension Schedule {
         return restricted(by: Restriction(like: restriction, delay: present, periods: periods))
     }
 
-    /// The schedule of `era`, or `nil` if it had none or it cannot be parsed.
+    /// The job's schedule in the past period `era`, or `nil` if it had none or it cannot be parsed.
     private func schedule(of era: Era, seed: String, in zones: ZoneCatalog) -> Self? {
         guard let text = era.schedule else { return nil }
         return ifValid {

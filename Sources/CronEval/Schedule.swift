@@ -167,10 +167,10 @@ extension Schedule {
 
     /// The first fire strictly after `instant`, or `nil` if there is none until the end of 2199.
     ///
-    /// Schedules whose second, minute or hour field begins with `*` follow the clock: nothing in
-    /// what a clock change skips, twice in what it repeats. All others fire once for every wall
-    /// time: the first time round, and a skipped one at the first minute after the gap. A
-    /// ``ClockChangePolicy`` may say otherwise.
+    /// Schedules whose second, minute or hour field begins with `*` never fire at times that a
+    /// clock change skips, and fire twice at repeated ones. All others fire once for every wall
+    /// time: a repeated one at its first occurrence, and a skipped one in the first minute after
+    /// the gap. A ``ClockChangePolicy`` may say otherwise.
     ///
     /// - Complexity: About 50 ns; no allocation. One more search for every blackout on the way.
     /// - SeeAlso: `cron(8)`, "Daylight Saving Time and other time changes".

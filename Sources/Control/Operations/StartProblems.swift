@@ -6,7 +6,7 @@ extension Problems {
     package static let starts = StartProblems()
 }
 
-/// The refusals of starts, backfills, approvals and chains.
+/// The errors of requests about starts, backfills, approvals and chains.
 package final class StartProblems: Catalogue {
     package let onlyApproversStart = ProblemType<String, String, String>(
         "only-approvers-start",

@@ -11,6 +11,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     case executors
     case apps = "apps that have declared jobs"
 
+    /// The maximum number of items per tenant.
     package var count: Int {
         switch self {
         case .silences, .drains, .apps: 1_000

@@ -12,6 +12,7 @@ struct AttemptThrottle {
         var name: String?
         var address: String?
 
+        /// The number of failures allowed without a wait, and the longest wait.
         var rule: (free: Int, longest: Duration) {
             name != nil && address != nil ? (5, .seconds(300)) : (30, .seconds(10))
         }
@@ -20,7 +21,7 @@ struct AttemptThrottle {
     private static let failureLifetime = Duration.seconds(3_600)
 
     private var failures: [Key: (count: Int, last: MonotonicInstant)] = [:]
-    private var sweepAt = 1_000
+    private var pruneThreshold = 1_000
 
     private func keys(_ name: String, _ address: String) -> [Key] {
         let name = String(name.unicodeScalars.prefix(100))
@@ -34,9 +35,9 @@ struct AttemptThrottle {
         from address: String,
         at now: MonotonicInstant
     ) -> Duration? {
-        if failures.count > sweepAt {
+        if failures.count > pruneThreshold {
             failures = failures.filter { $1.last.duration(to: now) < Self.failureLifetime }
-            sweepAt = 1_000 + 2 * failures.count
+            pruneThreshold = 1_000 + 2 * failures.count
         }
         var wait = Duration.zero
         for key in keys(name, address) {

@@ -16,6 +16,8 @@ extension HTTPRequest {
 
     var browser: String { header("user-agent") ?? "" }
 
+    /// The value of the cookie `name`.
+    ///
     /// - SeeAlso: RFC 6265, 5.4.
     func cookie(_ name: String) -> String? {
         (header("cookie") ?? "").split { $0 == ";" || $0 == " " }.first { $0.hasPrefix(name + "=") }

@@ -20,6 +20,8 @@ struct OpenIDFlow {
     var nonce: String { Self.hash("nonce " + secret) }
     var verifier: String { Self.hash("verifier " + secret) }
 
+    /// SHA-256 in URL-safe Base64, as PKCE requires.
+    ///
     /// - SeeAlso: RFC 7636, 4.2.
     static func hash(_ text: String) -> String { Base64.urlText(Hashing.sha256(Array(text.utf8))) }
 }

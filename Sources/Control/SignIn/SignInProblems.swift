@@ -6,14 +6,14 @@ extension Problems {
     package static let signIn = SignInProblems()
 }
 
-/// The refusals of sessions and of single sign-on.
+/// The errors of sessions and of single sign-on.
 package final class SignInProblems: Catalogue {
     package let tooManyGroups = ProblemType<String>(
         "too-many-groups",
         .notAllowed,
         "{user} is in too many groups, so the provider did not send any of them.",
         hint: """
-            Ask an admin to have it send only the groups that are assigned to the application, or \
+            Ask an admin to have the provider send only the groups assigned to the application, or \
             to use its app roles with oidc-groups-claim = roles
             """
     )

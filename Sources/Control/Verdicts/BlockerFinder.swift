@@ -45,14 +45,14 @@ package struct BlockerFinder {
             if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
             // For a future time, only pauses are known.
             guard later == nil else { return nil }
-            if let full = try await timerShare(of: key.tenant) { return full }
+            if let full = try await timerQuotaWait(of: key.tenant) { return full }
             if let blocker = try await blocker(of: key) { return blocker.waitReason }
-            return try await rate(of: job.spec, in: key.tenant)?.waitReason
+            return try await rateBlocker(of: job.spec, in: key.tenant)?.waitReason
                 ?? Reasons.waits.awaitsNode()
         } catch { return error.reason }
     }
 
-    /// Whether a start that the store does not offer yet is waiting only behind other starts.
+    /// Whether a pending start, other than a backfill's, is due and its job has nothing running.
     package mutating func isNextInLine(_ trigger: Trigger) async throws(Problem) -> Bool {
         if case .backfill = trigger.cause { return false }
         guard trigger.notBefore <= editor.clock.now else { return false }
@@ -67,7 +67,8 @@ package struct BlockerFinder {
         return found
     }
 
-    private func rate(of spec: JobSpec, in tenant: String) async throws(Problem) -> Blocker? {
+    private func rateBlocker(of spec: JobSpec, in tenant: String) async throws(Problem) -> Blocker?
+    {
         guard let name = spec.flow.pool,
             let pool = try await replica.object(
                 ObjectKey(tenant: tenant, kind: .pool, name: name)
@@ -91,16 +92,16 @@ package struct BlockerFinder {
         guard let (uid, job) = try await job(key) else { return nil }
         let spec = job.spec
         if let name = spec.flow.pool,
-            let full = try await pool(ObjectKey(tenant: key.tenant, kind: .pool, name: name))
+            let full = try await poolBlocker(ObjectKey(tenant: key.tenant, kind: .pool, name: name))
         {
             return full
         }
-        if let usedUp = try await quota(of: key.tenant) { return usedUp }
+        if let usedUp = try await quotaBlocker(of: key.tenant) { return usedUp }
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
         guard placement.eligible.isEmpty else {
-            if let busy = try await chain(of: uid, spec) { return busy }
+            if let busy = try await chainBlocker(of: uid, spec) { return busy }
             if let cooling = try await cooldown(of: uid, spec) { return cooling }
-            guard let paced = try await rate(of: spec, in: key.tenant) else { return nil }
+            guard let paced = try await rateBlocker(of: spec, in: key.tenant) else { return nil }
             if case .allow = spec.overlap { return paced }
             return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
         }
@@ -111,7 +112,7 @@ package struct BlockerFinder {
         return .noNode(placement.ineligibleSummary)
     }
 
-    private func timerShare(of tenant: String) async throws(Problem) -> Reason? {
+    private func timerQuotaWait(of tenant: String) async throws(Problem) -> Reason? {
         guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil
         }
@@ -122,6 +123,7 @@ package struct BlockerFinder {
         return TimerUsage.count(usage) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
+    /// The blocker while the job's minimum gap after its last run has not passed.
     package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard let length = spec.flow.cooldown else { return nil }
         let entry = try await convertingErrors { try await store.ledger(Cooldown.key(job)) }
@@ -129,7 +131,7 @@ package struct BlockerFinder {
         return end > editor.clock.now ? .cooldown(until: end) : nil
     }
 
-    private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
+    private func chainBlocker(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
         let outcome = try await convertingErrors {
             try await store.steer(.checkChainIdle(job), posting: [])
@@ -138,7 +140,7 @@ package struct BlockerFinder {
         return .busyChain(instant)
     }
 
-    private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Blocker? {
+    private mutating func poolBlocker(_ key: ObjectKey) async throws(Problem) -> Blocker? {
         if let known = poolBlockers[key] { return known }
         var found: Blocker?
         if let record = try await replica.object(key), !record.isDeleted,
@@ -167,7 +169,7 @@ package struct BlockerFinder {
         try await convertingErrors { try await store.runs(filter) }
     }
 
-    private mutating func quota(of tenant: String) async throws(Problem) -> Blocker? {
+    private mutating func quotaBlocker(of tenant: String) async throws(Problem) -> Blocker? {
         if let known = tenantBlockers[tenant] { return known }
         let limits = try await editor.tenant(tenant).quotas
         var found: Blocker?

@@ -20,9 +20,9 @@ package struct Placement: Equatable, Sendable {
 
     /// The eligible nodes in order of preference, followed by the others.
     package let entries: [Place]
-    /// All nodes, eligible or not, as ranked by the job's virtual shard.
+    /// All nodes, eligible or not, in the fixed order that a hash of the job's uid gives them.
     ///
-    /// It is empty if the route changes the order from run to run.
+    /// It is empty if the job's `route` setting changes the order from run to run.
     let ranking: [NodeName]
 
     package init(_ entries: [Place], ranking: [NodeName] = []) {

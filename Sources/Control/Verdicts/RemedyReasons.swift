@@ -1,4 +1,4 @@
-// Descriptions of the commands that a verdict suggests.
+// Descriptions of the commands that `rota why` suggests.
 
 package import Vocabulary
 
@@ -6,12 +6,12 @@ extension Reasons {
     package static let remedies = RemedyReasons()
 }
 
-/// The effects of the commands under `fix`.
+/// What each command on a `fix` line of `rota why` does.
 package final class RemedyReasons: Catalogue {
     package let runAfterAll = PlainSentence("run-after-all", "run it now")
     package let runOnceMore = PlainSentence("run-once-more", "run it now, even if it already ran")
     package let letOneWait = PlainSentence("let-one-wait", "queue one run instead of skipping it")
-    package let letItWait = PlainSentence("let-it-wait", "let it wait its turn")
+    package let letItWait = PlainSentence("let-it-wait", "queue the new run instead")
     package let runConcurrently = PlainSentence("run-side-by-side", "let runs overlap")
     package let allowAnyNumber = PlainSentence(
         "allow-any-number",
@@ -23,7 +23,7 @@ package final class RemedyReasons: Catalogue {
     )
     package let removeUndeclared = PlainSentence(
         "remove-undeclared",
-        "remove it, or declare it in the code again"
+        "remove the job, or declare it in the app's code again"
     )
     package let endPause = PlainSentence("end-pause", "end the pause")
     package let catchUpWeek = PlainSentence(
@@ -41,8 +41,8 @@ package final class RemedyReasons: Catalogue {
         "accept-late-success",
         "count it as a success, and let downstream jobs continue"
     )
-    package let seeTimers = PlainSentence("see-timers", "see its timers")
-    package let seeChain = PlainSentence("see-chain", "see its chain")
+    package let seeTimers = PlainSentence("see-timers", "see the job's timers")
+    package let seeChain = PlainSentence("see-chain", "see the job's chain")
     package let seeWhy = PlainSentence("see-why", "see why")
     package let continueAsEdited = PlainSentence(
         "go-on-as-edited",

@@ -5,7 +5,7 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The explanation of one skip.
+/// Why a scheduled time did not run, with one private builder for each ``SkipReason``.
 struct SkipExplanation: Equatable, Sendable {
     let verdict: WhyVerdict
     let reason: Reason

@@ -4,7 +4,7 @@ package import LockLease
 package import Vocabulary
 
 extension FlowStep {
-    /// The reasons why the step is waiting or has stopped, or the progress of its shards.
+    /// Why this job is waiting or has stopped for one scheduled time, or its shards' progress.
     package func reasons(under flow: FlowSpec) -> [Reason] {
         if let stopReason { return [stopReason] }
         if shards.count > 0 {
@@ -52,7 +52,7 @@ extension RunRecord {
 }
 
 extension Trigger {
-    /// The reason why the trigger is waiting.
+    /// The reason why this pending start is waiting.
     ///
     /// `isDue` means that it is the trigger's turn, so that only a `blocker` can delay it.
     package func waitReason(

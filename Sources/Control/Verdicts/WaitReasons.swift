@@ -6,7 +6,7 @@ extension Reasons {
     package static let waits = WaitReasons()
 }
 
-/// Reasons for waiting, and for a chain that has stopped.
+/// Why a chain has stopped or a start is waiting; most texts follow the word "waiting".
 package final class WaitReasons: Catalogue {
     package let awaitsRun = Sentence<String?>(
         "awaits-run",

@@ -1,4 +1,4 @@
-// The commands that a verdict suggests for its job and scheduled time.
+// The commands that `rota why` suggests for a job and scheduled time.
 
 internal import API
 internal import Vocabulary
@@ -24,6 +24,7 @@ extension WhyFacts {
         .init(.look, "rota job rm \(name)", Reasons.remedies.removeUndeclared())
     }
 
+    /// The command that ends the job's current pause, or else cancels its planned ones.
     func resuming(_ effect: Reason? = nil) -> VerdictView.Remedy {
         guard !job.isPaused(at: now), job.plannedPauses.contains(where: { $0.since > now }) else {
             return .init(.resume, "rota job resume \(name)", effect)
@@ -31,7 +32,7 @@ extension WhyFacts {
         return .init(.look, "rota job resume \(name) --planned", effect)
     }
 
-    /// The command that ends the pause and starts the chain steps that it held back.
+    /// The command that ends the pause and continues the chains that stopped at this job.
     var continuing: VerdictView.Remedy {
         .init(.retry, "rota job resume \(name) --continue", Reasons.remedies.continueHeldSteps())
     }

@@ -1,4 +1,4 @@
-// The inputs from which a verdict is derived.
+// The inputs from which `rota why` explains whether and why a job ran.
 
 package import LockLease
 package import Vocabulary
@@ -47,6 +47,7 @@ package struct WhyFacts: Sendable {
     }
 
     package var now: Instant
+    /// The scheduled time in question.
     package var at: Instant
     package var name: String
     package var job: Job
@@ -73,6 +74,7 @@ package struct WhyFacts: Sendable {
     package var timerRetry: Reason?
     /// The refused requests to the job's webhook, pings or app.
     package var refusals: [Reason] = []
+    /// The time up to which all of the job's scheduled times have been run or skipped.
     package var cursor: Instant?
     /// The number of later run records, set only if nothing is recorded for this time.
     package var newerRuns: Int?
@@ -80,14 +82,15 @@ package struct WhyFacts: Sendable {
     package var mayBeBackfilled = false
     /// The id of the window that will catch up this time if a pause skips it.
     package var window: String?
-    /// Triggers that wait for this job.
+    /// The job's pending starts.
     package var waiting: [Trigger] = []
-    /// Sessions that are alive; an open run of any other is lost.
+    /// The sessions of live nodes; an open run under any other session is lost.
     package var liveSessions: Set<SessionID> = []
     /// The tenant's current run quotas, with their usage.
     package var quotas: [Reason] = []
     /// For a downstream job, its chain's first job and whether that has begun this scheduled time.
     package var chainRoot: (name: String, hasBegun: Bool)?
+    /// The job's progress in its chain for this scheduled time.
     package var step: FlowStep?
     /// The reason why the open run's Pod is waiting.
     package var podWait: Reason?

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Explains what happened, or will happen, at one scheduled time of one job.
 package struct WhyReport: Equatable, Sendable {
-    /// The longest delay that counts as on time, shorter than the second-ranked node's wait.
+    /// The longest delay that counts as on time; a fallback node always starts later than this.
     static let onTimeLimit = Duration.milliseconds(200)
 
     package private(set) var verdict = WhyVerdict.pending
@@ -18,7 +18,7 @@ package struct WhyReport: Equatable, Sendable {
     /// Suggested commands that change the behavior or catch up the run.
     package private(set) var remedies: [VerdictView.Remedy] = []
     package private(set) var entries: [VerdictView.Line] = []
-    /// Whether the job's handler is gone, in which case no remedy that starts the job is suggested.
+    /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
 
     package init(_ facts: WhyFacts) {
@@ -268,7 +268,7 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
-    /// Reports a time that became due after the cursor passed it; pruning cannot explain the gap.
+    /// Reports a time that became due only after the scheduler had already passed it.
     private mutating func explainPassedByCursor(_ facts: WhyFacts) {
         verdict = .missed
         add(.missed, Reasons.why.passedByClock())
@@ -299,7 +299,7 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func explainRuns(_ facts: WhyFacts) {
         for run in facts.runs { add(.attempt, Self.attempt(run, facts)) }
-        // A returned attempt has not begun, unless it left a Pod running.
+        // An attempt that its node gave back has not begun, unless it left a Pod running.
         let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { add(.waiting, wait) }

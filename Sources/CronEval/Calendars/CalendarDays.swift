@@ -11,7 +11,7 @@ package enum CalendarDays: Hashable, Sendable {
 
     /// Parses one of the four forms.
     ///
-    /// - Throws: An error that quotes `text` if it is malformed, is no valid date, or runs
+    /// - Throws: An error that quotes `text` if it is malformed, is not a valid date, or runs
     ///   backward.
     package init(parsing text: String) throws(CalendarError) {
         let parts = text.split(separator: "..", omittingEmptySubsequences: false)

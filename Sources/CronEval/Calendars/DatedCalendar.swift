@@ -33,7 +33,7 @@ package struct DatedCalendar: Hashable, Sendable {
 
     /// The index of the version in effect at `instant`, or `nil` if the calendar did not exist.
     ///
-    /// Equal bodies give equal indexes, regardless of when their calendars were created.
+    /// The index depends only on ``eras``, not on when the calendar was created.
     package func versionIndex(at instant: Instant) -> Int? {
         guard instant > since else { return nil }
         return eras.firstIndex { instant <= $0.until } ?? eras.count

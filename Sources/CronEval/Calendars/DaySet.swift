@@ -15,12 +15,10 @@ package struct DaySet: Equatable, Sendable {
     /// 1969-01-01.
     private static var firstDay: Int64 { -365 }
 
-    /// Creates an empty set.
     package init() {
         masks = Array(repeating: 0, count: Self.monthCount)
     }
 
-    /// All days.
     package static let all: Self = {
         var set = Self()
         set.insert(firstDay...DayBounds.last)

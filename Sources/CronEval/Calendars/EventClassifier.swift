@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// Classifies the events of one file as included or excluded days.
 package struct EventClassifier {
-    /// How many years ahead movable dates are listed.
+    /// How many years ahead to list events whose date varies from year to year.
     private static let years = 50
     /// The maximum number of distinct descriptions that are still treated as categories.
     private static let categoryLimit = 8
@@ -12,6 +12,7 @@ package struct EventClassifier {
     private static let entryLimit = 5_000
 
     private let isWorkCalendar: Bool
+    /// Strings that make an event count as included if its summary contains one.
     private let texts: [String]
     /// Strings that mark a day off in a summary or description; if empty, every event is a day off.
     private let daysOff: [String]
@@ -80,6 +81,7 @@ package struct EventClassifier {
 
     /// The day lists for a spec, and the last year listed if movable dates were cut off.
     package struct Days {
+        /// The calendar spec's `include` and `exclude` fields.
         package let members: [String: Value]
         package let lastYear: Int?
     }

@@ -12,11 +12,11 @@ struct ICalendarLines {
     private var position: Int
     private var number = 1
 
-    private static let marker: [UInt8] = [0xEF, 0xBB, 0xBF]
+    private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     init(bytes: [UInt8]) {
         self.bytes = bytes
-        position = bytes.starts(with: Self.marker) ? Self.marker.count : 0
+        position = bytes.starts(with: Self.byteOrderMark) ? Self.byteOrderMark.count : 0
     }
 
     /// The next line, or `nil` at the end; lines end with LF, CRLF or, in some files, CR CR LF.

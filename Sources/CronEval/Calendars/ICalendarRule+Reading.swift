@@ -191,7 +191,7 @@ private struct ICalendarRuleReader {
         return day
     }
 
-    // MARK: - What may stand together
+    // MARK: - Valid combinations
 
     private func check(_ rule: ICalendarRule) throws(ICalendarError) {
         if rule.count != nil, rule.until != nil {

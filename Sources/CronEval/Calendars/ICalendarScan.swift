@@ -230,28 +230,27 @@ extension ICalendarScan {
                 firstDayOfYear += CivilDate.length(ofMonth: earlier, year: Int(year))
             }
             firstDay += Int64(firstDayOfYear - 1)
-            measureYear()
-            measure()
+            updateYearFacts()
+            updateMonthFacts()
         }
 
-        /// Goes on to the next month.
         mutating func advance() {
             firstDay += Int64(length)
             firstDayOfYear += length
             month += 1
             if month > 12 {
                 (year, month, firstDayOfYear) = (year + 1, 1, 1)
-                measureYear()
+                updateYearFacts()
             }
-            measure()
+            updateMonthFacts()
         }
 
-        private mutating func measure() {
+        private mutating func updateMonthFacts() {
             length = CivilDate.length(ofMonth: month, year: Int(year))
             firstWeekday = Int((firstDay + 4).floorRemainder(dividingBy: 7))
         }
 
-        private mutating func measureYear() {
+        private mutating func updateYearFacts() {
             yearLength = CivilDate.isLeap(Int(year)) ? 366 : 365
             guard let weekStart else { return }
             firstWeeks = (year - 1...year + 2).map { year in

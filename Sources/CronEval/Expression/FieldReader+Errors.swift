@@ -9,7 +9,7 @@ extension FieldReader {
         ScheduleError(code, in: field, at: range, why)
     }
 
-    /// The `H` equivalent of what other crons write as `~` or `0~30`.
+    /// Rewrites other crons' random `~` or `0~30` with `H`, a value hashed from the job.
     private func spread(meantBy item: ArraySlice<UInt8>) -> String {
         let ends = item.split(separator: UInt8(ascii: "~"), omittingEmptySubsequences: false)
         let isRange = ends.count == 2 && ends.allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isDigit) }

@@ -203,7 +203,7 @@ struct FieldReader {
         }
     }
 
-    /// Parses the rest of an item after its `H`.
+    /// Parses the rest of an item after its `H`, which picks a value by hashing `seed`.
     private mutating func readHash() throws(ScheduleError) {
         let start = position - 1
         guard field != .year else {

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The values that a schedule's `H`s derive from a seed's hash.
+/// The `H` items of a cron expression, each of which picks a value by hashing the job's seed.
 ///
 /// Two seeds with the same ``variant(after:)`` give the same schedule.
 package struct HashTerms: Equatable, Sendable {

@@ -5,18 +5,18 @@ struct FieldSelection {
     /// One bit per value; for the year, see ``years``.
     var values: UInt64 = 0
     var years = YearSet()
-    /// `nW`, `L-n` and `L-nW` of the day of month, placed as in ``DayPattern``.
+    /// Masks for `nW` (nearest weekday), `L-n` (from month's end) and `L-nW`; see ``SpecialDates``.
     var nearest: UInt32 = 0
     var fromLast: UInt32 = 0
     var nearestFromLast: UInt32 = 0
-    /// `d#k` and `dL` of the day of week, placed as in ``DayPattern``.
+    /// Masks for `d#k` and `dL`, the month's k-th and last weekday d; see ``SpecialDates``.
     var weeks: UInt64 = 0
     var lastWeek: UInt8 = 0
     /// The whole text is `*` or `?`.
     var isPlain = false
     /// The text is `?` or begins with `*`.
     var isStarred = false
-    /// The text begins with `+`.
+    /// The text begins with `+`, which requires both day fields to match.
     var hasPlus = false
     var hasExcessiveStep = false
     /// The modulus that each `H` in the field applies to the hash.
@@ -71,7 +71,7 @@ struct PatternBuilder {
         )
     }
 
-    /// All weekdays, in the lanes of ``SpecialDates``.
+    /// The selected weekdays, as seven bits for each of a month's five weeks.
     private var weeks: UInt64 { weekdays.weeks | weekdays.values * SpecialDates.everyLane }
 
     /// The weekdays that are selected in every week.

@@ -1,6 +1,6 @@
 // The result of the fast-path parser.
 
-/// Five parsed fields.
+/// The five fields of a simple cron expression, as bit masks.
 ///
 /// Each is a full machine word because they pass through memory, where a load that matches the size
 /// of the preceding store does not stall.
@@ -8,8 +8,10 @@ struct PlainFields {
     private struct Traits: OptionSet {
         let rawValue: UInt64
 
+        /// The minute or hour field begins with `*`.
         static var isInterval: Self { Self(rawValue: 1) }
         static var needsBothDays: Self { Self(rawValue: 2) }
+        /// Both day fields are restricted, and one begins with `*`, as in `*/2`.
         static var hasStarStepDay: Self { Self(rawValue: 4) }
     }
 

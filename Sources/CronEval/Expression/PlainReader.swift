@@ -106,8 +106,8 @@ struct PlainReader {
 
     /// Reads a list of items and its terminator.
     ///
-    /// - Returns: The selected values, or 0 if in doubt, and the advanced reader. These four words
-    ///   are returned in registers.
+    /// - Returns: The selected values, or 0 if the full parser is needed, and the advanced reader.
+    ///   These four words are returned in registers.
     @inline(never)
     private static func readList(
         of field: ScheduleField,

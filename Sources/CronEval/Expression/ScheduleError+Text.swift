@@ -45,6 +45,7 @@ extension ScheduleError {
         Self(.hashSeedRequired, at: 0..<0, errors.jitterWithoutJob())
     }
 
+    /// An `@every` schedule with a calendar that would move its runs to other days.
     static var shiftedGrid: Self { Self(.unsupportedHere, at: 0..<0, errors.intervalShifted()) }
 }
 

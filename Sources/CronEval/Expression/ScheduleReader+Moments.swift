@@ -10,7 +10,7 @@ extension ScheduleReader {
         ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1),
     ]
 
-    /// Reads `[nd][nh][nm][ns][nms]` up to the end.
+    /// Reads the interval of `@every`, such as `1h30m`, which must end the text.
     mutating func readGrid() throws(ScheduleError) -> Grid {
         let word = nextWord()
         guard !word.isEmpty else { throw .invalidDuration(at: word, reasons.intervalMissing()) }

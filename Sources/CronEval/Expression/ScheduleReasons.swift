@@ -71,12 +71,12 @@ package final class ScheduleReasons: Catalogue {
     )
     package let countsFromEpoch = PlainSentence(
         "counts-from-epoch",
-        "its interval is counted from 1970. Set first_day to choose when it begins"
+        "the interval is counted from 1970. Set first_day to choose when it begins"
     )
     package let notAnchored = PlainSentence(
         "not-anchored",
         """
-        its interval is counted from 1970, not from first_day. Set anchor to first-day to change \
+        the interval is counted from 1970, not from first_day. Set anchor to first-day to change \
         that
         """
     )

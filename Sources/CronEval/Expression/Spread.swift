@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// The hash behind `H` and jitter.
+/// Hashes a job's seed into its value for a cron field's `H`, and into its start delay (jitter).
 enum Spread {
     /// FNV-1a over the seed, a zero byte and the field's name, then a mixer; see `StableHash`.
     static func hash(seed: String, field: ScheduleField) -> UInt64 {

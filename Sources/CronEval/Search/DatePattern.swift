@@ -39,8 +39,7 @@ struct DatePattern: Equatable, Sendable {
         return true
     }
 
-    /// Whether one of the day fields alone is enough to name a day that every month has; `false` if
-    /// in doubt.
+    /// A quick check that the day fields match a day in every month; it may give false negatives.
     @inline(__always)
     var selectsSomeDayOfEveryMonth: Bool {
         let byDate = days.days & 0x1FFF_FFFE != 0 && (!days.needsBoth || days.selectsEveryWeekday)

@@ -3,8 +3,8 @@
 /// What the fields of a cron expression select.
 struct FieldPattern: Equatable, Sendable {
     let wallTimes: WallTimes<DatePattern>
-    /// Whether the pattern follows the clock through offset changes, instead of firing exactly
-    /// once.
+    /// Whether the second, minute or hour field begins with `*`, so that by default times skipped
+    /// by a clock change do not fire, and repeated ones fire twice.
     let isInterval: Bool
 
     var times: TimePattern { wallTimes.times }

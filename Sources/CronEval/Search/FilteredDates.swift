@@ -10,8 +10,8 @@ struct FilteredDates: Equatable, Sendable {
     let shift: CalendarShift?
 }
 
-// A selected day belongs to the run of days that ends at the allowed day it moves to (or begins
-// there, when shifting to the previous day). So each search takes two or three simpler searches.
+// With a shift, an allowed day fires if the pattern selects it, or one of the disallowed days
+// directly before it (`.next`) or after it (`.previous`).
 extension FilteredDates: DateSource {
     func first(atOrAfter day: Int64) -> Int64? {
         switch shift {

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A grid, thinned out to those fires whose date in the zone is allowed.
+/// Fire times at a fixed interval (a ``Grid``), restricted to allowed dates in `zone`.
 struct FilteredGrid: Equatable, Sendable {
     let grid: Grid
     let allowed: DaySet

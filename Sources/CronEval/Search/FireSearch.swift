@@ -6,8 +6,8 @@
 /// segment's end, and for later segments whose wall time continues from there. It must be repeated
 /// only where clocks went back to before the search's start.
 ///
-/// A schedule that catches up fires at S + r for each skipped wall time, where S is the end
-/// of the gap and r < 60 is the skipped time's remainder after whole minutes. This is its *echo*.
+/// An *echo* is the replacement for a wall time that a clock change skips. It fires in the first
+/// minute after the gap: if clocks jump from 02:00 to 03:00, the echo of 02:30:15 is 03:00:15.
 extension WallTimes {
     private static var none: Int64 { .max / 4 }
 

@@ -11,7 +11,7 @@ final class SpecialDates: Sendable {
     let fromLast: UInt32
     /// Days counted from the last whose nearest weekday is meant (`LW`, `L-3W`), placed likewise.
     let nearestFromLast: UInt32
-    /// Five lanes of seven bits: the weekdays selected in the first to fifth week of days.
+    /// Five groups (lanes) of seven bits: the weekdays selected on days 1–7, 8–14 and so on.
     let weeks: UInt64
     /// The weekdays whose last occurrence is selected (`5L`).
     let lastWeek: UInt8

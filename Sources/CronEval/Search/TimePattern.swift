@@ -31,7 +31,6 @@ struct TimePattern: Equatable, Sendable {
         Int64(hour * 3_600 + minute * 60 + second)
     }
 
-    /// How many times of a day are selected.
     var count: Int {
         hours.nonzeroBitCount * minutes.nonzeroBitCount * seconds.nonzeroBitCount
     }

@@ -10,7 +10,7 @@ struct YearSet: Equatable, Sendable {
 
     private(set) var words = SIMD4<UInt64>()
 
-    /// 231 years.
+    /// All 231 years from 1969 to 2199.
     static var all: Self { Self(words: SIMD4(.max, .max, .max, 1 << 39 - 1)) }
 
     mutating func insert(_ year: Int) {

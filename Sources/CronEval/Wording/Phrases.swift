@@ -30,6 +30,7 @@ struct Phrases: Sendable {
     /// The phrase for 24 elapsed hours, as opposed to a calendar day, which may have 23 or 25.
     var elapsedDay = "24 hours"
     var every = "every {0}"
+    /// An amount, as in `5 minutes`; `numbered` is a position, as in `minute 5`.
     var counted = "{0} {1}"
     var numbered = "{0} {1}"
     var through = "{0} to {1}"

@@ -19,7 +19,7 @@ package struct TimeZoneRules: Sendable {
         /// How far clocks are put forward at `end`.
         let nextShift: Int64
 
-        /// Whether clocks went forward at `start` by little enough to catch up what was skipped.
+        /// Whether clocks went forward at `start` by at most three hours, as for daylight saving.
         ///
         /// - SeeAlso: `cron(8)`: changes of more than three hours are corrections of the clock.
         var beginsWithGap: Bool { shift > 0 && shift <= Self.threshold }
@@ -146,7 +146,7 @@ package struct TimeZoneRules: Sendable {
         return wall - segments[position].offset
     }
 
-    /// Seconds from `resumed` to the first time not before it that is whole minutes from `wall`.
+    /// The seconds (0 to 59) after `resumed`, a gap's end, at which the skipped time `wall` fires.
     static func residue(of wall: Int64, since resumed: Int64) -> Int64 {
         (wall - resumed).floorRemainder(dividingBy: 60)
     }

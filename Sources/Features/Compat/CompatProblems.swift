@@ -28,7 +28,7 @@ package final class CompatProblems: Catalogue {
     package let addressWithoutKey = PlainProblemType(
         "address-without-key",
         .notSignedIn,
-        "The URL has no key.",
+        "The URL has no key (an API token).",
         hint: "Write /compat/NAME/KEY/…, with the key from: rota token create"
     )
     package let callBeyondApp = PlainProblemType(

@@ -5,7 +5,7 @@ internal import Imports
 internal import Manifests
 internal import Vocabulary
 
-/// Turns `user:password@` into `credentials`, and a secret that belongs to the job.
+/// Splits `user:password@` off a URL, so that the password can be stored as the job's secret.
 struct URLPassword {
     /// The URL without credentials; `masked` is the form returned to clients.
     let bare: String

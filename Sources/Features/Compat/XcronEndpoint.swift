@@ -1,4 +1,4 @@
-// The three calls of xcron.
+// Implements the HTTP API of xcron, a scheduler that calls URLs at given times.
 
 internal import API
 internal import Documents

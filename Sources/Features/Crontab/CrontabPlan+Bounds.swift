@@ -10,7 +10,7 @@ extension CrontabPlan {
         let bytes: Int
         let memberBytes: Int
 
-        /// `memberBytes`: The size of ``CrontabOptions/members``, which every job gets.
+        /// Creates limits; `memberBytes` is the size of the spec fields added to every job.
         package init(lines: Int, bytes: Int, memberBytes: Int) {
             self.lines = lines
             self.bytes = bytes

@@ -174,7 +174,7 @@ private struct CrontabSpecWriter {
         }
         guard entry.input?.utf8.count ?? 0 <= ShellTask.Limits.inputBytes else {
             let most = ShellTask.Limits.inputBytes
-            throw CrontabError("its input has more than \(most) bytes; put it into a file")
+            throw CrontabError("the input has more than \(most) bytes; put it into a file")
         }
         let settings = entry.settings
         let user = entry.user ?? options.user

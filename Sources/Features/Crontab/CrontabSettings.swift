@@ -11,7 +11,7 @@ package struct CrontabSettings: Equatable, Sendable {
     package private(set) var mailTo: String?
     /// The valid mail addresses in `MAILTO`.
     package private(set) var mailboxes: [String] = []
-    /// `RANDOM_DELAY`.
+    /// The maximum start delay, from `RANDOM_DELAY`.
     package private(set) var jitter: Duration?
     package private(set) var environment: [String: String] = [:]
     /// The number of variables, which is kept even when ``environment`` has been cleared.
@@ -92,7 +92,7 @@ package struct CrontabSettings: Equatable, Sendable {
         }
         guard value.utf8.count <= ShellTask.Limits.variableBytes else {
             throw CrontabError(
-                "it has more than \(ShellTask.Limits.variableBytes) bytes; put it into a file"
+                "the value has more than \(ShellTask.Limits.variableBytes) bytes; put it into a file"
             )
         }
         environment[name] = value

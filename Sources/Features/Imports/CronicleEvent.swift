@@ -167,7 +167,7 @@ enum CronicleEvent {
         it.markLost(ifOn: ["stagger"], .timing, "all nodes start at once")
         it.ignore(
             inherited("cpu_sustain", "memory_sustain"),
-            "it belongs to a limit that is not imported"
+            "this setting belongs to a limit that is not imported"
         )
         it.markLost(
             inherited("notify_success", "notify_fail", "web_hook"),

@@ -17,6 +17,7 @@ package enum Difference: String, CaseIterable, Sendable {
     case limits
     /// The definition of failure changes, or what happens after a run.
     case outcome
+    /// The job's HTTP request is sent differently, for example with certificate checks.
     case request
     /// The original scheduler's notifications about runs are no longer sent.
     case alerts

@@ -54,7 +54,7 @@ extension DkronJob {
         return .object(fields)
     }
 
-    /// The `document` behind `spec`, without the settings that release 0.2.0 accepted but ignored.
+    /// A client's `document`, without the settings that release 0.2.0 left out of the job's `spec`.
     ///
     /// A client that detects drift, such as Terraform, then sends them again.
     package static func appliedFields(of document: Value, by spec: Value) -> Value {

@@ -55,7 +55,7 @@ package enum DkronJob {
         case "http": readHTTP(&it)
         case let other: it.refuse("executor", "\(other.quoted) is not supported; use shell or http")
         }
-        return it.finished(other: .ignored("Dkron 4.0 ignores it too"))
+        return it.finished(other: .ignored("Dkron 4.0 ignores this field too"))
     }
 
     /// Translates a Dkron job with Dkron's defaults; the API has always applied Rota's instead.

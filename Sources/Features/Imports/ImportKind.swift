@@ -21,7 +21,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         package var prefix = ""
         /// The time zone for schedules that do not specify one.
         package var zone: String?
-        /// Becomes `where`, unless the job has one.
+        /// The node selector for jobs without their own `where` field.
         package var selector: Value?
         /// XXL-JOB app names by group number; `*` matches all other groups.
         package var apps: [String: String] = [:]

@@ -16,7 +16,7 @@ extension ImportedJob {
         }
         do throws(FieldErrors) {
             let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
-            drop(unused, because: "it does not apply to this task, or to the way the job starts")
+            drop(unused, because: "the setting has no effect on this kind of task or start")
         } catch {
             for fieldError in error.errors {
                 let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(

@@ -1,4 +1,4 @@
-// CronJobs that keep their images.
+// Imports Kubernetes CronJobs as Pod or container tasks, which keep their images.
 
 internal import Vocabulary
 
@@ -30,10 +30,15 @@ extension KubernetesCronJob {
         )
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
         if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
-            it.markChanged(pod + "containers", .variables, "it reads a label that only a Job sets")
+            it.markChanged(
+                pod + "containers",
+                .variables,
+                "the Pod reads a label that only a Kubernetes Job sets"
+            )
         }
     }
 
+    /// Translates the Pod's container into a container task.
     static func readImage(
         _ it: inout Translation,
         _ environment: [String: String],
@@ -74,7 +79,7 @@ extension KubernetesCronJob {
             .limits,
             "limits are not imported; set container.limits"
         )
-        it.markLost(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
+        it.markLost(ifOn: [pod + "hostPID"], .image, "the task sees only its own processes")
         if it[job + "completionMode"] == "Indexed" {
             it.refuse(
                 job + "completionMode",

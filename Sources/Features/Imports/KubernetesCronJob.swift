@@ -56,7 +56,7 @@ enum KubernetesCronJob {
             it.refuse("spec", "its strings exceed \(SizeText.format(byteLimit)) in total")
             return it.job
         }
-        it.ignore(["apiVersion", "kind"], "it only says that this is a CronJob")
+        it.ignore(["apiVersion", "kind"], "the field only identifies a CronJob")
         it.markMapped("metadata.name", to: "name")
         it.markMapped("metadata.namespace", to: "name")
         it.map(labels: "metadata.labels")
@@ -67,7 +67,7 @@ enum KubernetesCronJob {
         it.ignore(records.map { "metadata." + $0 } + ["status"], Translation.state)
         it.ignore(
             ["metadata.annotations", "spec.jobTemplate.metadata", job + "template.metadata"],
-            "only Kubernetes tools use it"
+            "only Kubernetes tools use this field"
         )
         it.map("spec.schedule", as: "schedule") { text throws(Untranslatable) in
             .string(try GoSchedule.text(text.scalar ?? ""))
@@ -102,7 +102,7 @@ enum KubernetesCronJob {
             it.markLost(
                 [job + "activeDeadlineSeconds"],
                 .timing,
-                "it now limits each attempt, not all attempts together"
+                "the deadline now limits each attempt, not all attempts together"
             )
         }
         it.markLost([job + "podFailurePolicy"], .outcome, "every failure is retried")
@@ -152,7 +152,7 @@ enum KubernetesCronJob {
             .nodes,
             "it can run on any node; see --on-node and --on-tag"
         )
-        it.ignore(podOnlyKeys.flatMap { paths($0) }, "only a Pod needs it")
+        it.ignore(podOnlyKeys.flatMap { paths($0) }, "only a Pod needs this field")
     }
 
     private static func readContainer(_ it: inout Translation, keepingImage: Bool) {
@@ -193,7 +193,11 @@ enum KubernetesCronJob {
         _ expansion: inout KubernetesExpansion,
         into target: String
     ) -> (environment: [String: String], missing: MissingVariables) {
-        it.markLost([container + "envFrom"], .image, "put these into secrets or " + target)
+        it.markLost(
+            [container + "envFrom"],
+            .image,
+            "put these variables into secrets or " + target
+        )
         var missing = MissingVariables()
         missing.unlisted = (it[container + "envFrom"]?.array ?? []).map {
             ($0.text("prefix"), "envFrom")

@@ -18,7 +18,7 @@ struct KubernetesExpansion {
     /// The error if expansion exceeded the limit and its results must not be used, or else `nil`.
     var refusal: String? {
         guard filledBytes > Self.byteLimit else { return nil }
-        return "its expanded variables exceed \(Self.byteLimit) bytes; put them into a file"
+        return "the expanded variables exceed \(Self.byteLimit) bytes; put them into a file"
     }
 
     mutating func text(of value: Value?, by environment: [String: String]) -> String {

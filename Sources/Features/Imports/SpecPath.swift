@@ -4,7 +4,7 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Dotted paths of a job's fields, as their tables spell them.
+/// Dotted paths of a job's fields, as manifests spell them.
 enum SpecPath {
     static let timeZone = JobSpec.name(of: \.timeZone)
     static let firstDay = ScheduleRules.name(of: \.bounds.first)

@@ -1,8 +1,8 @@
-// The options for marking a step as done manually.
+// The options of `rota run mark`, which sets an outcome manually.
 
 package import Vocabulary
 
-/// The outcome to record for a step, and the results to pass downstream.
+/// The outcome to record for one scheduled time of a job, and the results to pass downstream.
 package struct MarkOptions: Equatable, Sendable {
     private static let reasonBytes = 1_000
 
@@ -11,8 +11,7 @@ package struct MarkOptions: Equatable, Sendable {
     package var job: String?
     package var why = ""
     package var results: [String: String] = [:]
-    /// Whether to accept the mark even if another scheduled time has since entered the serial
-    /// chain.
+    /// Whether to mark even if the chain has since run for another time, overwriting shared data.
     package var isForced = false
 
     package init(_ state: RunState) { self.state = state }

@@ -13,10 +13,12 @@ package struct RetryPlan: Equatable, Sendable {
     package private(set) var following: [String] = []
     /// The jobs that would run but are skipped because they are paused.
     package private(set) var paused: [String] = []
-    /// For a retry of a single job, the attempt number; `shards` is the shard count if not all run.
+    /// The number of the new attempt, if a single job is retried.
     package let attempt: Int?
+    /// The number of shards that run again, if not all do.
     package let shards: Int?
 
+    /// Predicts from the store's dry-run `outcome` and `steps`, each job's state for that time.
     init(
         _ outcome: FlowOutcome,
         at scheduledTime: Instant,
@@ -41,12 +43,12 @@ package struct RetryPlan: Equatable, Sendable {
                 let known = steps[before].flatMap { $0.isFinished ? $0.state : nil }
                 return wanted.isMet(by: outcomes[before] ?? known ?? .succeeded)
             }
-            let passesPause =
+            let ignoresPause =
                 !isDownstream
                 && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
             outcomes[name] = .skipped
             guard isMet || !isDownstream else { continue }
-            guard passesPause || !job.isPaused(at: now) else {
+            guard ignoresPause || !job.isPaused(at: now) else {
                 paused.append(name)
                 continue
             }

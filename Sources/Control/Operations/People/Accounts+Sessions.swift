@@ -11,6 +11,7 @@ enum SessionProof {
     /// A token, or an assertion by the identity provider.
     case vouched
 
+    /// Who issued the credential; the new session inherits that issuer.
     func issuer(in login: Login) -> Issuer {
         switch self {
         case .password: login.passwordIssuer
@@ -21,7 +22,6 @@ enum SessionProof {
 }
 
 extension Accounts {
-    /// How long a session lasts.
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
     /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
     /// sign-in.
@@ -97,6 +97,7 @@ extension Accounts {
         try await openSession(.token(digest), source, browser) { _ in }
     }
 
+    /// Adds a session to `account`; `admit` may refuse, or change the account in the same commit.
     func openSession(
         _ account: Account,
         _ source: AuditSource,

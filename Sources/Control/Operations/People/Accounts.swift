@@ -32,7 +32,7 @@ package struct Accounts: Sendable {
     private let tenancy: Tenancy
     let now: @Sendable () -> Instant
 
-    /// Accesses the accounts in `store`; `fleet` is as for ``Tenancy/init(_:fleet:)``.
+    /// Accesses the accounts in `store`; `fleet` is `nil` outside a running master or node.
     package init(
         store: any LeaseStore,
         fleet: (any Fleet)? = nil,
@@ -79,7 +79,7 @@ package struct Accounts: Sendable {
             let result = try change(&state)
             let user = state.user ?? old
             let blank = User(["name": .of(user?.name)])
-            // The entry shows the former roles too.
+            // The entry reveals the former roles, so they too must all be in that tenant.
             let hadNoRole = old.map { $0.roles.isEmpty && $0.clusterRole == nil } ?? true
             let only = hadNoRole || old?.onlyTenant == user?.onlyTenant ? user?.onlyTenant : nil
             let entry = AuditEntry(
@@ -109,7 +109,7 @@ package struct Accounts: Sendable {
 
     /// Creates the code of a one-time sign-in link, revoking the account's previous link.
     ///
-    /// Use this only for callers who may act as the account whatever rights it gains later.
+    /// The link stays valid if the account gains rights, so tenant admins must not use this.
     package func link(
         for account: Account,
         lasting lifetime: Duration = linkLifetime,

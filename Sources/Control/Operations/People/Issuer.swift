@@ -12,7 +12,7 @@ enum Issuer: Equatable, Sendable {
     case cluster
     /// An admin of that tenant alone.
     case tenant(String)
-    /// Release 0.2.0 did not record the issuer, and its masters drop the field.
+    /// Not recorded: masters of release 0.2.0 neither write nor preserve the issuer.
     case unknown
 
     /// Reads what ``value`` wrote.

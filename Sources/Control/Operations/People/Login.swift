@@ -147,7 +147,7 @@ extension Login.Credential: Document {
 
     package static let table = FieldTable<Self>(
         [
-            Field("id", \.id, .anyText, help: "The digest of its secret."),
+            Field("id", \.id, .anyText, help: "The digest of the cookie or link code."),
             Field("created", \.created, .instant, help: "When the session or link was created.")
                 .markedRequired,
             Field("expires", \.expires, .instant, help: "When the session or link expires.")

@@ -6,7 +6,7 @@ extension Problems {
     package static let people = PeopleProblems()
 }
 
-/// The refusals of accounts and tokens.
+/// The errors of requests about accounts and tokens.
 package final class PeopleProblems: Catalogue {
     package let tokenOutlastsYours = ProblemType<Instant>(
         "token-outlasts-yours",

@@ -25,7 +25,7 @@ extension Editor {
         return (former, former == nil ? Problems.renames.nothingToRename(name) : nil)
     }
 
-    /// The writes that update downstream jobs' stored steps to a renamed job's new name.
+    /// The writes that put new job names into the stored chain progress of downstream jobs.
     func stepWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
         let renames = JobRenames(in: steps.map(\.0))
         guard !renames.newNames.isEmpty else { return [] }
@@ -40,7 +40,7 @@ extension Editor {
         return writes
     }
 
-    /// The step that updates `after` and the templates of `follower` to the new names.
+    /// The edit that puts the new names into `after` and the templates of a downstream job.
     func step(
         adapting follower: ObjectRecord,
         to renames: JobRenames

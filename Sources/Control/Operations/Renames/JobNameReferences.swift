@@ -14,8 +14,7 @@ struct JobNameReferences {
 
     /// Warnings about references that the rename does not update.
     ///
-    /// - Throws: If a maintenance window covers the job, since it could not resume it or catch it
-    ///   up.
+    /// - Throws: If a maintenance window covers the job, because windows find jobs by name.
     func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws(Problem) -> [Reason]
     {
         let reasons = Problems.renames

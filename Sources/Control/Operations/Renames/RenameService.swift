@@ -52,10 +52,10 @@ package struct RenameService: OperationService {
         }
     }
 
-    /// Validates the renames among `steps`, and adds warnings and steps for their downstream jobs.
+    /// Validates the renames among `steps`, the planned edits, and adds edits for downstream jobs.
     ///
-    /// A downstream job that already has a step is not adjusted: its manifest must use the new
-    /// name.
+    /// It also adds warnings. A downstream job that is already in `steps` is not adjusted: its
+    /// manifest must use the new name.
     func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws(Problem) {
         let edits = steps.compactMap(\.edit)
         let renames = JobRenames(in: edits)

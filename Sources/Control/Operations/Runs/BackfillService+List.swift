@@ -1,4 +1,4 @@
-// Lists backfills with their progress, and cancels them.
+// Lists and cancels backfills, which run a job for past scheduled times.
 
 internal import LockLease
 internal import Manifests
@@ -64,7 +64,7 @@ extension BackfillService {
         return try await convertingErrors { try await store.backfills(in: tenant, id: id).first }
     }
 
-    /// `first`, and the jobs of its chain, which share its scheduled times.
+    /// `first` and the jobs that run after it for the same scheduled times.
     func chain(
         of first: ObjectRecord
     ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {

@@ -27,7 +27,7 @@ package struct Backfill: Equatable, Sendable {
     package let isSerial: Bool?
     /// The later jobs of its chain that are paused now.
     package let pausedFollowers: [String]
-    /// The jobs whose outcomes are checked for each scheduled time.
+    /// The upstream jobs in `after`, whose outcomes decide whether each scheduled time runs.
     package let preconditions: [String]
 }
 
@@ -37,7 +37,6 @@ package struct BackfillService: OperationService {
 
     var runs: RunService { RunService(editor: editor) }
 
-    /// The job of a backfill.
     private struct BackfillTarget {
         let record: ObjectRecord
         let keep: Retention
@@ -141,7 +140,7 @@ package struct BackfillService: OperationService {
         return moved + lost.map(\.scheduledTimes)
     }
 
-    /// When the store was last restored or accepted; the start of time if never.
+    /// When an admin last accepted a restored store; the start of time if never.
     func acceptedAt() async throws(Problem) -> Instant {
         try await convertingErrors {
             HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
@@ -188,6 +187,7 @@ package struct BackfillService: OperationService {
         throw Problems.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
     }
 
+    /// Submits `scheduledTimes` to the store in batches, and returns its decision for each.
     private func write(
         _ scheduledTimes: [Instant],
         of job: BackfillTarget,

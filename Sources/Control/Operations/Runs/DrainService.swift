@@ -6,7 +6,7 @@ internal import Manifests
 internal import Platform
 package import Vocabulary
 
-/// Drains nodes, and enforces the deadlines of drains.
+/// Drains nodes, so that they take no new runs, and kills what remains at a drain's deadline.
 package struct DrainService: OperationService {
     package let editor: Editor
 

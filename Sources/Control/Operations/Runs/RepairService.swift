@@ -84,14 +84,14 @@ package struct RepairService: OperationService {
         return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
     }
 
-    /// Records that `caller` completed a step by other means, and lets downstream jobs continue.
+    /// Records that `caller` did a job's work by other means, and lets downstream jobs continue.
     ///
     /// - Parameters:
     ///   - id: Any run for the scheduled time.
     ///   - options: The outcome to record, and the job in the run's chain that it applies to.
     ///   - caller: The requester.
     /// - Returns: The record of the mark, which counts as the scheduled time's next attempt.
-    /// - Throws: If the step is in progress, has succeeded, is an approval, or follows an approval
+    /// - Throws: If that work is in progress, has succeeded, is an approval, or follows an approval
     ///   that the caller may not give.
     package func mark(
         _ id: RunID,
@@ -151,7 +151,7 @@ package struct RepairService: OperationService {
         throw Problems.timers.runOfTimer(run.id, run.name.name, key.text)
     }
 
-    /// Builds the order that retries `run`, after checking that `caller` may issue it.
+    /// Builds the store command that retries `run`, after checking that `caller` may issue it.
     private func planRerun(
         of run: RunRecord,
         isAgain: Bool,
@@ -205,6 +205,7 @@ package struct RepairService: OperationService {
         return job
     }
 
+    /// The pending start of `attempt`, or a placeholder with id 0 if a node has claimed it.
     private func start(
         ofAttempt attempt: Int,
         after run: RunRecord,

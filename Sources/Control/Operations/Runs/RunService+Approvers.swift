@@ -39,8 +39,8 @@ extension RunService {
     /// Checks the approvals for all jobs that a retry of `scheduledTime` would start, from `first`
     /// on.
     ///
-    /// Any caller may have a refused approval asked again, if the approvals before it were given,
-    /// since the jobs after it wait for the answer.
+    /// Anyone may request a refused approval again if all earlier approvals were given, because the
+    /// downstream jobs still wait for the decision.
     ///
     /// - Complexity: One read of the store for each job of the chain, and for each before it.
     func requireApprover(
@@ -87,7 +87,8 @@ extension RunService {
         let downstream = Set(names.flatMap(graph.followersInChain))
         let steps = try await steps(in: graph, at: scheduledTime)
         var repeated: [ObjectRecord] = []
-        // A job without a step may have run and been pruned, unless the chain has yet to reach it.
+        // A step is a job's stored state for one scheduled time. A job without one may have run and
+        // been pruned, unless the chain has yet to reach it.
         var pending: Set<String> = []
         for name in graph.order {
             let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
@@ -120,6 +121,7 @@ extension JobGraph {
         followers(of: name).filter { chainRoots[$0] == chainRoots[name] }
     }
 
+    /// Whether the graph has an approval that `caller` may not give.
     fileprivate func hasApproval(closedTo caller: Caller) -> Bool {
         members.values.contains { member in
             guard case .approval(let task) = member.job.spec.task else { return false }

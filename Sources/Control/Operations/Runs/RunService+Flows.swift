@@ -1,11 +1,11 @@
-// Operations that retry or kill whole chains, and answer approvals.
+// Retries or kills a chain (a job and those that run after it), and decides approvals.
 
 internal import LockLease
 package import Manifests
 package import Vocabulary
 
 extension RunService {
-    /// Retries the unsuccessful steps in a run's chain, and the steps after them.
+    /// Retries the unsuccessful jobs in a run's chain, and the jobs after them.
     ///
     /// - Returns: The jobs that run again; empty if there was nothing to fix.
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
@@ -14,7 +14,7 @@ extension RunService {
         return try await submit(order, "chain.retry", run, caller).jobs
     }
 
-    /// Retries the unsuccessful steps of a chain at `scheduledTime`, from the job `name` on.
+    /// Retries the unsuccessful jobs of a chain at `scheduledTime`, from the job `name` on.
     package func retryChain(
         from name: String,
         at scheduledTime: Instant,
@@ -81,7 +81,7 @@ extension RunService {
         return ended
     }
 
-    /// Moves a waiting approval to another node, without counting against the approval.
+    /// Moves a waiting approval to another node, which does not count as a failed attempt.
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
         let reason = Reasons.endings.approvalMoved(run.node)
         let order = FlowOrder.forceClose(run.key.job, run.id, .returned, reason: reason)
@@ -108,7 +108,7 @@ extension RunService {
         return isSame ? later.first(where: \.state.isOpen) ?? run : run
     }
 
-    /// The graph around the job `name`; throws unless the caller may access all of its jobs.
+    /// All jobs that `after` connects to `name`; throws unless the caller may access each of them.
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
@@ -117,6 +117,7 @@ extension RunService {
         return graph
     }
 
+    /// The run `id` and the first job of its chain; throws if the run is in no chain.
     func chain(
         of id: RunID,
         _ caller: Caller

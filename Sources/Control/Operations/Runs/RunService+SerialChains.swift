@@ -1,4 +1,4 @@
-// Keeps a retry from using the data that a later scheduled time has left in a serial chain.
+// Guards retries in serial chains, where each scheduled time overwrites the previous one's data.
 
 internal import LockLease
 internal import Manifests
@@ -36,8 +36,7 @@ extension RunService {
     /// The scheduled time that last entered the serial chain of `name`, if it is not
     /// `scheduledTime`.
     ///
-    /// The store detects this from steps, but backups have none. This uses runs if steps are
-    /// missing.
+    /// The store normally detects this itself. This covers restores, which lose chain progress.
     func overtakingTime(
         of name: String,
         at scheduledTime: Instant,
@@ -76,7 +75,7 @@ extension RunService {
         return nil
     }
 
-    /// The retained steps of `scheduledTime`, keyed by job name.
+    /// Each job's stored progress (its step) for `scheduledTime`, by job name.
     func steps(
         in graph: JobGraph,
         at scheduledTime: Instant

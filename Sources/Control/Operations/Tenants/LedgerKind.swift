@@ -1,10 +1,10 @@
-// The kinds of ledger entries, and their owners.
+// The kinds of entries in the ledger, the store's key-value records beside the job definitions.
 
 /// A kind of ledger entry, identified by its key prefix.
 ///
 /// Tenant removal deletes the kinds in declaration order: entries that cause others come before
-/// them, and entries needed to find others come after them. A tidy test rejects any key in the
-/// sources that is not listed here. Keys that the store itself writes are listed too.
+/// them, and entries needed to find others come after them. A test rejects any key in the sources
+/// that is not listed here. Keys that the store itself writes are listed too.
 package enum LedgerKind: String, CaseIterable, Sendable {
     case incident = "local/incident/"
     case silence = "local/silence/"
@@ -14,27 +14,33 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case messageLog = "local/messages/"
 
     case version = "version/"
+    /// The progress of one scheduled time of a job in a chain.
     case flowStep = "local/flow/"
     case timerRetry = "local/timer-retry/"
     case backfill = "local/backfill/"
+    /// A range of times that a backfill covered; unlike `backfill`, it is included in backups.
     case backfilled = "backfilled/"
     case refusedRequests = "local/refused/"
     case unverifiedRequests = "local/unverified/"
+    /// The jobs that lost work in a restore.
     case droppedWork = "dropped/"
     case window = "window/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
+    /// A job's document as another scheduler's client sent it.
     case origin = "origin/"
     case totals = "totals/"
     case poolLimit = "pool/"
     case poolRate = "pool-rate/"
     case poolUse = "local/pool/"
+    /// The state of a pool's rate limiter.
     case poolPace = "local/pool-pace/"
     case poolEdit = "local/pool-edit/"
     case poolTimers = "local/pool-timers/"
 
     /// An app's last declaration, which has the jobs by name under `jobs`.
     case workerCode = "worker-code/"
+    /// The sets of job names that an app's workers have recently declared.
     case workerSets = "worker-sets/"
     case workerDrain = "worker-drain/"
     case executor = "local/executor/"
@@ -44,13 +50,17 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case settings = "tenant/"
     /// Changes with every addition to a tenant; its presence keeps an empty tenant listed.
     case addition = "tenant-added/"
+    /// The quotas that release 0.2.0 cannot parse, and that are therefore stored separately.
     case laterQuotas = "tenant-quotas/"
     case postedMessages = "local/posted/"
+    /// Marks messages as counted against a quota, so that a retry is not counted twice.
     case quotaReceipt = "local/counted/"
     case runQuota = "quota/"
     case starts = "local/starts/"
     case runningTimers = "local/running-timers/"
+    /// Changes with each edit that a quota limits, so that concurrent ones conflict.
     case editTurn = "local/edits/"
+    /// Changes with each edit of job dependencies, so that concurrent ones conflict.
     case graphTurn = "local/graphs/"
 
     /// A ``TenantRemoval``.
@@ -62,11 +72,15 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case user = "user/"
     case login = "login/"
     case tokenUse = "token-use/"
+    /// Present once the first user has been created.
     case welcome = "welcomed"
     case audit = "audit/"
     case auditCounter = "local/audit"
+    /// The position of the last event that the run statistics include.
     case totalsMark = "local/totals"
+    /// When an admin last accepted a restored store.
     case acceptance = "local/accepted"
+    /// The state of the node that sends alerts, whose former name is "courier".
     case notifier = "local/courier"
     case failedChecks = "local/failed-checks/"
     case nodeProfile = "local/node/"
@@ -123,7 +137,6 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// The key made of this kind's prefix followed by `rest`.
     package func key(_ rest: String) -> String { prefix + rest }
 
     /// The key of the entry `name` of `tenant`; without a name, the prefix of all its entries.

@@ -13,7 +13,7 @@ package import Vocabulary
 /// those of ``writes(removing:)``. If the two overlap, the later one fails with a conflict.
 /// Additions do not conflict with each other.
 package struct Tenancy: Sendable {
-    /// The default tenant, which always exists.
+    /// The name of the default tenant, which always exists.
     package static let standard = ObjectKey.defaultTenant
 
     let store: any LeaseStore
@@ -68,7 +68,7 @@ package struct Tenancy: Sendable {
         ])
     }
 
-    // MARK: What there is
+    // MARK: Queries
 
     /// Whether the tenant `name` has been created and not removed since.
     func exists(_ name: String) async throws(Problem) -> Bool {

@@ -24,7 +24,7 @@ package struct TenantRemoval: Equatable, Sendable {
         isFinished = true
     }
 
-    /// Reads what ``value`` or ``begun()`` wrote.
+    /// Decodes a stored removal; an unfinished one gets the highest positions, hiding everything.
     init(_ value: Value) {
         let stored = Revision(value.text("revision"))
         revision = stored ?? Revision(epoch: .max, sequence: .max)

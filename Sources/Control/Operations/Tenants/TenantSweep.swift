@@ -1,4 +1,4 @@
-// Deletes a removed tenant's ledger entries.
+// Deletes a removed tenant's entries from the ledger, the store's key-value records.
 
 internal import Documents
 internal import LockLease
@@ -13,7 +13,7 @@ struct TenantSweep {
     private static let pageSize = 100
     /// Thrown internally to abort the sweep.
     private static let finishedElsewhere = Problems.tenants.finishedElsewhere()
-    /// The kinds that the notifier caches in memory and would write back.
+    /// The kinds that the notifier, the node that sends alerts, caches and would write back.
     private static let notifiersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .notifier]
 
     let tenancy: Tenancy
@@ -69,7 +69,7 @@ struct TenantSweep {
                 try await remove(keys, of: kind)
             }
         case .namedInValue:
-            // The notifier may add entries until the first commit has fenced it off.
+            // The notifier may add entries until the first commit has made it reload.
             while case let own = try await keysNamingTenant(of: kind), !own.isEmpty {
                 try await remove(own, of: kind)
             }
@@ -136,6 +136,7 @@ struct TenantSweep {
         }
     }
 
+    /// Commits `writes`, provided that this removal is still in progress.
     private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
             let found = try await ledger.values([removalKey, MessageKeys.notifier])

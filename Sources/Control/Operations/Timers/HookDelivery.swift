@@ -9,6 +9,7 @@ internal import Vocabulary
 
 /// A raw webhook request.
 package struct HookDelivery: Sendable {
+    /// How far a signature's timestamp may be from the current time.
     private static let tolerance = Duration.seconds(300)
     private static let bodyBytes = 1 << 20
 

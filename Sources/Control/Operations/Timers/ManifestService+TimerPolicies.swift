@@ -1,4 +1,4 @@
-// Warns of policies that will stay silent about timers.
+// Warns of alert policies with settings that never fire for runs started by timers.
 
 internal import Fields
 internal import LockLease
@@ -9,7 +9,7 @@ internal import Vocabulary
 extension ManifestService {
     /// Adds a warning to each policy saved by `steps` that relies on events timers do not report.
     ///
-    /// `steps` must begin with the steps of `manifests`, in the same order.
+    /// `steps` are the planned edits, and must begin with one for each of `manifests`, in order.
     ///
     /// - Complexity: O(jobs of the tenant) for each such policy.
     func warnOfTimers(

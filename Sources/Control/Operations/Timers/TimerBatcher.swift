@@ -26,7 +26,7 @@ final class TimerBatcher: Sendable {
     private static let batchBytes = 4 << 20
     /// How long a tenant's quota and usage are cached.
     private static let quotaCacheLifetime = Duration.seconds(1)
-    private static let jobLimit = 256
+    private static let jobCacheLimit = 256
     private static let refreshInterval = Duration.milliseconds(100)
 
     private let editor: Editor
@@ -43,7 +43,7 @@ final class TimerBatcher: Sendable {
         if let known = jobs.withLock({ $0[record.digest] }) { return known }
         let job = try Editor.decode(record)
         jobs.withLock { jobs in
-            if jobs.count >= Self.jobLimit { jobs = [:] }
+            if jobs.count >= Self.jobCacheLimit { jobs = [:] }
             jobs[record.digest] = job
         }
         return job

@@ -6,7 +6,7 @@ extension Problems {
     package static let timers = TimerProblems()
 }
 
-/// The refusals of timers and webhooks.
+/// The errors of requests about timers and webhooks.
 package final class TimerProblems: Catalogue {
     package let jobWithoutTimers = ProblemType<String>(
         "job-without-timers",

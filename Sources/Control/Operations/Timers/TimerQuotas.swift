@@ -12,8 +12,8 @@ extension LeaseStore {
 
     /// For each tenant that has used up its quota, the job with the most timers, and that quota.
     ///
-    /// - Complexity: One read of the store for each tenant that has timers; `tenant` names the only
-    ///   one to look at.
+    /// - Complexity: One read of the store for each tenant that has timers; with `tenant`, only
+    ///   that one is checked.
     package func fullTimerQuotas(
         in summary: TimerSummary,
         of tenant: String? = nil

@@ -10,12 +10,12 @@ package import Vocabulary
 extension TimerRequest {
     private static let maximumDelay = Duration.seconds(100 * 366 * 86_400)
 
-    /// Whether release 0.3.0 cannot parse its payload, and would hand it to a worker as a string.
+    /// Whether the payload has JSON that release 0.3.0 cannot parse, such as a huge number.
     var needsExactPayloads: Bool {
         payload.map { JSON.parseIfValid(JSON.bytes($0)) == nil } ?? false
     }
 
-    /// Whether its time and its data are within the limits of a timer of a job with `spec`.
+    /// Whether the request's time and data are valid for a timer of a job with `spec`.
     package func fitsTimer(ofJob spec: Value, at now: Instant) -> Bool {
         ifValid { try setting(of: "", JobSpec(lenient: spec), stamp: 0, at: now) } != nil
     }
@@ -74,6 +74,8 @@ extension TimerRequest {
 }
 
 extension TimerItem {
+    /// Converts the item to a store change; `stamp` identifies repeats of the request, and
+    /// `isKeyed` says that it comes from the client's idempotency key.
     func change(
         of name: String,
         _ spec: JobSpec,

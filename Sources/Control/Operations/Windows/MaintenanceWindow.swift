@@ -15,8 +15,9 @@ package import Vocabulary
 package struct MaintenanceWindow: Equatable, Sendable {
     /// The maximum number of times that a window with catch-up may stop a chain midway.
     ///
-    /// A chain retains its last 100 scheduled times, and keeps running while the stopped ones wait.
+    /// Only a chain's last 100 scheduled times can be resumed, and new ones keep arriving.
     static let interruptionLimit = 50
+    /// The maximum number of job name patterns in a window.
     static let nameLimit = 50
     /// The maximum length in days; a backfill needs skip records, which the store keeps for 30
     /// days.

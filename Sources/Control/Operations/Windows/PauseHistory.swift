@@ -5,15 +5,15 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The reasons for which a job was paused, which its eras do not keep.
+/// When and why a job was paused, which decides what a maintenance window must catch up.
 struct PauseHistory {
-    private struct Hold {
+    private struct PausedPeriod {
         let part: Pause.Part
         let from: Instant
         var until: Instant
     }
 
-    private var holds: [Hold] = []
+    private var periods: [PausedPeriod] = []
     private var lastNumber: Int64 = 0
     /// The time from which the version history is complete.
     ///
@@ -27,12 +27,12 @@ struct PauseHistory {
         let start = head.updated
         if head.version > lastNumber + 1 { completeSince = start }
         lastNumber = head.version
-        for index in holds.indices { holds[index].until = min(holds[index].until, start) }
+        for index in periods.indices { periods[index].until = min(periods[index].until, start) }
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
         let present = version[Job.name(of: \.pause)].map { [Pause(lenient: $0)] } ?? []
         for pause in present + planned.map({ Pause(lenient: $0).activated }) {
-            holds += pause.parts.map { part in
-                Hold(
+            periods += pause.parts.map { part in
+                PausedPeriod(
                     part: part,
                     from: max(start, pause.since + tick),
                     until: part.until?.advanced(by: tick) ?? .endOfTime
@@ -43,7 +43,7 @@ struct PauseHistory {
 
     /// The ranges of the pauses without catch-up, ordered by start.
     var skippedSpans: [Range<Instant>] {
-        holds.filter { $0.from < $0.until && !$0.part.catchesUp }
+        periods.filter { $0.from < $0.until && !$0.part.catchesUp }
             .map { $0.from..<$0.until }
             .sorted { $0.lowerBound < $1.lowerBound }
     }
@@ -53,11 +53,11 @@ struct PauseHistory {
         (Instant.startOfTime..<completeSince).clamped(to: window.span)
     }
 
-    /// The ranges of `window` not also covered by a pause without catch-up, in order.
+    /// The ranges that `window` must catch up, in order: its span minus ``skippedSpans``.
     ///
     /// The result is empty if the window never paused the job.
     func spans(owedBy window: MaintenanceWindow) -> [Range<Instant>] {
-        guard holds.contains(where: { $0.part.owner == window.owner }) else { return [] }
+        guard periods.contains(where: { $0.part.owner == window.owner }) else { return [] }
         let end = window.span.upperBound
         var spans: [Range<Instant>] = []
         var start = gap(in: window).upperBound

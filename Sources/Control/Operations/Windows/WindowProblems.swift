@@ -6,7 +6,7 @@ extension Problems {
     package static let windows = WindowProblems()
 }
 
-/// The refusals of maintenance windows.
+/// The errors and warnings of maintenance windows, which pause jobs for a planned period.
 package final class WindowProblems: Catalogue {
     package let namesWrong = Sentence<Int>(
         "window-names-wrong",

@@ -132,6 +132,7 @@ extension WindowService {
         return behind.isEmpty ? nil : rest
     }
 
+    /// Continues the chains that stopped at this downstream job because `window` had paused it.
     private func resumeInterruptedChains(
         of record: ObjectRecord,
         _ job: Job,
@@ -218,7 +219,8 @@ extension WindowService {
 
     /// Backfills the times that `window` skipped for a job.
     ///
-    /// Returns `false` while upstream jobs are `behind`, or no node has recorded the skips yet.
+    /// Returns `false` while upstream jobs are in `behind`, the jobs not yet caught up, or no node
+    /// has recorded the skips yet.
     private func backfill(
         _ record: ObjectRecord,
         _ job: Job,

@@ -14,7 +14,7 @@ extension WindowService {
         if starts > 0 { try await runs.requireApprover(before: [job], caller) }
     }
 
-    /// Warnings about a chain that crosses the boundary of `window` at `job`.
+    /// Warnings for when `window` pauses `job` but not all of its upstream or downstream jobs.
     ///
     /// - Throws: If the window catches up, but the chain could not be resumed afterwards.
     func effects(

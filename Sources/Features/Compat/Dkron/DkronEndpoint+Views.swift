@@ -14,6 +14,7 @@ internal import Platform
 internal import Vocabulary
 
 extension DkronEndpoint {
+    /// Whether Dkron's format can express the job's task.
     static func isShown(_ spec: JobSpec) -> Bool {
         switch spec.task {
         case .shell(let task): task.attached.isEmpty

@@ -112,7 +112,7 @@ struct DkronEndpoint: Endpoint {
     ) async throws(Problem) -> HTTPResponse {
         var document = try call.document().withLowercaseNames
         if let given { document = document.with(["name": .string(given)]) }
-        let (entry, leftOut) = try await adopt(document, caller)
+        let (entry, leftOut) = try await saveJob(document, caller)
         call.tracker.markIgnored(leftOut)
         if call.parameter("runoncreate") != nil {
             _ = try await member.operations.runs.start(entry.record.key.name, as: caller)
@@ -121,7 +121,7 @@ struct DkronEndpoint: Endpoint {
         return .json(try await views([entry])[0], status: 201, headers: [("Location", location)])
     }
 
-    private func adopt(
+    private func saveJob(
         _ document: Value,
         _ caller: Caller
     ) async throws(Problem) -> (Entry, leftOut: [String]) {
@@ -138,7 +138,7 @@ struct DkronEndpoint: Endpoint {
             url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
         }
         var job = DkronJob.translate(with(url: password?.bare))
-        // Most clients send no tags, and release 0.2.0 has run their jobs on one node.
+        // Most clients send no tags, and their jobs have run on one node since release 0.2.0.
         job.accepted = [.nodes, .alerts]
         if let objection = job.apiRefusal { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
@@ -184,7 +184,7 @@ struct DkronEndpoint: Endpoint {
 
         for location in order + Set(jobs.indices).subtracting(order).sorted() {
             do throws(Problem) {
-                let leftOut = try await adopt(documents[location].withLowercaseNames, caller)
+                let leftOut = try await saveJob(documents[location].withLowercaseNames, caller)
                     .leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
                 lines.append("success create \(jobs[location].title)" + note)

@@ -75,6 +75,7 @@ struct XXLJobEndpoint: Endpoint {
             ? message : causes.map { $0.dropFirst(prefix.count) }.joined(separator: "; caused by ")
     }
 
+    /// Registers the executor in `body`, or unregisters it if `token` is `nil`.
     private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
         let app = ForeignName.app(body.text("registryKey"))
         let address = body.text("registryValue")

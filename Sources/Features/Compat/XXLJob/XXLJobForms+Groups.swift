@@ -63,11 +63,11 @@ extension XXLJobForms {
         }
         let known =
             ["id", "ids[]", "appname", "title", "addressType"]
-            + (isManual ? ["addressList"] : [])
+            + (hasManualAddresses ? ["addressList"] : [])
         return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
     }
 
-    private var isManual: Bool { Int(form.text("addressType")) ?? 0 != 0 }
+    private var hasManualAddresses: Bool { Int(form.text("addressType")) ?? 0 != 0 }
 
     private func saveGroup(of app: String) async throws(Problem) {
         var group = ExecutorGroup()
@@ -80,7 +80,7 @@ extension XXLJobForms {
         guard group.title.utf8.count <= 255 else {
             throw .field("title", Problems.compat.accessTokenTooLong())
         }
-        if isManual {
+        if hasManualAddresses {
             let written = form.text("addressList").split(
                 separator: ",",
                 omittingEmptySubsequences: false

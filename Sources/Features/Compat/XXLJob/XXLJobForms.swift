@@ -7,7 +7,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// The login, `/jobinfo`, `/jobgroup` and `/joblog`, in the forms of 2.3 to 3.4.
+/// The login, `/jobinfo`, `/jobgroup` and `/joblog`, as in XXL-JOB 2.3 to 3.4.
 ///
 /// A value handles one authenticated request.
 struct XXLJobForms: Sendable {

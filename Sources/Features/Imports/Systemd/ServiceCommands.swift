@@ -41,7 +41,7 @@ struct ServiceCommands {
         guard service.commands.count * service.files.joined().utf8.count < 1 << 20 else {
             return it.refuse(
                 section + "EnvironmentFile",
-                "with its commands, it is longer than 1 MiB"
+                "the list of files, repeated for each command, is longer than 1 MiB"
             )
         }
         var lines = service.commands.map(service.line)
@@ -65,12 +65,12 @@ struct ServiceCommands {
             it.markLost(
                 [section + "ExecStartPost"],
                 .timing,
-                "it runs after ExecStart ends, not alongside it"
+                "this command runs after ExecStart ends, not alongside it"
             )
             it.markLost(
                 [section + "ExecStop"],
                 .outcome,
-                "it runs only if ExecStart succeeds, right after it"
+                "this command runs only if ExecStart succeeds, right after it"
             )
         }
     }

@@ -98,7 +98,7 @@ enum SystemdService {
         }
         if type == "forking" { it.map(section + "Type", as: "shell.leftovers") { _ in "wait" } }
         let limits = ["TimeoutStartSec", "TimeoutSec", "RuntimeMaxSec"].map { section + $0 }
-        it.ignore(limits, "it does not limit this service under systemd either")
+        it.ignore(limits, "this timeout does not limit this service under systemd either")
         let graces = ["TimeoutStopSec", "TimeoutSec"].map { section + $0 }
         if let path = graces.first(where: { it[$0] != nil }) {
             let most = Limits.killGrace.upperBound

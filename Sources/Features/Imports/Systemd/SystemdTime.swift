@@ -1,4 +1,4 @@
-// systemd's calendar events.
+// Converts systemd's `OnCalendar` expressions to cron.
 
 internal import Vocabulary
 

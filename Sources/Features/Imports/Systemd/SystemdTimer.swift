@@ -37,11 +37,11 @@ enum SystemdTimer {
         it.markMapped("Timer.FixedRandomDelay", to: "jitter")
         if it.job.spec.duration("jitter") ?? .zero > ScheduleRules.jitterLimit {
             it.set("jitter", .string(DurationText.format(ScheduleRules.jitterLimit)))
-            it.markChanged("Timer.RandomizedDelaySec", .timing, "it is delayed by a day at most")
+            it.markChanged("Timer.RandomizedDelaySec", .timing, "a run is delayed by a day at most")
         }
         it.ignore(["Timer.AccuracySec"], "a job starts exactly at its scheduled time")
         it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
-        it.markLost(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for it")
+        it.markLost(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for the job")
         it.markLost(
             ifOn: ["Timer.OnClockChange", "Timer.OnTimezoneChange"],
             .timing,

@@ -40,7 +40,7 @@ struct UnitName {
                 result.unicodeScalars.append(scalar)
             }
             guard result.utf8.count < 1 << 20 else {
-                throw Untranslatable("it is longer than 1 MiB")
+                throw Untranslatable("the expanded value is longer than 1 MiB")
             }
         }
         return result

@@ -1,4 +1,4 @@
-// Quotes and escapes in units.
+// Splits a value in a systemd unit into words, resolving quotes and escapes.
 
 /// - SeeAlso: systemd.syntax(7), "Quoting".
 enum UnitTokenizer {
@@ -46,7 +46,7 @@ enum UnitTokenizer {
         }
         guard quote == nil else { throw Untranslatable("a quote is not closed") }
         guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw Untranslatable("its escape sequences do not decode to valid UTF-8")
+            throw Untranslatable("the escape sequences do not decode to valid UTF-8")
         }
         return text
     }

@@ -76,7 +76,12 @@ enum UnsupportedSettings {
             kind: .user,
             text: "it runs with its user's groups instead"
         ),
-        Rule(keys: "DynamicUser", kind: .user, text: "no user is created for it", isSwitch: true),
+        Rule(
+            keys: "DynamicUser",
+            kind: .user,
+            text: "no user is created for the job",
+            isSwitch: true
+        ),
         Rule(
             keys: "AmbientCapabilities PermissionsStartOnly PAMName",
             kind: .user,
@@ -119,7 +124,7 @@ enum UnsupportedSettings {
         Rule(
             keys: "RemainAfterExit",
             kind: .timing,
-            text: "it runs every time, not once",
+            text: "the job runs every time it is due, not only once",
             isSwitch: true
         ),
     ]

@@ -1,4 +1,4 @@
-// Schedules as Kubernetes and Dkron read them.
+// Converts schedules of Go's robfig/cron library, which Kubernetes and Dkron use.
 
 internal import Vocabulary
 

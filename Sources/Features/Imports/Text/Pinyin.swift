@@ -3,7 +3,7 @@
 /// The first `kMandarin` reading, without its marks, of each character of GB 2312 and of the first
 /// level of Big5.
 ///
-/// Jobs are found again by names made from this, so it must not change.
+/// Imported jobs' names derive from this table, so a change would break matching on reimport.
 ///
 /// - SeeAlso: The Unihan Database 15.0, © Unicode, Inc., https://www.unicode.org/license.txt
 enum Pinyin {
