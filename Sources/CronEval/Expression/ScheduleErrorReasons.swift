@@ -58,7 +58,7 @@ package final class ScheduleErrorReasons: Catalogue {
     package let noReboot = PlainSentence(
         "no-reboot",
         """
-        @reboot has no meaning in a cluster, which never boots as a whole. Start the task from each \
+        @reboot has no meaning in a cluster, which never boots as a whole. Run the task from each \
         host's own init, or write an interval such as @every 5m
         """
     )

@@ -92,7 +92,7 @@ package struct CrontabSettings: Equatable, Sendable {
         }
         guard value.utf8.count <= ShellTask.Limits.variableBytes else {
             throw CrontabError(
-                "the value has more than \(ShellTask.Limits.variableBytes) bytes; put it into a file"
+                "the value exceeds \(ShellTask.Limits.variableBytes) bytes; put it into a file"
             )
         }
         environment[name] = value

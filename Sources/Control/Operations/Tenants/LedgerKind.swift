@@ -80,7 +80,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case totalsMark = "local/totals"
     /// When an admin last accepted a restored store.
     case acceptance = "local/accepted"
-    /// The state of the node that sends alerts, whose former name is "courier".
+    /// The state of the node that sends alerts, formerly called the courier.
     case notifier = "local/courier"
     case failedChecks = "local/failed-checks/"
     case nodeProfile = "local/node/"
