@@ -1,4 +1,4 @@
-// The messages with which two members compare their replicas.
+// The messages with which two members compare their replicas (local copies of the job list).
 
 package import Vocabulary
 

@@ -1,4 +1,6 @@
 // How changes spread and how gaps are repaired.
+// The replica is this member's copy of the job list, a batch is one commit to it, and the head is
+// its latest position.
 
 internal import Vocabulary
 
@@ -84,7 +86,7 @@ struct ChangeRelay: Equatable, Sendable {
     var storeDue: MonotonicInstant?
     /// The number of consecutive store queries without progress.
     var storeQueryCount = 0
-    /// The number of remaining announcements of this member's head.
+    /// How many more times to repeat the announcement of the head, and when to do so next.
     var tailLeft = 0
     var tailDue: MonotonicInstant?
     /// The last head whose history was reported as a problem.
@@ -119,7 +121,7 @@ struct ChangeRelay: Equatable, Sendable {
         if quarantined.count > Self.maxQuarantined { quarantined.removeLast() }
     }
 
-    /// Whether a batch of this revision is neither applied, nor waiting, nor set aside.
+    /// Whether a batch of this revision is neither applied, nor waiting, nor quarantined.
     func isNew(_ revision: Revision) -> Bool {
         guard revision > applied.revision, !quarantined.contains(revision) else { return false }
         let index = index(of: revision)

@@ -65,9 +65,9 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case manualExecutors
     /// Tasks of the kinds `container` and `pod`.
     case containers
-    /// Pauses are stored with their parts and owners, and eras record if they keep their delay.
+    /// A job can have several pauses at once, each with its own owner.
     case pauseOwners
-    /// A takeover waits for the `outage_grace` of a run.
+    /// A dead node's run is declared lost only after its job's `outage_grace`.
     case outageGrace
     /// `every 2 weeks` after the fields of a schedule, and a job's `anchor`.
     case cycles

@@ -1,4 +1,4 @@
-// Changes: pushed on first sight, announced when large, fetched when missing.
+// Applies gossiped changes to the local job list (the replica), and fetches missing ones.
 
 package import Vocabulary
 
@@ -123,6 +123,7 @@ extension GossipMachine {
         outbox.append(.advanced(position))
     }
 
+    /// Records the replica's new position, and discards the batches up to it.
     mutating func move(to position: Position) {
         changes.applied = position
         me.position = position
@@ -193,6 +194,7 @@ extension GossipMachine {
         roster.member(at: source).map { $0.position.revision > changes.applied.revision } ?? true
     }
 
+    /// Handles a peer's latest position: fetches if it is ahead, and reports a diverged history.
     mutating func recordHead(
         _ head: Position,
         at address: PeerAddress,

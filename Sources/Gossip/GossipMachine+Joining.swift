@@ -1,4 +1,4 @@
-// Joining, comparing rosters, reconnecting and leaving.
+// Joining, comparing rosters (member lists), reconnecting and leaving.
 
 internal import Vocabulary
 

@@ -191,6 +191,7 @@ extension GossipMachine {
         _ = merge(Statement(member, by: me.name), at: now)
     }
 
+    /// Declares suspects failed once their time to refute has run out.
     mutating func failOverdue(at now: MonotonicInstant) {
         guard roster.suspectCount > 0 else { return }
         for name in roster.failOverdue(at: now) {

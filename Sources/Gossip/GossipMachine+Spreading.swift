@@ -4,6 +4,7 @@
 internal import Vocabulary
 
 extension GossipMachine {
+    /// Starts spreading a job list change that this member was the first to apply.
     mutating func publish(_ batch: ChangeBatch, at now: MonotonicInstant) {
         // The replica may already have reported this batch as one that arrived another way.
         guard batch.position.revision > changes.pushedThrough else { return }
@@ -13,6 +14,7 @@ extension GossipMachine {
         applyNext()
     }
 
+    /// Records that the local job list reached `position` by means other than gossip.
     mutating func advance(to position: Position, at now: MonotonicInstant) {
         guard position.revision > changes.applied.revision else { return }
         // The batches being applied were already forwarded when they arrived.
@@ -78,6 +80,7 @@ extension GossipMachine {
         changes.announceDue = changes.mustAnnounce ? now + changes.window : nil
     }
 
+    /// Sends this member's position to random peers, so that those behind can fetch changes.
     mutating func announce(at now: MonotonicInstant) {
         let targets = randomPeers(fanOut)
         send([.have(sender)], to: targets)
@@ -85,10 +88,13 @@ extension GossipMachine {
         startTail(at: now)
     }
 
+    /// The number of peers that receive each announcement.
+    ///
     /// - SeeAlso: Eugster et al., "Epidemic Information Dissemination", 2004: ln n and a constant
     ///   leave each member out with a probability of e^-constant.
     private var fanOut: Int { RoughLogarithm.naturalCeiling(roster.presentCount + 1) + 3 }
 
+    /// Schedules the tail: repeated announcements for peers that missed the last change.
     private mutating func startTail(at now: MonotonicInstant) {
         changes.tailLeft = tuning.tailTicks
         changes.tailDue = changes.tailDue ?? now + tuning.tailInterval

@@ -219,7 +219,6 @@ package struct GossipMachine: Sendable {
 
     package var presentCount: Int { roster.presentCount + (isLeaving ? 0 : 1) }
 
-    /// The current sizes of the machine's growable collections.
     package var gauges: GossipGauges {
         GossipGauges(
             members: roster.records.count,

@@ -58,8 +58,7 @@ package struct GossipTuning: Equatable, Sendable {
     package var longestAnnounceWindow = Duration.milliseconds(50)
     /// The most encoded bytes pushed per window; anything more is announced and fetched.
     package var pushLimit = 4_700
-    /// How long a change that reached the replica directly awaits publication before it is
-    /// announced.
+    /// The delay before announcing a change not received by gossip, in case it is pushed first.
     package var announceDelay = Duration.milliseconds(5)
     /// The delay before fetching from a peer that is ahead, since a push may be on its way.
     package var headFetchDelay = Duration.milliseconds(50)

@@ -29,6 +29,7 @@ struct KillDelivery: Equatable, Sendable {
 
     func hasAckedLeave(_ address: PeerAddress) -> Bool { leaveAcks.contains(address) }
 
+    /// When to resend `order`, or to give up after the last resend.
     func due(_ order: Order, _ tuning: GossipTuning) -> MonotonicInstant {
         let delays = tuning.killResends
         guard order.resends >= delays.count else { return order.sent + delays[order.resends] }
@@ -54,8 +55,8 @@ struct KillDelivery: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    private static let settledPerFrame = 100
-    /// The number of last-node entries per frame, each with two names and a number.
+    private static let shardsPerFrame = 100
+    /// How many "job last ran on this node" entries fit in one frame.
     private static let lastNodesPerFrame = 10
 
     mutating func sendSignal(_ signal: Signal, to name: NodeName?, at now: MonotonicInstant) {
@@ -66,9 +67,9 @@ extension GossipMachine {
         case .kill(let order):
             for target in targets { dispatch(order, to: target, at: now) }
         case .settled(let shards):
-            sendSignal(shards, inChunksOf: Self.settledPerFrame, targets) { .settled($0) }
+            sendSignal(shards, inChunksOf: Self.shardsPerFrame, targets) { .settled($0) }
         case .passed(let shards):
-            sendSignal(shards, inChunksOf: Self.settledPerFrame, targets) { .passed($0) }
+            sendSignal(shards, inChunksOf: Self.shardsPerFrame, targets) { .passed($0) }
         case .ran(let lastNodes):
             sendSignal(lastNodes, inChunksOf: Self.lastNodesPerFrame, targets) { .ran($0) }
         case .triggers, .notifier, .timers:

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Newcomers being probed at their advertised address before they are announced to others.
 ///
-/// A peer that can send but not receive would be suspected and refute it forever.
+/// Otherwise a peer that can send but not receive would flap between suspect and alive.
 struct NewcomerProbes: Equatable, Sendable {
     struct Newcomer: Equatable, Sendable {
         let statement: Statement

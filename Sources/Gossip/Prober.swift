@@ -276,6 +276,8 @@ extension GossipMachine {
         }
     }
 
+    /// Completes our probe, or forwards the acknowledgement of one relayed for another member.
+    ///
     /// - Parameters:
     ///   - number: The number of the acknowledged probe.
     ///   - sender: The member that responded.

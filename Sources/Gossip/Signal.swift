@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A virtual shard whose scheduled times were all run or skipped up to some point.
+/// A virtual shard (one of 1,024 job groups) whose due runs were all started or skipped.
 package struct SettledShard: Hashable, Sendable, CustomStringConvertible {
     package let shard: VirtualShard
     /// The time up to which every scheduled time of the shard's jobs is decided.
@@ -20,13 +20,13 @@ package struct SettledShard: Hashable, Sendable, CustomStringConvertible {
 package enum Signal: Equatable, Sendable {
     /// A kill order, resent until acknowledged and delivered once per order sent.
     case kill(KillOrder)
-    /// These virtual shards are settled; broadcast once, best effort.
+    /// No other node needs to claim these shards' runs; broadcast once, best effort.
     case settled([SettledShard])
-    /// The sender has no slot for runs due in these shards by then; broadcast once, best effort.
+    /// The sender is full, so the next node should claim these runs; broadcast once, best effort.
     case passed([SettledShard])
-    /// Where jobs started, for routes that use the last node; broadcast once, best effort.
+    /// Where jobs last ran, which affects their next placement; broadcast once, best effort.
     case ran([LastNode])
-    /// The store has new triggers; broadcast once, best effort.
+    /// The store has new pending starts, such as retries; broadcast once, best effort.
     case triggers
     /// The store has a failure or a message for the notifier; broadcast once, best effort.
     case notifier

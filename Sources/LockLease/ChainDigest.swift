@@ -7,9 +7,8 @@ package import Vocabulary
 package enum ChainDigest {
     /// The digest of the history up to and including the commit `revision`.
     ///
-    /// Covers, in a canonical byte form, `previous`, the revision, and every field of each record,
-    /// its body by the digest alone. Times are covered too: where a job's cursor starts depends on
-    /// when it was made. The order of `records` counts: a commit keeps the order of its edits.
+    /// Hashes `previous`, the revision and every field of each record, in order. Timestamps are
+    /// included, because a job's schedule starts at its creation time.
     ///
     /// - Complexity: O(bytes of the keys and uids); bodies enter by their digest alone.
     package static func next(

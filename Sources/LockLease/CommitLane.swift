@@ -4,9 +4,9 @@
 ///
 /// A call in the wrong lane is slower but still correct: the store uses its own copy of the job.
 package enum CommitLane: Hashable, Sendable {
-    /// Jobs without a ``JobFlow``, of all tenants.
+    /// All tenants' jobs that use no dependencies, shards, pools or other ``JobFlow`` features.
     case plain
-    /// One tenant's chains, shards and pools.
+    /// One tenant's jobs that use such features.
     case flows(tenant: String)
 
     /// The tenant whose flows use this lane, or `nil` for the plain lane.

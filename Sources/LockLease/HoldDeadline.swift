@@ -1,9 +1,9 @@
-// How long a session's hold outlasts the process that has locked it.
+// Delays declaring a node dead after the lock on its hold file (a liveness lock) is released.
 
 package import Platform
 package import Vocabulary
 
-/// A deadline stored beside a ``LeaseStore/holdFile(of:)``, before which the session is not gone.
+/// A time stored beside ``LeaseStore/holdFile(of:)``, until which the node's runs may be live.
 ///
 /// Handlers in workers keep running until their leases end, even if node and runner are dead.
 package struct HoldDeadline {

@@ -1,4 +1,4 @@
-// Updates the job names in runs, starts and events, which are stored under the name of that time.
+// Replaces outdated job names in stored runs, starts and events after a job is renamed.
 
 package import Vocabulary
 

@@ -3,8 +3,7 @@
 package import Vocabulary
 
 extension LeaseStore {
-    /// The run that represents the outcome of the scheduled time of `run`: itself or a failed
-    /// shard.
+    /// Returns a failed sibling shard if `run` is a successful shard that has one; otherwise `run`.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
         guard run.cause.isShard, run.state.isSuccessful,
             let step = try await dividedStep(of: run.key)
@@ -12,7 +11,7 @@ extension LeaseStore {
         return try await failedPart(of: step, run.key) ?? run
     }
 
-    /// The step of a sharded scheduled time, as stored or rebuilt from its runs.
+    /// The combined state of all shards of a scheduled time, as stored or rebuilt from their runs.
     package func dividedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
         if let stored = try await steps(of: [key])[0] { return stored }
         var filter = RunFilter()
@@ -27,7 +26,7 @@ extension LeaseStore {
         return step.shards.count > 0 && isComplete ? step : nil
     }
 
-    /// The latest run of a failed shard with the same outcome as `step`, the step of `key`, if any.
+    /// The latest run of a failed shard of `key` whose state matches the combined state `step`.
     package func failedPart(of step: FlowStep, _ key: RunKey) async throws(StoreError) -> RunRecord?
     {
         guard !step.shards.failed.isEmpty else { return nil }

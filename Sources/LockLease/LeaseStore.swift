@@ -5,6 +5,10 @@ internal import Platform
 
 /// The shared, linearizable store of objects, sessions, cursors, claims, triggers and kills.
 ///
+/// A session is a node's lease, and its beat counts renewals. A job's cursor is the time up to
+/// which its schedule has been handled. A claim wins a run for one node, a trigger is a pending
+/// start, and the ledger is a general key-value table.
+///
 /// Every call is atomic, and may be retried with the same ``RequestID`` if its outcome is unknown.
 /// No decision depends on a caller's wall clock. Every back end follows these rules, which the
 /// conformance suite checks:
@@ -134,7 +138,7 @@ package protocol LeaseStore: Sendable {
     ///
     /// A re-created name gets a new uid, but its versions and fencing tokens keep counting. A new
     /// job's cursor starts at the store's clock. Deleting a job removes its triggers. Deleting a
-    /// missing object is a conflict. An edit that puts a job must carry its gate.
+    /// missing object is a conflict. An edit that puts a job must carry its ``JobGate``.
     ///
     /// - Throws: ``StoreError/conflict(_:)`` naming the first edit whose expectation does not hold.
     func commit(
@@ -211,7 +215,7 @@ package protocol LeaseStore: Sendable {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger
-    /// Carries out `order` in one commit.
+    /// Retries, kills or otherwise changes a job's runs as `order` says, in one commit.
     func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
@@ -238,8 +242,7 @@ package protocol LeaseStore: Sendable {
     func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook
     /// Returns all unclaimed triggers of `job`, due or not, oldest scheduled time first.
     func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger]
-    /// Returns the unclaimed triggers of `tenant`, or of all tenants if `nil`, earliest start
-    /// first.
+    /// Returns the unclaimed triggers of `tenant` (`nil` for all), earliest start first.
     func waitingTriggers(in tenant: String?, limit: Int) async throws(StoreError) -> [Trigger]
     /// Cancels and returns an unclaimed trigger of `job`, or returns `nil` if there is none.
     ///

@@ -1,4 +1,4 @@
-// The fixed-width format of digest columns and remembered requests.
+// The fixed-width format of digest columns and of outcomes stored for retried requests.
 
 package import Vocabulary
 

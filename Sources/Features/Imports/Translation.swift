@@ -5,6 +5,7 @@ package import Vocabulary
 
 /// Builds an ``ImportedJob``, and reports at the end any field that no rule handled.
 struct Translation {
+    /// This and the next two are standard explanations for a field that is not imported.
     static let unknown = "Rota does not recognize this field, and ignores it"
     static let state = "it is state or history, not a setting"
     static let alerts = "nobody is notified without an alert policy; create one with rota apply"
@@ -141,6 +142,7 @@ struct Translation {
         job.fields[path] = .imported(target)
     }
 
+    /// Records that the field at `path` prevents the job from being imported.
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
 
     /// Returns the job, with the outcome `other` for every field that no rule handled.

@@ -44,7 +44,7 @@ package enum XXLJob {
             if groups[group]?["addressType"]?.isOn == true {
                 job.fields["jobGroup"] = .changed(
                     .executors,
-                    "its executors were entered manually; register them with /jobgroup/save"
+                    "the app's executors were entered manually; register them with /jobgroup/save"
                 )
             }
             return job
@@ -89,7 +89,7 @@ package enum XXLJob {
             it.markChanged(
                 "jobGroup",
                 .executors,
-                "its app is unknown; pass --app \(group)=APPNAME"
+                "the job's app is unknown; pass --app \(group)=APPNAME"
             )
         }
         it.map("jobDesc", as: "description")

@@ -13,7 +13,7 @@ extension Format<String> {
     /// A short string, such as a name or a few lines of description.
     package static var shortText: Self { .text(bytes: 1_000) }
 
-    /// The name of an object; anything else is refused with "write `advice`".
+    /// An object name; `advice` describes the expected value in the error message.
     package static func objectName(advice: String) -> Self {
         parsed(.text(bytes: 127), advice: advice) { ObjectKey.isValid(name: $0) ? $0 : nil }
     }

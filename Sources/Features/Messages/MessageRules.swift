@@ -69,7 +69,7 @@ package struct MessageRules: Sendable {
         policies[incident.topic.tenant]?.contains { $0.matches(incident, at: now) } == true
     }
 
-    /// The channel for mailing job output: the first mail channel that has not lost its secrets.
+    /// The channel for mailing job output: the first mail channel with no secret missing.
     package var mailChannel: (key: ObjectKey, value: Channel)? {
         channels.filter { $1.type == .mail && ciphertexts[$0] != Channel.lostCiphertext }
             .min { $0.key < $1.key }

@@ -1,4 +1,4 @@
-// Finds policy settings that have no effect on runs started by timers.
+// Finds alert policy settings that do not apply to timers, which are one-off delayed job starts.
 
 package import Vocabulary
 internal import Fields
@@ -14,7 +14,7 @@ extension PolicySpec {
             "when: \($0.rawValue)"
         }
         if coversMerged, failuresInARow > 1 { settings.append(Self.name(of: \.failuresInARow)) }
-        // `Incident.lateThreshold` comes from the first channel's policy, so no user chose it.
+        // `Incident.lateThreshold` comes from the default policy, so no user chose it.
         if coversMerged, ![Self.blank.lateBy, Incident.lateThreshold].contains(lateBy) {
             settings.append(Self.name(of: \.lateBy))
         }

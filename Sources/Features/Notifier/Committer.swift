@@ -15,7 +15,8 @@ package enum CommitResult: Sendable {
 
 /// A pure state machine whose commits each replace the notifier's record by compare-and-set.
 ///
-/// This fences off a notifier that was presumed dead.
+/// The notifier is the one node that sends alerts. Its record names that node and the last event
+/// processed, so a notifier that has been replaced can no longer commit.
 struct Committer {
     /// The next step after a commit.
     enum Progress: Equatable {
@@ -118,6 +119,7 @@ struct Committer {
         }
     }
 
+    /// Drops or shortens a change that is too large to store, and reports this to its tenant.
     private mutating func setAside(_ change: LedgerChange, at now: Instant) {
         let size = SizeText.format(change.size)
         let reason =

@@ -8,7 +8,7 @@ package import Messages
 package import Operations
 package import Vocabulary
 
-/// Turns events and records of runs into facts, for the notifier and for masters alike.
+/// Builds ``RunFact`` values: run events with the job data needed to open or close incidents.
 package struct FactFinder: Sendable {
     private typealias KnownJobs = [UID: (record: ObjectRecord, job: Job)?]
 
@@ -78,7 +78,7 @@ package struct FactFinder: Sendable {
         return uids.compactMap { recent[$0]?.first { !$0.state.isOpen } }
     }
 
-    /// Infers the consequences of `runs` from waiting and current runs, without their events.
+    /// Infers from current store data whether a retry or other shards follow each of `runs`.
     package func ends(_ runs: [RunRecord]) async throws(StoreError) -> [RunEnd] {
         // Read triggers before runs, or an attempt claimed in between would appear in neither.
         var following: [RunKey] = []
@@ -169,6 +169,7 @@ package struct FactFinder: Sendable {
         return runs
     }
 
+    /// Reads the combined state of all attempts and shards for each scheduled time in `keys`.
     private func steps(of keys: [RunKey]) async throws(StoreError) -> [FlowStep?] {
         var steps: [FlowStep?] = []
         for chunk in keys.slices(ofAtMost: 100) {

@@ -1,4 +1,4 @@
-// Turns the results of a health scan into incidents.
+// Raises incidents from health scans: periodic checks for problems that produce no event.
 
 package import Gossip
 package import Messages
@@ -21,7 +21,7 @@ struct HealthScan {
     private var lastIncident = ""
     /// When each app that jobs need was first seen without a worker.
     private var appsWithoutWorker: [Incident.Topic: Instant] = [:]
-    /// The apps in `appsWithoutWorker` that some job needed during this round.
+    /// The apps in `appsWithoutWorker` that some job needed during this pass over all jobs.
     private var neededApps: Set<Incident.Topic> = []
     /// Incidents with no waiting start at the last scan; an event may still report that it began.
     private var lapsed: Set<Incident.Topic> = []
@@ -49,7 +49,7 @@ struct HealthScan {
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
-        // Masters show the first tenant's member incidents to tenants that have none of their own.
+        // Masters show the default tenant's member incidents to tenants that have none.
         let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
         alerts.record(ignoringStoreOutage(members, alerts), for: tenants, at: now)
         if let checks { alerts.record(checks, of: members, for: tenants, at: now) }
@@ -150,6 +150,7 @@ struct HealthScan {
         }
     }
 
+    /// The incidents for a start of `job` that is late, was missed, or has no eligible node.
     private func startIncidents(
         of job: JobSnapshot,
         _ rules: MessageRules,
@@ -282,7 +283,7 @@ extension AlertMachine {
         }
     }
 
-    /// Processes all failing checks; only the first tenant sees their cluster-level details.
+    /// Processes all failing checks; only the default tenant sees their cluster-level details.
     fileprivate mutating func record(
         _ checks: [FailedCheck],
         of members: [Member],
@@ -325,7 +326,7 @@ extension AlertMachine {
         }
     }
 
-    /// Processes all listed refusals; they never close as recovered, since no event signals that.
+    /// Keeps an incident open for each job or app whose incoming requests were refused.
     fileprivate mutating func record(
         _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
         at now: Instant
@@ -348,6 +349,7 @@ extension AlertMachine {
         for topic in over { close(topic, as: .ended, at: now) }
     }
 
+    /// Keeps an incident open for each tenant whose pending work was dropped by a restore.
     fileprivate mutating func record(dropped: [String: Reason], at now: Instant) {
         for topic in open.keys where topic.kind == .restore && dropped[topic.tenant] == nil {
             close(topic, as: .ended, at: now)

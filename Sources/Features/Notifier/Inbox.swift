@@ -1,4 +1,4 @@
-// Reads the messages that other members posted or withdrew, fairly across tenants.
+// Reads the inbox: store entries by which members ask the notifier to send or cancel a message.
 
 internal import Documents
 internal import LockLease
@@ -48,7 +48,7 @@ struct Inbox: Sendable {
     static func key(posting id: String) -> String { MessageKeys.inbox + id }
     static func key(withdrawing id: String) -> String { key(posting: id) + MessageKeys.withdrawal }
 
-    /// The ids within each tenant's share; 0.2.0 entries name no tenant and all use one share.
+    /// The message ids within each tenant's limits; entries of release 0.2.0 count as one tenant.
     private static func shares(of entries: [LedgerEntry]) -> [String] {
         var used: [String: (messages: Int, bytes: Int)] = [:]
         var ids: Set<String> = []

@@ -5,7 +5,7 @@ internal import Messages
 internal import Verdicts
 package import Vocabulary
 
-/// The state of one job at the time of a scan; performs no I/O.
+/// The state of one job at the time of a periodic health scan; performs no I/O.
 package struct JobSnapshot: Sendable {
     let key: ObjectKey
     let uid: UID
@@ -25,12 +25,12 @@ package struct JobSnapshot: Sendable {
     private(set) var hasNode = true
     /// The reason each node cannot run the job, if none can.
     private(set) var ineligibility: Reason?
-    /// The incident topic of a node that could otherwise have run the job.
+    /// The node problem, if any, that explains why no node can run the job.
     private(set) var cause: Incident.Topic?
 
     /// The time up to which all scheduled times were run or skipped.
     var cursor: Instant?
-    /// Whether a missing ping has yet to be recorded as a failed run.
+    /// Whether an external job's check-in (ping) is overdue, but not yet recorded as a failed run.
     var isPingMissing = false
     /// The next time at which a ping can become missing.
     var pingDeadline: Instant?

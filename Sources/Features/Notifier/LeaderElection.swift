@@ -1,4 +1,4 @@
-// Elects the node that acts as the notifier.
+// Elects the node that acts as the notifier, which tracks incidents and sends all messages.
 
 internal import Gossip
 internal import Membership
@@ -8,6 +8,7 @@ internal import Vocabulary
 
 /// The state of the notifier's leadership, from one read of the store.
 package struct Leadership: Sendable {
+    /// The encoded ``NotifierRecord``, which names the current leader.
     package let record: [UInt8]?
     /// The nodes that have a session.
     package let liveNodes: Set<String>
@@ -135,6 +136,7 @@ struct LeaderElection {
         }
     }
 
+    /// Whether this node handed over the leadership within the last `span`.
     private func hasLeft(_ record: NotifierRecord, within span: Duration, at now: Instant) -> Bool {
         record.handOvers[me.text].map { $0.duration(to: now).magnitude < span } ?? false
     }
@@ -147,6 +149,7 @@ extension Member {
             ? 2 : declinesLeadership ? 1 : 0
     }
 
+    /// Whether the node opted out by tag; "courier" is the notifier's former name.
     fileprivate var declinesLeadership: Bool { tags["courier"] == "no" }
 
     fileprivate var canReportOutages: Bool {

@@ -125,6 +125,7 @@ package struct Notifier: Sendable {
         } catch { return .failed(error) }
     }
 
+    /// Logs an event under the prefix `courier`, the notifier's former name.
     private func write(_ logEvent: NotifierLogEvent) {
         let log = host.log
         switch logEvent {

@@ -28,6 +28,7 @@ package protocol SendingHost: Sendable {
 
 /// The services that the notifier needs from its node.
 package protocol NotifierHost: SendingHost {
+    /// Applies the store's latest changes to the local copy of the job list.
     var tailer: StoreTailer { get }
     var timings: Timings { get }
     var operations: Operations { get }
@@ -38,6 +39,7 @@ package protocol NotifierHost: SendingHost {
 }
 
 extension SendingHost {
+    /// Creates a helper that finds what keeps a job from starting, such as a full pool.
     func blockerFinder(_ editor: Editor, among members: [Member]) -> BlockerFinder {
         BlockerFinder(store: store, replica: replica, editor: editor, members: members)
     }
@@ -50,7 +52,7 @@ extension SendingHost {
             return Attempt(
                 .later,
                 """
-                its secrets are encrypted with another cluster's key; apply the channel again with \
+                the channel is encrypted with another cluster's key; apply the channel again with \
                 its secrets
                 """
             )

@@ -9,11 +9,13 @@ package import Vocabulary
 
 /// Acquires leadership, tracks incidents and sends messages, without clocks, I/O or randomness.
 ///
-/// It has at most one store request in flight, and any number of channel requests. When idle, it
-/// wakes once per ``tickInterval``.
+/// Each round reads new events, commits the resulting changes, and then sends. The machine has at
+/// most one store request in flight, and any number of channel requests. When idle, it wakes once
+/// per ``tickInterval``.
 package struct NotifierMachine {
     /// The origin of a channel request, used to route its response.
     package enum Sender: Equatable, Sendable {
+        /// The store outage alert, which is sent without the store.
         case alarm
         /// A term as leader, numbered within this machine's lifetime.
         case leaderTerm(Int)

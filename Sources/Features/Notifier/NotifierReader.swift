@@ -1,4 +1,4 @@
-// Performs the notifier's reads.
+// Reads data for the notifier, the one node that tracks incidents and sends messages.
 
 internal import CronEval
 internal import Gossip
@@ -34,6 +34,7 @@ actor NotifierReader {
         return Leadership(record: record, liveNodes: Set(living.map(\.node.name.text)))
     }
 
+    /// Loads the incidents and unsent messages that the previous notifier left.
     func recoveredState() async throws -> RecoveredState {
         let log = MessageLog(host.store)
         let ids = try await host.store.ledger(under: MessageKeys.outbox).map {
@@ -49,6 +50,7 @@ actor NotifierReader {
         return recoveredState
     }
 
+    /// Reads new run events and posted messages, plus health scan data if requested.
     func input(for request: RoundRequest) async throws -> RoundInput {
         let post = try await readInbox()
         var events: [RunEventBatch]?
@@ -73,7 +75,7 @@ actor NotifierReader {
         } else {
             let batch = try await currentStateBatch(request)
             input.batches = [batch]
-            // Not a loss for the first notifier, which has no position, or a user-started epoch.
+            // No loss is reported on the very first read, or after a restore changed the epoch.
             input.hasLostEvents =
                 request.checkpoint.position?.epoch == batch.checkpoint.position?.epoch
         }

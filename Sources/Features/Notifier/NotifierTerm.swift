@@ -7,7 +7,7 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// A leader's term, in which each round commits a bounded share per tenant before sending.
+/// The state of the node that sends alerts, which works in rounds of limited size per tenant.
 ///
 /// The event position is committed with the incidents that the events changed, and an incident with
 /// its messages, so each event is counted once.
@@ -97,7 +97,7 @@ struct NotifierTerm {
         collectByTenant(at: now)
     }
 
-    /// A loss of events stays listed until it is acknowledged in the first tenant.
+    /// Tracks that events were pruned unread, until a user of the default tenant acknowledges it.
     private mutating func updateEventLoss(by input: RoundInput, at now: Instant) {
         if input.hasLostEvents { committer.record.lostEventsAt = now }
         guard let lostAt = committer.record.lostEventsAt,

@@ -19,7 +19,7 @@ struct Outbox {
         case healthy(ObjectKey)
     }
 
-    /// How long after its commit was sent a request may still start; a successor waits this long.
+    /// The time to start a request after marking it as sending; a new notifier waits this long.
     static let deliveryTimeout = Duration.seconds(10)
     /// The number of changes after which a tenant's other channels wait for the next step.
     private static let changeShare = 250
@@ -60,7 +60,7 @@ struct Outbox {
             self[message.channelKey].messages.append(message)
             backlog.add(message)
             guard message.state == .sending else { continue }
-            var attempt = Attempt(.unknown, "its node was lost while it was being sent")
+            var attempt = Attempt(.unknown, "the node sending this message was lost")
             attempt.pause = Self.deliveryTimeout
             responses[message.channelKey] = attempt
         }

@@ -16,14 +16,14 @@ package struct RecoveredState: Sendable {
     package init() {}
 }
 
-/// The notifier's request for the input of one round.
+/// What the notifier, the node that sends alerts, needs for one read-decide-commit round.
 package struct RoundRequest: Sendable {
     package let checkpoint: NotifierRecord.Checkpoint
     /// The jobs that have an incident.
     package let watched: Set<ObjectKey>
     /// The incidents whose subjects to check, or `nil` if the round has no scan.
     package let scanned: [Incident]?
-    /// Whether an acknowledgement would close an incident, so silences matter without policies.
+    /// Whether to read silences even without policies, since an acknowledgement closes an incident.
     var awaitsAcknowledgement = false
 }
 
@@ -97,6 +97,7 @@ package struct ScanSnapshot: Sendable {
     package var jobs: [JobSnapshot] = []
     /// Whether this scan completes a round over all jobs.
     package var isRoundOver = true
+    /// The starts, kills and other actions that are overdue.
     package var obligations: [Obligation] = []
     package var refusals: [(requests: RefusedRequests, job: JobSpec?)] = []
     /// The work dropped by restores, by tenant.
@@ -113,6 +114,7 @@ package enum NotifierLogEvent: Sendable {
     case handsOver
     case readFailed(String)
     case notRecorded(StoreError)
+    /// A change was dropped or shortened, because it was too large to store.
     case setAside(tenant: String, why: String)
     case notSent(Message)
 }

@@ -11,7 +11,7 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Reads the data that a ``HealthScan`` evaluates.
+/// Reads the data for a ``HealthScan``; each scan covers one page, and a round covers all jobs.
 struct ScanReader: Sendable {
     /// The number of longest-waiting starts to examine.
     private static let startLimit = 1_000
@@ -34,7 +34,7 @@ struct ScanReader: Sendable {
     private var upcoming = UpcomingTimes()
     /// The revision up to which edits of the job list have been read.
     private var revision: Revision?
-    /// The obligations from the last scan, whose jobs and runs are rechecked out of turn.
+    /// The overdue work from the last scan, whose jobs and runs are rechecked out of turn.
     private var obligations: [Obligation] = []
     /// When the last round that audits each job's latest run began, and whether this is that round.
     private var audit: (began: MonotonicInstant, isCurrent: Bool)?
@@ -190,7 +190,7 @@ struct ScanReader: Sendable {
         return runs
     }
 
-    /// Returns the listed refusals, except those of jobs that have since been deleted.
+    /// Returns the refused webhooks, pings and app declarations, except those of deleted jobs.
     private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
         var found: [(requests: RefusedRequests, job: JobSpec?)] = []
         for refused in try await host.operations.rejections.listedRefusals() {
@@ -222,8 +222,7 @@ struct ScanReader: Sendable {
         return page
     }
 
-    /// The waiting starts of `jobs`, read so that no backlog hides another tenant's or closes an
-    /// incident.
+    /// The waiting starts of `jobs`, reread per tenant or job if a read reaches its limit.
     private func starts(
         of jobs: [ObjectRecord],
         watching watched: Set<ObjectKey>
@@ -244,6 +243,7 @@ struct ScanReader: Sendable {
         return starts
     }
 
+    /// The current state of the job or member that `incident` is about; `nil` if not checked.
     private func subject(of incident: Incident) async throws -> ScanSnapshot.Subject? {
         let topic = incident.topic
         if topic.kind.subject == .member {

@@ -34,6 +34,7 @@ struct StoreHealth {
 
     var isReadable: Bool { readTicks ?? 0 < Self.timeoutTicks }
 
+    /// Why `node` cannot use the store, or `nil` if it can.
     func failure(of node: NodeName) -> Reason? {
         guard isReadable else { return Reasons.incidents.storeUnreachable(node) }
         if sessionlessTicks ?? 0 >= Self.timeoutTicks * 2 {

@@ -1,4 +1,4 @@
-// Detects problems with a job's timers.
+// Detects problems with a job's timers, which are one-off delayed starts.
 
 package import LockLease
 internal import JobList
@@ -44,7 +44,7 @@ package struct TimerIncident: Equatable, Sendable {
             overdue(rateLimitedUntil) == nil ? nil : overdue($0)
         }
         let failing = retried?.firstDueTime.flatMap(overdue)
-        // No user chose this pause: a release of the app omitted the job.
+        // The job was paused automatically, because its app no longer declares it.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
         let stranded = timers.oldest[.waiting].flatMap {
             isDropped && $0.duration(to: now) >= lateness ? $0 : nil

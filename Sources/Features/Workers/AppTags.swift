@@ -12,6 +12,7 @@ package struct AppTags: Equatable, Sendable {
 
     package init() {}
 
+    /// Records the apps that have workers now, each with its highest build number.
     package mutating func update(_ present: [AppName: Int], at now: Instant) {
         for app in builds.keys where present[app] == nil { gone[app] = now }
         gone = gone.filter { present[$0] == nil && $1.duration(to: now) < .seconds(86_400) }

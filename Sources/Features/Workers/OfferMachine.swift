@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Matches claimed runs with open polls, without performing I/O.
+/// Offers this node's runs to workers (app processes that long-poll for work); performs no I/O.
 ///
 /// Safety does not depend on this state, which is lost on restart: the run's ``WorkerLease``
 /// decides which worker starts it.
@@ -16,7 +16,7 @@ package struct OfferMachine: Sendable {
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
-        /// The number of ``WorkerTableUsage`` that the worker occupies.
+        /// The number of entries that the worker counts as in ``WorkerTableUsage``.
         var tableUsage = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
         var capacity: Int?
@@ -50,7 +50,7 @@ package struct OfferMachine: Sendable {
     private var workers: [WorkerID: Worker] = [:]
     private var tableUsage = WorkerTableUsage()
     private var offers: [RunID: Offer] = [:]
-    /// Runs without a holder, oldest first.
+    /// Runs not currently offered to any worker, oldest first.
     private var waiting: [RunID] = []
     private var actions: [Action] = []
     /// This node and the tenants it serves, or `nil` if it serves all.
@@ -205,7 +205,7 @@ package struct OfferMachine: Sendable {
     /// The reason, if any, that the worker must send `poll` to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
-        // 0.2.0 libraries, which send no capacity, would move their reports along with the poll.
+        // Keep busy 0.2.0 workers (no `capacity`): a refusal would redirect their reports too.
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
         if let closedReason, !isBound { return closedReason }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)

@@ -64,6 +64,7 @@ package struct WorkerLease: Sendable {
     /// Whether it is certain that no handler has begun.
     package var isUnstarted: Bool { owner == nil && !isInherited }
 
+    /// The run's outcome if ``deadline`` passes without a report.
     package var expiry: End {
         guard !isUnstarted else {
             let reason = Reasons.endings.noWorkerTookIt(app.name)

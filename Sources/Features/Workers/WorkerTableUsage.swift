@@ -2,11 +2,11 @@
 
 internal import Vocabulary
 
-/// Counts the places that workers occupy on a node, independently for each tenant.
+/// Counts the table entries that connected workers occupy on a node, per app and tenant.
 package struct WorkerTableUsage: Sendable {
     package static let appLimit = 1_000
     package static let tenantLimit = 2_000
-    /// The bytes of handler names that cost a worker one place beyond its first.
+    /// A worker counts as one entry, plus one for every this many bytes of handler names.
     package static let handlerBytes = 16 << 10
 
     private var byApp: [AppName: Int] = [:]
@@ -16,9 +16,9 @@ package struct WorkerTableUsage: Sendable {
         1 + handlers.reduce(0) { $0 + $1.utf8.count } / handlerBytes
     }
 
-    /// The reason, if any, that `app` cannot have `count` more places.
+    /// The reason, if any, that `app` cannot have `count` more entries.
     ///
-    /// It sends the worker to the next node; a quota's 403 would make it exit.
+    /// The error makes the worker try another node, whereas a 403 would make it exit.
     func refusal(of count: Int, for app: AppName) -> Problem? {
         guard count > 0 else { return nil }
         if byApp[app, default: 0] + count > Self.appLimit {
@@ -28,7 +28,7 @@ package struct WorkerTableUsage: Sendable {
         return isFull ? Problems.workers.workerLimitReached(nil, app.tenant, Self.tenantLimit) : nil
     }
 
-    /// Allocates `count` places to `app`, or releases them if `count` is negative.
+    /// Allocates `count` entries to `app`, or releases them if `count` is negative.
     mutating func allocate(_ count: Int, for app: AppName) {
         let ofApp = byApp[app, default: 0] + count
         let ofTenant = byTenant[app.tenant, default: 0] + count

@@ -3,8 +3,10 @@
 package import Vocabulary
 
 /// A backup's identity, and the point in its cluster's history at which it was taken.
+///
+/// An epoch is a numbered period of a store's history; each restore begins a new one.
 package struct BackupIdentity: Equatable, Sendable {
-    /// The epochs reserved for the old cluster, which starts one for each accepted restore.
+    /// The number of epochs left free in case the original cluster keeps running.
     private static let spareEpochs: UInt32 = 9
     /// The epoch limit, far below where an epoch's first number would overflow 64 bits.
     private static let epochLimit: UInt32 = 1_000_000
@@ -36,7 +38,7 @@ package struct BackupIdentity: Equatable, Sendable {
         )
     }
 
-    /// The mark as a document.
+    /// The identity encoded as a JSON object.
     package var value: Value {
         [
             "id": .string(id), "made": .string(createdAt.description),

@@ -17,7 +17,8 @@ package struct SavedObject: Equatable, Sendable {
     ///
     /// It conflicts with any object of the same name, even a deleted one. The same commit skips a
     /// job's scheduled times from ``cursor`` until now with the reason `history`, and raises its
-    /// fencing token. A job without a `gate` starts no runs until it is edited.
+    /// fencing token. A job without a `gate` (the settings by which the store decides claims)
+    /// starts no runs until it is edited.
     package func edit(from backup: BackupIdentity, gate: JobGate?) -> ObjectEdit {
         let gate = record.key.kind == .job && !record.isDeleted ? gate ?? .closed : nil
         var edit = ObjectEdit(
@@ -37,7 +38,7 @@ extension ObjectKind {
 }
 
 extension Trigger {
-    /// The skip that replaces this trigger in a backup, since the old cluster may still start it.
+    /// The skip that a backup stores for this pending start, which the old cluster may still run.
     ///
     /// `nil` unless it comes from a schedule or a chain, whose times must be either run or skipped.
     package var savedSkip: RunEvent? {

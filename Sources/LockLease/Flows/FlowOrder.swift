@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// An idempotent user command for a flow.
+/// An idempotent command for a job's runs and its chain, the jobs that run after it.
 package enum FlowOrder: Equatable, Sendable {
     /// Reruns the unsuccessful work of a scheduled time from the given job on, and what follows it.
     case retry(UID, Instant, by: String)
@@ -16,7 +16,7 @@ package enum FlowOrder: Equatable, Sendable {
     case mark(Mark)
     /// Cancels these backfill starts of one job, unless they have begun.
     case cancelStarts([RunKey])
-    /// Issued by a node: closes a run whose Pod is unwatched, and opens `as` for the same Pod.
+    /// Transfers a Kubernetes Pod whose node is gone to the new run `as` on another node.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
     /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
     case abandon(UID, RunID)
@@ -51,6 +51,7 @@ package enum FlowOrder: Equatable, Sendable {
         }
     }
 
+    /// A request to record a scheduled time as done without running it.
     package struct Mark: Equatable, Sendable {
         package let job: UID
         package let scheduledTime: Instant
@@ -61,7 +62,7 @@ package enum FlowOrder: Equatable, Sendable {
         package let author: String
         package var reason = ""
         package var results: [String: String] = [:]
-        /// Whether to accept the mark even if another scheduled time has entered the serial chain.
+        /// Whether to proceed despite ``FlowOutcome/Blocker/overtaken(_:)``.
         package var isForced = false
 
         package init(
@@ -91,7 +92,7 @@ package struct FlowOutcome: Equatable, Sendable {
         case upstreamNotMet
         /// The chain runs one scheduled time at a time, and is currently running this one.
         case chainBusy(Instant)
-        /// The chain is serial, and this other scheduled time has entered it since.
+        /// The chain runs one scheduled time at a time, and has since moved on to this one.
         case overtaken(Instant)
     }
 

@@ -1,11 +1,11 @@
-// How parameters and results get from one step to the next.
+// Passes parameters and results between steps; a step is the state of one scheduled time of a job.
 
 internal import Vocabulary
 
 extension FlowStep {
     /// The size limit in bytes for the results of all shards combined.
     private static let shardResultBytes = 16_384
-    /// The limit on shard results summed over all followers, whose copies must fit in one commit.
+    /// The size limit for all downstream jobs' copies of shard results, which share one commit.
     static let copiedListBytes = 262_144
     /// The most dropped results tracked by name: enough for one run, though shards may exceed it.
     private static let droppedNameLimit = 128
@@ -73,7 +73,7 @@ extension FlowStep {
             shards.owners[name] = nil
         }
         mergeResults(given, dropped: [:], shard: firstFailed)
-        // Keep enough state for a second mark to replace this one.
+        // Keep enough state for the user to replace these results again.
         var kept = StepShards()
         kept.results = shards.results
         kept.owners = shards.owners
@@ -97,6 +97,7 @@ extension FlowStep {
         if dropped.count < Self.droppedNameLimit { dropped[name] = dropped[name] ?? loss }
     }
 
+    /// Adds a shard's results to the per-name lists, dropping the largest lists if over the limit.
     private mutating func collect(_ given: [String: String], of shard: Int) {
         for name in Set(shards.results.keys).union(given.keys)
         where dropped[ResultName.shardsPrefix + name] == nil {

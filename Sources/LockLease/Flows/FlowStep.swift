@@ -2,12 +2,12 @@
 
 package import Vocabulary
 
-/// One scheduled time of a job that has a ``JobFlow``, as stored in the ledger.
+/// The stored state of one scheduled time of a job with dependencies, shards, a pool or the like.
 package struct FlowStep: Equatable, Sendable {
     package enum Phase: String, Sendable {
         /// The step is waiting for its upstream jobs.
         case waiting
-        /// The step has a trigger or a run.
+        /// The step has a trigger (a pending start) or a run.
         case begun
         /// The step has finished, and no further attempt follows.
         case ended
@@ -44,9 +44,9 @@ package struct FlowStep: Equatable, Sendable {
     var outdated: Set<String> = []
     /// Whether the step belongs to a chain or backfill that runs one scheduled time at a time.
     var isSerial = false
-    /// For a follower, the chain's first job and the upstream run that led to this step.
+    /// For a downstream job, the chain's first job and the upstream run that led to this step.
     var origin: ChainOrigin?
-    /// The step's most recently finished run, not counting marks.
+    /// The step's most recently finished run, ignoring outcomes that a user recorded manually.
     var lastRun: RunID?
     /// Whether the step was rebuilt from its runs because it is no longer retained; never stored.
     var isRebuilt = false
@@ -89,6 +89,7 @@ package struct StepShards: Equatable, Sendable {
     package internal(set) var failed: [Int] = []
     /// The number of shards that have been given a trigger, starting from the first.
     var issued = 0
+    /// The shards that are waiting to start or running.
     var live: [Int] = []
     /// The shards waiting to be rerun.
     var toRerun: [Int] = []
@@ -126,7 +127,7 @@ struct StepIndex {
     var horizon: Instant
     var open: [Instant] = []
     var finished: [Instant] = []
-    /// For a chain's first job, the scheduled time most recently started or marked.
+    /// For a chain's first job, the scheduled time most recently started or manually marked done.
     var lastBegun: Instant?
 
     static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "index" }

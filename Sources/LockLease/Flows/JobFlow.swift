@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The optional part of a ``JobGate``, which most jobs omit at no cost.
+/// A job's dependencies, shards, pool and other settings that link its runs; most jobs have none.
 package struct JobFlow: Equatable, Sendable {
     /// An upstream job that must finish first.
     struct Dependency: Equatable {
@@ -16,6 +16,7 @@ package struct JobFlow: Equatable, Sendable {
     var needs: [Dependency] = []
     /// How long to wait for `needs`; set only if the job has both needs and a schedule.
     var within: Duration?
+    /// The jobs that depend directly on this one.
     var followers: [UID] = []
     /// The names of the upstream results that the job receives.
     var inputNames: [String] = []
@@ -29,7 +30,7 @@ package struct JobFlow: Equatable, Sendable {
     var isSerial = false
     var cooldown: Duration?
     var outageGrace = Duration.zero
-    /// The site of the job's Pods, if its runs are Pods.
+    /// Where in Kubernetes the job's Pods run, if it uses Pods.
     var site: PodSite?
 
     init() {}
@@ -56,8 +57,9 @@ package struct JobFlow: Equatable, Sendable {
         site = job.spec.pod?.site
     }
 
+    /// Whether the job has no schedule, and is started only by its upstream jobs.
     var isFollower: Bool { !needs.isEmpty && within == nil }
-    /// Whether claiming a scheduled time creates triggers instead of starting a run.
+    /// Whether claiming a scheduled time queues a start instead of running at once.
     var defersStart: Bool {
         within != nil || shards != nil || pool != nil || isSerial || cooldown != nil
     }
@@ -131,7 +133,7 @@ package struct ClaimContext: Equatable, Sendable {
     package var tenant = ""
     /// The nodes that may run the job.
     package var nodes: [NodeName] = []
-    /// When each first job in ``JobLinks`` was last due, for each claimed scheduled time.
+    /// When the first job of each upstream chain was last due, for each claimed scheduled time.
     ///
     /// Both times are compared without their jitter.
     package var lastDue: [Instant: [UID: Instant]] = [:]
@@ -148,8 +150,7 @@ package struct ClaimContext: Equatable, Sendable {
 }
 
 extension JobGate {
-    /// Decodes the flow from a column, which is empty if there is none; returns whether it is
-    /// valid.
+    /// Decodes the flow from a column, which may be empty; returns whether it was valid.
     package mutating func readFlow(_ bytes: [UInt8]) -> Bool {
         flow = bytes.isEmpty ? nil : ifValid { try JobFlow(bytes) }
         return bytes.isEmpty || flow != nil

@@ -1,8 +1,8 @@
-// Which decisions of one call depend on each other.
+// Splits the data that one store call used into independent groups, to limit write conflicts.
 
 package import Vocabulary
 
-/// A set of jobs and ledger keys whose decisions depend on each other.
+/// Jobs and key-value (ledger) entries that were read or written for related decisions.
 ///
 /// A call's result for one group stays valid regardless of concurrent changes to the others.
 package struct JobGroup: Equatable {
@@ -32,9 +32,9 @@ package struct JobGroup: Equatable {
 }
 
 extension SliceFacts {
-    /// Partitions the consulted facts and the `changed` jobs into disjoint groups.
+    /// Partitions the data that the call read and the `changed` jobs into disjoint groups.
     ///
-    /// - Complexity: O(subjects²) comparisons of sets.
+    /// - Complexity: O(jobs²) comparisons of sets.
     package func groups(changing changed: [UID]) -> [JobGroup] {
         let subjects = Set(changed + consulted.keys.compactMap(\.self)).sorted()
         var groups: [JobGroup] = []
@@ -45,11 +45,11 @@ extension SliceFacts {
             for other in groups[apart...] { group.add(other) }
             groups.replaceSubrange(apart..., with: [group])
         }
-        // A fact consulted without a subject may have affected any decision.
+        // Data that was not read for one particular job may have affected any decision.
         return consulted[nil] == nil ? groups : [whole(changing: changed)]
     }
 
-    /// Returns all consulted facts and `changed` jobs as a single group.
+    /// Returns all data that the call read and the `changed` jobs as a single group.
     package func whole(changing changed: [UID]) -> JobGroup {
         var group = JobGroup(jobs: Set(changed + consulted.keys.compactMap(\.self)))
         for fact in consulted.values.joined() { group.add(fact) }

@@ -1,4 +1,4 @@
-// Why a job of a chain was not run.
+// Why a step, which is one scheduled time of a job, ended without a run.
 
 package import Vocabulary
 

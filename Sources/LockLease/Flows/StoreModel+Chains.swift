@@ -1,4 +1,6 @@
 // Propagates a job's outcome to its downstream jobs within the same call.
+// A step is the state of one scheduled time of a job, a trigger is a pending start, and a follower
+// is a job started only by its upstream jobs.
 
 package import Vocabulary
 
@@ -33,8 +35,7 @@ extension StoreModel {
         return step
     }
 
-    /// Resets a backfilled step as if it had never run, and makes downstream jobs wait for it
-    /// again.
+    /// Resets a backfilled step as if it had never run, so downstream jobs wait for it again.
     mutating func resetStep(
         _ step: inout FlowStep,
         of job: JobCursor,

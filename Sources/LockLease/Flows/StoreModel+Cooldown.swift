@@ -1,4 +1,4 @@
-// A delay that counts from the end of a job's last run.
+// Cooldowns: the minimum delay between the end of a job's run and its next start.
 
 package import Vocabulary
 
@@ -45,8 +45,7 @@ extension StoreModel {
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// Records and returns the time to which a start is deferred; `nil` unless `job` is cooling
-    /// down.
+    /// Records and returns the end of the current cooldown of `job`; `nil` if there is none.
     mutating func hold(_ job: JobCursor, at now: Instant) -> Instant? {
         guard let end = cooldownEnd(of: job, at: now) else { return nil }
         var cooldown = cooldown(of: job)
@@ -103,10 +102,9 @@ extension StoreModel {
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// The time of `uid` that a precondition uses, given its last `due` time and those `begun`.
+    /// The scheduled time of upstream job `uid` that a dependent job waits for, normally `due`.
     ///
-    /// A job with a cooldown skips scheduled times that overlap another, which substitutes for
-    /// them.
+    /// If a cooldown job may have skipped `due`, its latest running or `begun` time is used.
     mutating func scheduledTime(
         substitutingFor due: Instant,
         of uid: UID,

@@ -1,4 +1,4 @@
-// How the flow rules request data that is not yet loaded into a slice.
+// Loads data on demand into a slice, the part of the store that one call holds in memory.
 
 package import Vocabulary
 
@@ -65,7 +65,7 @@ extension StoreModel {
         return false
     }
 
-    /// Returns whether `job` has a flow.
+    /// Returns whether `job` has a flow: dependencies, shards, a pool or the like.
     ///
     /// If so, the back end protects everything the call reads from concurrent changes, as for any
     /// call that requests a fact.
@@ -81,6 +81,7 @@ extension StoreModel {
         return jobs[uid].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
     }
 
+    /// Returns a value of the ledger (the key-value table), and requests it if it is not loaded.
     mutating func value(_ key: String) -> [UInt8]? { require(.ledger(key)) ? ledger[key] : nil }
 
     /// A job's pending triggers, oldest first; its open runs are loaded with them.
@@ -95,7 +96,7 @@ extension StoreModel {
         value(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
     }
 
-    /// Returns the stored step, or else one rebuilt from its runs, or else a blank one.
+    /// Returns the step (state of one scheduled time): stored, rebuilt from its runs, or blank.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
         let isLoaded = [require(.ledger(key)), require(.ledger(StepIndex.key(job)))].allSatisfy(

@@ -1,10 +1,10 @@
-// Decides claims for jobs that have a flow.
+// Decides claims for jobs with a flow: dependencies, shards, a pool or the like.
+// A step is the state of one scheduled time of a job, and a trigger is a pending start.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// The job as its overlap policy sees it: a scheduled time counts once, even sharded or
-    /// waiting.
+    /// Returns `job` with `open` counting active scheduled times, not runs, for the overlap check.
     mutating func overlapView(_ job: JobCursor) -> JobCursor {
         guard job.gate.flow?.defersStart == true else { return job }
         var job = job
@@ -79,7 +79,7 @@ extension StoreModel {
         return true
     }
 
-    /// Evaluates the precondition of a step that has not begun, or of a backfill that ran before.
+    /// Makes a step wait or skips it if its upstream jobs are not done; returns whether it did.
     private mutating func isHeldByPrecondition(
         _ key: RunKey,
         _ cause: Cause,
@@ -114,7 +114,7 @@ extension StoreModel {
         return false
     }
 
-    /// Whether a past step should wait: its deadline is still ahead, or upstream work is under way.
+    /// Whether a past step should wait: its deadline is still ahead, or upstream work is running.
     private mutating func canStillBeMet(
         _ step: FlowStep,
         of job: JobCursor,

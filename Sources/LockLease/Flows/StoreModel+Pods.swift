@@ -1,4 +1,4 @@
-// Runs whose work outlives their node.
+// Runs in Kubernetes Pods, which keep going when the Rota node that watches them dies.
 //
 // One run is open for as long as the Pod is running, so overlap, pools, quotas, chains and kills
 // are unaffected by a change of node.
@@ -30,7 +30,7 @@ extension StoreModel {
 
     /// Moves the Pod, start time and kill order of `former` to a new run, exempt from all limits.
     ///
-    /// If `session` has ended meanwhile, its takeover frees the Pod again.
+    /// If `session` has ended meanwhile, the cleanup of its runs releases the Pod again.
     mutating func adopt(
         _ former: StoredRun,
         as id: RunID,

@@ -42,7 +42,7 @@ package enum PoolLimit {
 }
 
 extension LeaseStore {
-    /// Until when the rate limit of `pool` justifies a wait; the distant past if it has none.
+    /// Until when the rate limit of `pool` may delay starts; the distant past if it has none.
     package func pacedUntil(of pool: ObjectKey, at now: Instant) async throws(StoreError) -> Instant
     {
         let name = PoolName(pool)
@@ -66,7 +66,7 @@ private struct PoolUsage {
     var freedAt = Instant.epoch
     /// When each job last let a reservation expire, by uid string.
     var lapsed: [String: Instant] = [:]
-    /// Since when timers have reserved a still unused start for each job, by uid string.
+    /// When timers (one-off starts) began leaving a slot free for each job, by uid string.
     var offered: [String: Instant] = [:]
     /// The uids of the jobs that have used such a reservation since a timer last started.
     var served: Set<String> = []
@@ -170,7 +170,7 @@ extension StoreModel {
         }
         if var pace = rateLimiter(of: pool, at: now) {
             guard pace.available > 0 else {
-                // The claimant retries when the reported clock would reach the trigger's time.
+                // The node retries after `notBefore - clock`, so this makes it wait for `wait`.
                 let wait = now.duration(to: pace.halfFullAt)
                 return .early(clock: trigger.notBefore - wait)
             }
@@ -183,7 +183,7 @@ extension StoreModel {
         return nil
     }
 
-    /// The free slots of `pool`, and how many slots and starts the timers of `job` leave to others.
+    /// The free slots of `pool`, and how many the timers of `job` must keep free for other jobs.
     ///
     /// One is left for each job of equal or higher priority with a due start. If there are too few,
     /// timers alternate with jobs of equal priority. `starts` is how many the rate limit allows

@@ -1,4 +1,6 @@
-// Further attempts for a finished scheduled time: reruns, and marks for work done by hand.
+// Reruns a finished scheduled time, or marks it as done manually.
+// A step is the state of one scheduled time of a job; its precondition is the outcomes that it
+// requires of upstream jobs.
 
 internal import Vocabulary
 
@@ -86,6 +88,7 @@ extension StoreModel {
         }
     }
 
+    /// Records a user-supplied outcome without running the job, and lets downstream jobs proceed.
     mutating func mark(_ order: FlowOrder.Mark, at now: Instant) -> FlowOutcome {
         let time = order.scheduledTime
         guard require(.work(order.job)), let job = job(order.job) else { return FlowOutcome() }

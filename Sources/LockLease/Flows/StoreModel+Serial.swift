@@ -1,8 +1,9 @@
 // Serial chains, which run one scheduled time at a time.
+// A chain is a first job plus the jobs that run after it; a step is one job's state for one time.
 
 internal import Vocabulary
 
-/// The ranges of a job's past whose backfills may run in parallel in its chain.
+/// The time ranges for which a job's backfill may run several scheduled times at once.
 private struct ParallelRanges {
     private static let limit = 100
 
@@ -142,7 +143,7 @@ extension StoreModel {
     /// The last scheduled time that entered the serial chain of `step` after `time`, if any.
     ///
     /// A first job is exempt because it regenerates its data, unless it keeps some successful
-    /// shards or is only marked.
+    /// shards or is only marked as done manually (`isMark`).
     mutating func overtakingTime(
         of step: FlowStep,
         _ job: JobCursor,

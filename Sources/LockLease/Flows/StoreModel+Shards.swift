@@ -1,4 +1,5 @@
 // Splits a scheduled time into shards, each of which is claimed separately.
+// A step is the state of that scheduled time, and a trigger is a pending start.
 
 internal import Vocabulary
 

@@ -1,4 +1,5 @@
-// User commands for one scheduled time of a whole chain, and for approvals.
+// User commands for one scheduled time of a job and its downstream jobs, and for approvals. A step
+// is the state of one scheduled time of a job.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// How far a store's history went, as a value that can be kept and compared.
+// Records how far a store has advanced, so that a rollback can be detected.
 
 package import Vocabulary
 
@@ -29,7 +29,7 @@ package struct HistoryCheckpoint: Equatable, Sendable {
 
     /// Throws unless a store now at `found` could be the one previously seen at this checkpoint.
     ///
-    /// A new epoch begins only when a user accepts the store's state, so its counters may restart.
+    /// A new epoch begins when a user accepts a restored store, so its counters may restart.
     package func check(_ found: Self) throws(StoreError) {
         guard found.storeID == storeID else { throw .anotherStore(seen: self, found: found) }
         guard found.revision.epoch <= revision.epoch else { return }

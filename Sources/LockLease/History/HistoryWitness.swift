@@ -7,7 +7,7 @@ package import Vocabulary
 /// The store history that one member has observed.
 ///
 /// A restored backup, or a failover that lost recent writes, would let past runs start again. A
-/// member that has seen more than the store now holds refuses it until its history is accepted.
+/// member that has seen more than the store now holds refuses it until an operator accepts it.
 package final class HistoryWitness: Sendable {
     /// The state when a request was sent, which its response is compared with, since responses may
     /// arrive out of order.
@@ -90,8 +90,7 @@ package final class HistoryWitness: Sendable {
         }
     }
 
-    /// Counts an acknowledged write as the store does, to detect the loss of even the latest
-    /// claims.
+    /// Counts an acknowledged write as the store does, so that losing even that one is detected.
     ///
     /// Writes sent before the latest check are skipped, since it may include them. So are resent
     /// requests, which the store counted only once.

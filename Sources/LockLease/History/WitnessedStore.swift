@@ -6,7 +6,7 @@ package import Vocabulary
 /// Wraps a store, and refuses it once its history is behind what its ``HistoryWitness`` has seen.
 ///
 /// The history is checked before the first call, after any call that did not reach the store, and
-/// with every renewal. A refused store still serves reads, so that users can inspect it.
+/// with every session renewal. A refused store still serves reads, so that users can inspect it.
 package struct WitnessedStore: LeaseStore {
     package let unreadableEntries: UnreadableEntries? = UnreadableEntries()
     package fileprivate(set) var jobNames = JobNames.stored
@@ -81,7 +81,7 @@ package struct WitnessedStore: LeaseStore {
         isFlowCall: Bool = false,
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
-        // Flows may use separate connections, whose failures plain jobs' successes must not mask.
+        // Calls for chains, shards and pools may use other connections, so track them apart.
         let activity = Activity.storeCall(
             isFlowCall ? "\(name.prefix { $0 != "(" }) of flows" : name
         )
@@ -112,7 +112,7 @@ package struct WitnessedStore: LeaseStore {
 }
 
 extension LeaseStore {
-    /// Returns this store with reads that name jobs by `names`, adding a witness if it has none.
+    /// Wraps this store so that records it returns carry the current job names from `names`.
     ///
     /// Claims, finishes and ``triggerOutlook(perJob:)`` use uids, and never wait for a name lookup.
     package func namingJobs(by names: JobNames) -> any LeaseStore {
@@ -145,7 +145,7 @@ extension StoreError {
     }
 }
 
-// MARK: - The calls
+// MARK: - Forwarded calls, documented in `LeaseStore`
 
 extension WitnessedStore {
     package func identify() async throws(StoreError) -> StoreIdentity { try await checkHistory() }

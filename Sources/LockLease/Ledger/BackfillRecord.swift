@@ -1,10 +1,10 @@
-// The records by which backfills are listed.
+// Stored records of backfills, which run a job for past scheduled times.
 
 package import Vocabulary
 
 /// The starts that one backfill requested.
 ///
-/// The ledger has one entry for each of the backfill's orders, written in that order's commit.
+/// A large backfill is submitted in batches, each stored as one key-value (ledger) entry.
 package struct BackfillRecord: Equatable, Sendable {
     package static let prefix = "local/backfill/"
     /// How long a backfill stays listed after it was requested.
@@ -46,6 +46,7 @@ package struct BackfillRecord: Equatable, Sendable {
 
     private var keyPrefix: String { Self.keyPrefix(id, in: name.tenant) }
 
+    /// The writes that store this batch and schedule its expiry.
     var writes: [LedgerWrite] {
         var writer = ByteWriter()
         for text in [id, job.text, author] { writer.put(text) }

@@ -24,7 +24,6 @@ package enum LedgerWrite: Equatable, Sendable {
     }
 }
 
-/// A key of the ledger with its value.
 package struct LedgerEntry: Equatable, Sendable {
     package let key: String
     package let value: [UInt8]
@@ -53,7 +52,6 @@ extension Int64 {
 }
 
 extension LeaseStore {
-    /// The value under one key.
     package func ledger(_ key: String) async throws(StoreError) -> [UInt8]? {
         try await ledger(keys: [key])[key]
     }

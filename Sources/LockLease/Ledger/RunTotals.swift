@@ -32,7 +32,7 @@ package struct RunTotals: Equatable, Sendable {
     package private(set) var duration = Times()
     /// The delay from scheduled time to claim, over the runs that a schedule started.
     package private(set) var lateness = Times()
-    /// The time from claim to completion of successful runs; members before 0.3.0 drop it.
+    /// The duration of successful runs; reset if a release before 0.3.0 rewrites these totals.
     package private(set) var successes = Times()
 
     private static var fields: [WritableKeyPath<Self, Int64>] {
@@ -65,7 +65,6 @@ package struct RunTotals: Equatable, Sendable {
         return writer.bytes
     }
 
-    /// Adds the sums of other runs.
     package mutating func merge(_ other: Self) {
         failures &+= other.failures
         skipped &+= other.skipped
@@ -79,10 +78,10 @@ package struct RunTotals: Equatable, Sendable {
         case .claimed: break
         case .skipped(_, _, let range): skipped &+= Int64(range.count)
         case .ended(let run, _):
-            // Skip marks, which never ran; in an event, only the empty node name identifies them.
+            // Ignore runs that a user marked as done manually; they have no node name.
             guard !run.node.text.isEmpty else { return }
             let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
-            // A returned run is counted through its next attempt.
+            // A run given back before it started is counted through its next attempt.
             if run.state != .returned { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.failures.contains(run.state) { failures &+= 1 }
@@ -99,7 +98,7 @@ private struct TotalsCheckpoint: Equatable {
 
     /// The position after the last event that was added.
     var added: EventPosition
-    /// The feed's head at the last pass, used to resume if the events at `added` were pruned.
+    /// The newest event position at the last update, used if the events at `added` were pruned.
     var head: EventPosition
 
     init(_ bytes: [UInt8]?, epoch: UInt32) {
@@ -150,7 +149,7 @@ extension LeaseStore {
         }
     }
 
-    /// The default retention, extended to events unread by the totals or a reader at `position`.
+    /// The default retention, extended to keep events not yet totalled or after `position`.
     package func retention(
         sparing position: EventPosition?,
         at now: Instant

@@ -1,4 +1,4 @@
-// Ledger entries that were skipped because they cannot be decoded.
+// Entries of the ledger (the store's key-value table) that cannot be decoded.
 
 internal import Synchronization
 
@@ -32,7 +32,7 @@ extension LeaseStore {
         }
     }
 
-    /// Forgets the unreadable entries that were replaced or removed, and checks the run quotas.
+    /// Forgets the unreadable entries that were replaced or removed, and records unreadable quotas.
     package func reviewUnreadableEntries() async throws(StoreError) {
         guard let entries = unreadableEntries else { return }
         let keys = entries.keys

@@ -1,4 +1,4 @@
-// What a move needs from the two stores.
+// The interfaces for moving a cluster's data from one store to another.
 
 internal import Sealing
 package import Vocabulary
@@ -30,12 +30,12 @@ package struct MoveTicket: Equatable, Sendable {
 /// The part of a store that is not copied in pages.
 package struct MoveHeader: Sendable {
     package let ticket: MoveTicket
-    /// The source's head, in the next epoch.
+    /// The source's latest job list position, with its epoch (history generation) incremented.
     package let head: Position
     package let counters: StoreCounters
     package let sessions: [StoreModel.Session]
 
-    /// Begins a new attempt from a slice that has the source's id, head, counters and sessions.
+    /// Begins a new attempt from a model that has the source's id, head, counters and sessions.
     package init(of model: StoreModel) {
         ticket = MoveTicket(for: model.storeID)
         let epoch = max(model.epoch, model.head.revision.epoch) + 1
@@ -57,7 +57,7 @@ package protocol MoveSource {
     /// The next item of `kind`, or `nil` after the last; runs come oldest first, timers by job.
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem?
     func ledger(_ key: String) throws(StoreError) -> [UInt8]?
-    /// The commit of the feed that follows `position`.
+    /// The next batch of run events after `position`.
     func event(after position: EventPosition) throws(StoreError) -> RunEventBatch?
     /// Makes programs of every release refuse this store from now on.
     func retire(for ticket: MoveTicket) throws(StoreError)

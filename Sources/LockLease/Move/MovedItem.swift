@@ -11,6 +11,7 @@ package enum MovedKind: String, CaseIterable, Sendable {
 package enum MovedItem: Sendable {
     case object(ObjectRecord)
     case job(JobCursor)
+    /// An entry of the ledger, the store's key-value table.
     case record(key: String, value: [UInt8])
     case run(StoredRun)
     case start(PendingTrigger)
@@ -21,7 +22,7 @@ package enum MovedItem: Sendable {
     /// One commit of the event feed, which is always written separately.
     case events(RunEventBatch)
 
-    /// The job that a slice must hold before the item is inserted.
+    /// The job that must be loaded into the ``StoreModel`` before the item is inserted.
     package var neededJob: UID? {
         switch self {
         case .run(let run): run.record.key.job

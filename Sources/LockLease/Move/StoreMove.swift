@@ -22,7 +22,7 @@ package struct LedgerFeedReader: Sendable {
 
 /// Moves a cluster to another store: copies, verifies, retires the source, activates the target.
 ///
-/// A copy is activated only if the source was retired for that very copy. Any other is replaced.
+/// Retiring makes the source permanently unusable, and names the one copy that may be activated.
 /// See `docs/decisions/0278-a-move-retires-one-store-before-it-activates-the-other.md`.
 package struct StoreMove {
     package enum Progress {
@@ -52,8 +52,7 @@ package struct StoreMove {
 
     /// Performs the steps of the move that earlier attempts have not completed.
     ///
-    /// `isFormerTargetLost` is the user's assertion that the copy the source was retired for is
-    /// gone.
+    /// `isFormerTargetLost` forces a new copy, because the user says that the earlier one is gone.
     package func run(isFormerTargetLost: Bool) async throws(StoreError) {
         if try source.retirement() == nil || isFormerTargetLost {
             try source.retire(for: try await copy())

@@ -33,8 +33,7 @@ package struct BackfillOrder: Equatable, Sendable {
         self.isDryRun = isDryRun
     }
 
-    /// Traps if the scheduled times exceed `limit` or are out of order, which no master may
-    /// request.
+    /// Traps if the scheduled times exceed `limit` or are out of order.
     package func check() {
         precondition(
             scheduledTimes.count <= Self.limit
@@ -49,7 +48,7 @@ package struct BackfillOrder: Equatable, Sendable {
 
 /// The decision for one scheduled time of a backfill.
 package enum BackfillVerdict: Int64, CaseIterable, Hashable, Sendable {
-    /// The scheduled time never ran, and gets a trigger.
+    /// The scheduled time never ran, and gets a trigger (a pending start).
     case starts
     /// The scheduled time ran or may have run, but gets a trigger anyway.
     case startsAgain

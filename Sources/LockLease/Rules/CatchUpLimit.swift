@@ -1,25 +1,27 @@
-// How `misfire: all(N)` counts when several claims or nodes catch up one outage.
+// Enforces `misfire: all(N)`: after an outage, at most N of a job's missed times are run.
 
 package import Vocabulary
 
-/// The limit that a claim sets on the missed scheduled times that it catches up.
+/// Limits catch-up runs, even if nodes claim one outage's missed times in several batches.
 package struct CatchUpLimit: Equatable, Sendable {
-    /// The runs used by an unfinished catch-up, which count against times up to `through`.
+    /// The count carried from one batch to the next.
     package struct Progress: Equatable, Sendable {
+        /// The number of catch-up runs allowed so far.
         let runs: Int
+        /// The end of the outage; times missed after it start a new count.
         let through: Instant
     }
 
     private let limit: Int
     private let continuesThrough: Instant?
 
-    /// Creates a limit; `continuesThrough` is the claimant's clock if due times remain unclaimed.
+    /// Creates a limit; `continuesThrough` is the current time if more batches follow, else `nil`.
     package init(_ limit: Int, continuesThrough: Instant?) {
         self.limit = limit
         self.continuesThrough = continuesThrough
     }
 
-    /// Removes the catch-up runs beyond the limit from `runs`, and returns their skips.
+    /// Removes catch-up runs beyond the limit, updates `progress`, and returns them as skipped.
     package func apply(to runs: inout [PlannedRun], _ progress: inout Progress?) -> [SkipRange] {
         let missed = runs.filter { $0.cause == .catchUp }.map(\.scheduledTime)
         var used = 0

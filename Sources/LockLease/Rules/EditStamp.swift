@@ -1,4 +1,4 @@
-// Applies an edit to an object and to its job's cursor row.
+// Applies an edit to an object and to its cursor row, which holds a job's scheduling state.
 
 internal import Sealing
 package import Vocabulary

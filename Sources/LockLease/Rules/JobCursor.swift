@@ -2,13 +2,14 @@
 
 package import Vocabulary
 
-/// The cursor of one job with the gate its claims are decided by.
+/// A job's scheduling state: how far its schedule has been handled, and how many runs are open.
 package struct JobCursor: Equatable, Sendable {
     package var uid: UID
     package var name: ObjectKey
     package var revision: Revision
+    /// The job settings that the store needs to decide claims, such as overlap and retries.
     package var gate: JobGate
-    /// The digest of the body a grant may run.
+    /// The digest of the job definition that a node must run after winning a claim.
     package var digest: Digest
     /// The time up to which every scheduled time has been run or skipped.
     package var at: Instant
@@ -60,6 +61,7 @@ package struct JobCursor: Equatable, Sendable {
     /// retries and backfills: a backfill is many runs, and a pause means that none are wanted.
     func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
 
+    /// Counts a new open run, and returns its fencing token.
     mutating func issueFence() -> FencingToken {
         fence = FencingToken(fence.rawValue + 1)
         open += 1
@@ -69,7 +71,7 @@ package struct JobCursor: Equatable, Sendable {
 
 /// A run's history across attempts, so that each retry policy counts its own attempts.
 package struct Lineage: Equatable, Sendable {
-    /// Whether the first attempt was started by hand.
+    /// Whether the first attempt was started manually.
     package var isManual: Bool
     /// How many attempts followed a failure.
     package var retries: Int

@@ -1,4 +1,4 @@
-// Applies a job's overlap policy to the runs planned by one claim item.
+// Applies a job's overlap policy to a claim item: the due runs of one job that a node requests.
 
 package import Vocabulary
 
@@ -18,7 +18,7 @@ struct OverlapPlan: Equatable {
     enum Verdict: Equatable {
         case start
         case skip(SkipReason)
-        /// Becomes a trigger of this cause.
+        /// The run is queued as a trigger (a pending start) with this cause.
         case wait(Cause)
     }
 

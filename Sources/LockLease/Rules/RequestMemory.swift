@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The stored outcome of one claim item.
+/// The stored outcome of one claim item, which is a node's request to start runs of one job.
 ///
 /// Run ids and keys are omitted, because a repeated claim sends them again.
 package enum RememberedOutcome: Equatable {
@@ -181,8 +181,7 @@ extension StoreModel {
 extension [ClaimItem] {
     /// Reconstructs a repeated claim's outcomes from its runs, or returns `nil` if it has none.
     ///
-    /// `digests` holds each run's job body digest; a run whose digest is no longer known is
-    /// omitted.
+    /// `digests` holds each run's job body digest; runs without one are omitted.
     package func outcomes(
         of runs: [RunID: RunRecord],
         by session: SessionID,

@@ -2,18 +2,17 @@
 
 package import Vocabulary
 
-/// The difference between a slice of the store before a call and after it.
+/// The difference that a call made to a slice, the part of the store that was loaded for it.
 ///
 /// Everything is in key order, so that two callers that write the same rows take their locks in the
 /// same order.
 package struct StoreDelta: Equatable {
-    /// A job's skip.
+    /// A range of scheduled times that a job skipped.
     package struct Skip: Equatable {
         package let job: UID
         package let skip: StoredSkip
     }
 
-    /// A request with its outcome.
     package struct Request: Equatable {
         package let id: RequestID
         package let outcome: StoreModel.RequestOutcome
@@ -31,7 +30,7 @@ package struct StoreDelta: Equatable {
     package let timers: Changes<TimerID, TimerRecord>
     /// The run events that were added, in order.
     package let events: [RunEvent]
-    /// Requests that are to be remembered.
+    /// Request outcomes to store, so that a retry gets the same response.
     package let requests: [Request]
     package let ledger: Changes<String, [UInt8]>
     package let head: Change<Position>

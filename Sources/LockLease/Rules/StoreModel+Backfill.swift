@@ -3,6 +3,7 @@
 package import Vocabulary
 
 extension StoreModel {
+    /// Queues runs for the past scheduled times in `order`, and returns the decision for each.
     package mutating func backfill(
         _ order: BackfillOrder,
         id: RequestID,

@@ -1,4 +1,4 @@
-// The model's claims, triggers and kills.
+// Decides claims (a node's requests to start runs), triggers (pending starts) and kills.
 
 package import Vocabulary
 
@@ -25,6 +25,7 @@ extension ClaimOutcome {
 }
 
 extension StoreModel {
+    /// Decides which of `items` the node of `session` may run; a repeated `id` wins the same runs.
     package mutating func claim(
         _ session: SessionID,
         id: RequestID,
@@ -210,6 +211,7 @@ extension StoreModel {
         emit(.skipped(job, name, skip), at: now)
     }
 
+    /// Skips a run waiting under `overlap: replace`, because a newer one takes its place.
     private mutating func supersedeWaiting(_ job: UID, at now: Instant) {
         for waiting in pending.values.map(\.trigger)
         where waiting.key.job == job && waiting.cause == .replacement {
@@ -243,6 +245,7 @@ extension StoreModel {
 
     // MARK: Triggers and kills
 
+    /// Queues a manual run of the job `name`.
     package mutating func trigger(
         _ name: ObjectKey,
         id: RequestID,
@@ -283,6 +286,7 @@ extension StoreModel {
         return trigger
     }
 
+    /// A unique scheduled time for a manual run, avoiding the whole seconds that schedules use.
     private func unusedTime(of job: UID, at now: Instant) -> Instant {
         let taken = Set(
             runs.values.map(\.record.key).filter { $0.job == job }.map(\.scheduledTime)

@@ -15,7 +15,7 @@ extension StoreModel {
         }
     }
 
-    /// Changes the consequence in the end event that the current call recorded for a run.
+    /// Updates what follows a run, such as a retry, in the end event that this call emitted.
     mutating func amend(endOf id: RunID, to consequence: RunConsequence) {
         guard let batch = events.indices.last else { return }
         for index in events[batch].events.indices.reversed() {
@@ -29,7 +29,7 @@ extension StoreModel {
 }
 
 extension RunEvent {
-    /// The event without the run's values: every member reads every event, and none needs them.
+    /// The event without the run's inputs and results, which no reader of events needs.
     fileprivate var withoutValues: Self {
         func bare(_ run: RunRecord) -> RunRecord {
             var run = run

@@ -7,6 +7,8 @@ extension StoreModel {
         StoreIdentity(id: storeID, schema: 1, head: head, writes: counters.writes, clock: now)
     }
 
+    /// Makes a restored store authoritative by starting a new epoch (history generation) after
+    /// `past`, ending all sessions and runs, and skipping times that may already have run.
     package mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
         epoch = max(epoch, head.revision.epoch, past) + 1
         compactedThrough = head.revision.sequence
@@ -63,7 +65,7 @@ package enum StoreHistory {
 }
 
 extension Cause {
-    /// Whether the pending run of such a trigger is the only verdict of its scheduled time.
+    /// Whether this is the first attempt at a time from the job's own schedule.
     package var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true

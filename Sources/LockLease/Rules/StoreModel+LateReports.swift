@@ -1,7 +1,7 @@
 // Handling of a node's report on a run that other nodes have already closed as lost.
 //
-// The run stays lost, because alerts and followers may have acted on that. But the report is shown
-// with the run, proves that the work is over, and prevents a rerun that has not started.
+// The run stays lost, because alerts and downstream jobs may have acted on that. But the report is
+// shown with the run, proves that the work is over, and prevents a rerun that has not started.
 
 internal import Sealing
 internal import Vocabulary
@@ -9,7 +9,7 @@ internal import Vocabulary
 extension RunEnding {
     /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
-        // Only a takeover is amended, not a restore. Earlier releases did not mark it unconfirmed.
+        // Amend only runs lost with their node, not in a restore. Old records lack `details`.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason, takeovers.contains(reason.code) else { return nil }
         guard details == nil || unconfirmedEnd == .nodeSilent,
@@ -70,7 +70,8 @@ extension StoreModel {
         }
     }
 
-    /// Undoes the loss of `run` in its step; returns `false` if the chain has acted on the loss.
+    /// Marks the scheduled time of `run` as in progress again, if still possible; returns whether
+    /// it may restart.
     private mutating func reopenStep(of run: RunRecord, at now: Instant) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
@@ -78,8 +79,7 @@ extension StoreModel {
         var step = step(job.uid, key.scheduledTime)
         guard !step.shards.isStopped else { return false }
         if run.cause.isShard {
-            // Shards do not wait for `overlap`, so a later scheduled time may have taken their
-            // slot.
+            // Shards bypass `overlap`, so check that no later scheduled time has taken the slot.
             guard
                 !step.isFinished
                     || activeTimes(of: job.uid, counting: \.isShard).count < job.capacity
@@ -150,7 +150,7 @@ extension StoreModel {
             claimedAt: now
         )
         record.values = lost.record.values
-        // A mark stands for all shards of its scheduled time.
+        // Not for a shard, since this flag would declare all shards of the scheduled time done.
         record.values.isMarkedOutcome = !repetition.cause.isShard
         recordAttempt(key, at: now)
         emit(.claimed(record), at: now)

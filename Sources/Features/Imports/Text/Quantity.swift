@@ -17,6 +17,8 @@ enum Quantity {
         ([letter, letter + "b", letter + "ib"], Double(1 << (10 * power)))
     }
 
+    /// Converts a duration such as `1h 30min`.
+    ///
     /// - SeeAlso: systemd.time(7), and Go's `time.ParseDuration`.
     static func duration(_ value: Value) throws(Untranslatable) -> Value {
         guard let total = value.scalar.flatMap({ sum(of: $0, milliseconds) }) else {

@@ -9,7 +9,7 @@ struct SQLDump {
 
     private static let advice =
         "load it into a database, and dump that with the tables' definitions"
-    private static let narrowingAdvice = "dump only the tables in use, from one database"
+    private static let narrowingAdvice = "dump one database, without backup copies of its tables"
     private static let constraints: Set = [
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
     ]
@@ -107,7 +107,7 @@ struct SQLDump {
         valueCount += cells.count
         guard valueCount <= DocumentLimits.values else {
             throw Untranslatable(
-                "its rows have more than \(DocumentLimits.values) values; split the dump"
+                "this SQL has more than \(DocumentLimits.values) values; split the dump"
             )
         }
         let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })

@@ -30,6 +30,7 @@ extension AlertMachine {
         }
     }
 
+    /// The due escalation levels, except those suppressed or delayed by another incident.
     private func due(
         _ incident: Incident,
         at now: Instant,
@@ -159,7 +160,7 @@ extension AlertMachine {
         }
     }
 
-    /// Returns the messages that report an acknowledgement to incident tools, once per incident.
+    /// Returns the messages that report an acknowledgement to PagerDuty, once per incident.
     package mutating func takeAcknowledgements(_ silences: [Silence], at now: Instant) -> [Message]
     {
         silences.flatMap { silence -> [Message] in

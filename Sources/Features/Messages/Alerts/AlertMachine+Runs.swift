@@ -6,6 +6,7 @@ package import Vocabulary
 /// A finished run, with the context needed to interpret its outcome.
 package struct RunEnd: Sendable {
     package let run: RunRecord
+    /// What follows the run: another attempt, other shards, or nothing.
     package let consequence: RunConsequence
     /// The job's spec; `nil` if the job was deleted, or the run was not worth the lookup.
     package let job: JobSpec?
@@ -55,7 +56,7 @@ package struct RunEnd: Sendable {
         consequence == .finished(.killed) || consequence == .unrecorded && run.state == .killed
     }
 
-    /// Guesses whether a retry follows, since a 0.2.0 member does not report it.
+    /// Guesses whether a retry follows, since members of release 0.2.0 do not report that.
     ///
     /// After both a failure and a node loss, it may return `false` one attempt early.
     private var seemsRetried: Bool {
@@ -69,8 +70,7 @@ package struct RunEnd: Sendable {
     /// The key of this run's schedule in an incident's `failures`.
     fileprivate var scheduleKey: String { schedule.map { "\($0)" } ?? "" }
 
-    /// Whether this run resolves the failure in `scheduleKey`; other schedules may have other
-    /// inputs.
+    /// Whether this run resolves the failure that had token `fence` in the schedule `scheduleKey`.
     fileprivate func fixes(_ scheduleKey: String, fence: Int) -> Bool {
         guard run.fence.rawValue > fence else { return false }
         guard let other = Int(scheduleKey), let inputs = job?.flow.scheduleParameters,
@@ -118,6 +118,7 @@ extension AlertMachine {
     /// The number of consecutive replaced runs after which a job counts as failing.
     private static let replacementLimit = 3
 
+    /// Resolves the incidents that were open because the job of `run` had not started.
     package mutating func handleStart(_ run: RunRecord) {
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
             // The incident of a job that always overlaps itself would flap with every start.
@@ -248,6 +249,7 @@ extension AlertMachine {
         }
     }
 
+    /// Queues a report of the finished run, if a policy subscribes to every run.
     private mutating func queueNotice(_ kind: Incident.Kind, _ end: RunEnd) {
         let run = end.run
         guard rules.wantsRunNotices(of: run.name.tenant), let job = end.job else { return }

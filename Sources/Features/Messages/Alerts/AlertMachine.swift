@@ -33,6 +33,7 @@ package struct AlertMachine: Sendable {
     package var storeOutageUntil = Instant.epoch
     /// All incidents by id; a closed one remains until its closing messages are generated.
     package internal(set) var incidents: [String: Incident] = [:]
+    /// The id of the open incident for each topic, meaning its tenant, kind and subject.
     package private(set) var open: [Incident.Topic: String] = [:]
     /// The incident ids that ``takeChanges()`` returns regardless of budget, with their tenants.
     package internal(set) var changed: [String: String] = [:]
@@ -82,7 +83,7 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// The jobs whose successful runs must be processed too.
+    /// The jobs with an open incident or replaced runs, for which a success may be a recovery.
     package var watched: Set<ObjectKey> { Set(open.keys.compactMap(\.job)).union(replaced.keys) }
 
     /// The open incident of `topic`.
@@ -140,6 +141,7 @@ package struct AlertMachine: Sendable {
         }
     }
 
+    /// Records that an open incident's problem was seen again, which ends any healthy period.
     private mutating func recordRelapse(
         _ incident: Incident,
         facts: [String: String],

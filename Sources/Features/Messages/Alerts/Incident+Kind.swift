@@ -3,6 +3,7 @@
 extension Incident {
     /// The kind of problem; between two incidents of one job, the earlier case takes priority.
     package enum Kind: String, CaseIterable, Sendable {
+        /// The job's stored definition cannot be decoded.
         case unreadable
         case noNode = "no-node"
         case failed, lost
@@ -22,8 +23,10 @@ extension Incident {
         case runnerSilent = "runner-silent"
         case sessionLost = "session-lost"
         case clockOff = "clock-off"
+        /// A member's copy of the job list is out of date.
         case listDiverged = "list-diverged"
         case diskFull = "disk-full"
+        /// The store has not recorded a node's finished runs for a while.
         case endsLate = "ends-late"
         /// A check of `rota doctor` keeps failing for a member.
         case checkFailed = "check-failed"
@@ -32,8 +35,11 @@ extension Incident {
         /// These are not problems, but a policy can subscribe to them.
         case succeeded, killed
         case memberTrouble = "member-trouble"
+        /// The node that sends alerts has a problem; "courier" is the notifier's former name.
         case notifierTrouble = "courier-trouble"
+        /// An object lacks a secret value.
         case valueMissing = "value-missing"
+        /// Restoring a backup dropped pending work.
         case restore
     }
 }
@@ -44,9 +50,9 @@ extension Incident.Kind {
 
     /// The kinds that a policy may name.
     package static let subscribable = allCases.filter(\.isSubscribable)
-    /// The kinds in the first channel's policy: all problems that need no user-chosen threshold.
+    /// The kinds in a tenant's default policy: all problems that need no user-chosen threshold.
     package static let standard = subscribable.filter { $0 != .tooLong && $0.needsAction }
-    /// The kinds that the first channel's policy named in release 0.2.0.
+    /// The kinds that the default policy named in release 0.2.0.
     package static let legacyStandard: [Self] = [.failed, .lost, .notStarted]
 
     package var subject: Subject {
@@ -63,7 +69,7 @@ extension Incident.Kind {
         }
     }
 
-    /// The kind's index in `allCases`.
+    /// The kind's priority; lower ranks come first.
     package var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 
     package var isOfJob: Bool { subject == .job }

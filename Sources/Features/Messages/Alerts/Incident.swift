@@ -45,7 +45,7 @@ package struct Incident: Equatable, Sendable {
         package private(set) var policy: String
         package private(set) var since: Instant
 
-        /// The recipient's approximate size in the ledger, in bytes.
+        /// The recipient's approximate stored size, in bytes.
         var size: Int {
             address.channel.utf8.count + address.recipient.utf8.count + policy.utf8.count + 70
         }
@@ -92,7 +92,7 @@ package struct Incident: Equatable, Sendable {
     package var cause: Topic?
     /// The fencing token of the latest failure of each schedule that has not succeeded since.
     var failures: [String: Int] = [:]
-    /// Whether incident tools have been notified of an acknowledgement.
+    /// Whether PagerDuty has been notified of an acknowledgement.
     var isAcknowledged = false
     /// How many times an alert was repeated because its receipt reported it as undelivered.
     var resends = 0
@@ -159,9 +159,10 @@ package struct Incident: Equatable, Sendable {
 
     package var isUnstable: Bool { settleTime != nil }
 
-    /// Whether users see the incident; a chain broken by a pause is hidden until the pause ends.
+    /// Whether users see the incident.
     package var isListed: Bool { closed == nil && !isHeld }
 
+    /// Whether the incident is hidden and sends no alerts, since the job is still paused.
     var isHeld: Bool { isPaused && self[.cut] != nil }
 }
 
@@ -171,7 +172,7 @@ extension Incident {
         case run, node, instant, attempt, shard, owner
         /// When a scheduled time was last skipped because of overlap.
         case overlap
-        /// Present if a pause broke a chain.
+        /// Present if the job missed its turn after an upstream job because it was paused.
         case cut
         /// The run's final state, if the incident closed because the run ended.
         case end

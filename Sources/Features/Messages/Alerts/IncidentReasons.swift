@@ -6,7 +6,8 @@ extension Reasons {
     package static let incidents = IncidentReasons()
 }
 
-/// Incident reasons, stored as text and read back by ``StoredSentences``.
+/// Incident reasons, where "it" is the affected job, member or store; they are stored as text and
+/// read back by ``StoredSentences``.
 package final class IncidentReasons: Catalogue {
     package let timeSkipped = Sentence<Instant, String, String>(
         "instant-skipped",

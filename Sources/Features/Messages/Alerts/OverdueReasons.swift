@@ -40,7 +40,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let catchUp = Sentence<String, Reason?>(
         "overdue-catch-up",
-        "its catch-up is stuck (rota window show {window})[[: {cause}]]"
+        "the job's catch-up is stuck (rota window show {window})[[: {cause}]]"
     )
     package let slotsBusy = PlainSentence(
         "overdue-slots-busy",
@@ -48,7 +48,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let returned = Sentence<Reason?>(
         "overdue-given-back",
-        "nodes keep returning it without running it[[ ({why})]]"
+        "nodes keep giving the run back without starting it[[ ({why})]]"
     )
     package let timersFailed = Sentence<Int, Reason?>(
         "timers-failed",

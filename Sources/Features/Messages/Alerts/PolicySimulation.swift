@@ -77,7 +77,7 @@ package struct PolicySimulation {
 }
 
 extension RunConsequence {
-    /// Infers the consequence of each finished run, using only the records in `runs`.
+    /// Infers from `runs` what followed each of them: another attempt, other shards, or nothing.
     package static func of(_ runs: [RunRecord]) -> [RunID: Self] {
         var consequences: [RunID: Self] = [:]
         let byTime = Dictionary(grouping: runs) {

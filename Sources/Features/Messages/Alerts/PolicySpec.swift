@@ -257,7 +257,8 @@ extension PolicySpec {
             && jobs?.contains(where: name.matchesPattern) != false
     }
 
-    /// The index of a default policy from 0.2.0, unless some policy alerts on store outages.
+    /// The index of the default policy created by release 0.2.0, which misses newer incident kinds;
+    /// `nil` if there is none, or another policy alerts on store outages.
     package static func outdated(among policies: [Self]) -> Int? {
         guard !policies.contains(where: { $0.kinds.contains(.storeTrouble) }) else { return nil }
         return policies.firstIndex { $0.kinds == Incident.Kind.legacyStandard && $0.jobs == nil }

@@ -24,13 +24,14 @@ package struct Silence: Equatable, Sendable {
         self.incident = incident
     }
 
+    /// Whether this silence suppresses alerts for `incident` at `now`.
     package func covers(_ incident: Incident, at now: Instant) -> Bool {
         guard start ?? now <= now, now < until, tenant == incident.topic.tenant else {
             return false
         }
         if subject.map(incident.topic.subject.matchesPattern) == true { return true }
         if let since, since < incident.lastCauseAt ?? since { return false }
-        // Every outage of all nodes has the same id, on which masters agree without a store.
+        // All "no node is alive" incidents share one id, so they must also match by time.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }

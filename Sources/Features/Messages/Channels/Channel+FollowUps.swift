@@ -4,9 +4,9 @@ internal import Vocabulary
 
 /// A second request that a response makes necessary within the same attempt.
 package enum FollowUp: Sendable {
-    /// A Telegram group has become a supergroup, which changed its id.
+    /// Sends again to a Telegram group's new id, after it became a supergroup.
     case resend(ChannelRequest, toChat: String)
-    /// A test opened a PagerDuty alert, which should not have to be closed by hand.
+    /// Resolves the PagerDuty alert that a test message opened.
     case resolveTest(ChannelRequest)
 
     /// Combines the outcomes of both requests into the outcome of the attempt.

@@ -45,6 +45,7 @@ extension Channel {
         return ifValid { try template.filled(with: values, limit: limit, escape: escape) } ?? form
     }
 
+    /// Builds the request of an `http` channel from its URL, header and body templates.
     func generic(_ message: Message) -> ChannelRequest {
         if let error = errorInHost {
             return ChannelRequest(url: "", refusal: "\(error.field): \(error.detail)")

@@ -18,6 +18,8 @@ extension Channel {
         }
     }
 
+    /// Builds the PagerDuty event for `message`.
+    ///
     /// - SeeAlso: PagerDuty, "Events API v2".
     func pagerDuty(_ message: Message, action: PagerDutyAction) -> ChannelRequest {
         let source = ["rota", message.alert?.cluster ?? "", message.tenant].filter { !$0.isEmpty }
@@ -52,6 +54,8 @@ extension Channel {
     /// Additional URLs for the same request, which counts as sent if any server accepts it.
     package var replicaURLs: [String] { spec.replicas.map { $0.ending(in: Self.alertsPath) } }
 
+    /// Builds the request that fires or resolves the alert for `message`.
+    ///
     /// - SeeAlso: Alertmanager, "Alerts API".
     func alertmanager(_ message: Message, _ now: Instant) -> ChannelRequest {
         let written = min(now, message.created)

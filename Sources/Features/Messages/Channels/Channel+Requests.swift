@@ -52,6 +52,7 @@ extension Channel {
         }
     }
 
+    /// Renders `document` within the channel's size limit, followed by its mentions.
     func text(
         _ document: MessageDocument,
         _ markup: Markup = .plain,

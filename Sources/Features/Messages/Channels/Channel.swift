@@ -11,7 +11,7 @@ package struct Channel: Equatable, Sendable {
     package static let secretFields = ChannelSpec.table.names(with: .secret)
     /// The prefix of the placeholder that replaces an encrypted value in a secret field.
     package static let encryptedPrefix = "sealed:"
-    /// The stand-in ciphertext stored for a channel that arrived without its secrets.
+    /// The stand-in ciphertext for a channel applied from an export, which omits secrets.
     ///
     /// No key decrypts it, so notifiers of every release send nothing instead of the placeholders.
     package static let lostCiphertext = "lost"
@@ -68,7 +68,7 @@ package struct Channel: Equatable, Sendable {
         return transport(of: spec) == transport(of: former) && !losesTLS
     }
 
-    /// Returns `wanted` or the default recipients; `[""]` stands for a channel's only audience.
+    /// Returns `wanted`, or else the default recipients, or `[""]` if there are none.
     package func recipients(_ wanted: [String]) -> [String] {
         let names = (wanted.isEmpty ? spec.recipients : wanted).map { String($0.trimmed) }
         return names.isEmpty ? [""] : names.withoutDuplicates
@@ -112,7 +112,7 @@ package struct Channel: Equatable, Sendable {
     /// Whether `url` has a user or a query.
     static func mayHoldSecret(_ url: String) -> Bool { url.contains("@") || url.contains("?") }
 
-    /// Whether release 0.2.0 would ignore one of the channel's fields, or send a wrong address.
+    /// Whether the channel uses a field or address syntax that requires Rota 0.3.0.
     package var needsRelease3: Bool {
         let addresses = type.medium == .mail ? spec.recipients + [spec.sender] : []
         return spec.authorities != nil || !spec.replicas.isEmpty
@@ -140,7 +140,7 @@ extension Channel {
         secretFields.filter { spec[$0]?.string?.hasPrefix(encryptedPrefix) == true }
     }
 
-    /// The secret fields of a stored channel that arrived without their values.
+    /// The secret fields of a stored channel whose values were not supplied.
     package static func missingSecrets(inStored body: Value) -> [String] {
         body["sealed"]?.string == lostCiphertext ? encryptedFields(in: body["spec"] ?? .null) : []
     }

@@ -4,7 +4,8 @@ package import Vocabulary
 
 /// The unsent messages of one channel, oldest first.
 ///
-/// At most one request is in flight at a time.
+/// At most one request is in flight at a time. A digest merges several alerts into one request, and
+/// a closing message reports that an incident is over.
 package struct ChannelQueue: Sendable {
     /// The maximum number of queued messages.
     package static let limit = 10_000
@@ -259,7 +260,8 @@ package struct ChannelQueue: Sendable {
 
     /// Drops and returns the alerts that no longer need to be delivered.
     ///
-    /// Rejected alerts of `closed` incidents are not retried, and `settled` ones need no call.
+    /// Both sets hold incident ids. Rejected alerts of `closed` incidents are not retried, and
+    /// phone calls are cancelled for `settled` ones, which are closed or acknowledged.
     package mutating func drop(
         closed: Set<String>,
         settled: Set<String>,

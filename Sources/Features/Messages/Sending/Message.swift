@@ -36,7 +36,7 @@ package struct Message: Equatable, Sendable {
         case expired
         /// The message may have been sent, and is too costly to send again.
         case unknown
-        /// The message's run was ended before it was sent.
+        /// The run that requested the message was stopped before the message was sent.
         case withdrawn
 
         package var isFinal: Bool { self != .waiting && self != .sending }
@@ -170,7 +170,7 @@ extension Message: Document {
         return message
     }()
 
-    /// The fields in the ledger; the document is stored separately, as attempts do not change it.
+    /// The stored fields; the document is stored separately, as attempts do not change it.
     package static let table = FieldTable<Self>(
         MessageAddress.table.fields.map { $0.within(\.address) },
         origin,
@@ -308,7 +308,7 @@ package struct Delivery: Equatable, Sendable {
         guard let deadline, now >= deadline else { return nil }
         return Attempt(
             .later,
-            "it was delayed for so long that another node may have become the notifier"
+            "the message was delayed so long that another node may now be sending messages"
         )
         .heldUp
     }

@@ -21,6 +21,7 @@ extension String {
         "&": "&amp;", "<": "&lt;", ">": "&gt;",
     ]
 
+    /// The string escaped for XML or HTML.
     var inXML: String {
         escaping { $0 == "\"" || $0 == "'" ? "&#\($0.value);" : Self.entities[$0] }
     }

@@ -19,7 +19,7 @@ package struct DueStart {
     package var rateLimitedUntil = Instant.epoch
     package var isJobRunning = false
     package var hasWaitingShards = false
-    /// The oldest scheduled time in progress in the chain that the job leads.
+    /// The oldest scheduled time still in progress in this job or its downstream jobs.
     package var timeInChain: Instant?
 
     package init(_ key: RunKey, _ cause: Cause?, of name: ObjectKey, _ spec: JobSpec) {
@@ -29,7 +29,7 @@ package struct DueStart {
         self.cause = cause
     }
 
-    /// Returns the obligation to start by `cutoff`, marked as excused if the wait is intentional.
+    /// Describes this start as work overdue at `cutoff`, marked excused if the wait is intentional.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
         let eligible = Set(
             Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible
@@ -50,6 +50,7 @@ package struct DueStart {
         return found
     }
 
+    /// Whether a pool, quota, cooldown or busy chain of jobs justifies the wait.
     private func isLimited(at cutoff: Instant) -> Bool {
         switch blocker {
         case nil, .noNode, .noWorker: false

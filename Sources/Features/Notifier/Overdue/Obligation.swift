@@ -3,7 +3,7 @@
 package import Vocabulary
 internal import Messages
 
-/// Work that is past due and is not waiting intentionally.
+/// An action that Rota should already have performed, such as starting or killing a run.
 package struct Obligation: Sendable {
     /// The expected action, whose value stays the same until there is progress.
     package enum Work: Hashable, Sendable {
@@ -19,6 +19,7 @@ package struct Obligation: Sendable {
         case podDeletion(RunID, machine: String)
         /// Record a failed run for a job whose pings have stopped.
         case missingPing(UID)
+        /// Start the runs that were missed during a maintenance window.
         case catchUp(window: String)
     }
 
@@ -28,7 +29,7 @@ package struct Obligation: Sendable {
     let spec: JobSpec
     /// The reason for the delay, if known.
     var cause: Reason?
-    /// Whether the wait is intentional; overdue work does not recover by becoming excused.
+    /// Whether the wait is intentional, which neither opens an incident nor closes an open one.
     package internal(set) var isExcused = false
 
     package init(_ work: Work, of job: ObjectKey, uid: UID, _ spec: JobSpec, cause: Reason? = nil) {

@@ -9,11 +9,11 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// Finds the obligations of one scan.
+/// Finds obligations for one health scan: starts, kills and other actions that are overdue.
 struct ObligationFinder {
     /// The maximum number of obligations tracked at once, per tenant and kind.
     private static let tenantShare = 100
-    /// The number of consecutive give-backs after which a run counts as one stuck start.
+    /// How often in a row nodes may claim a run and give it back before it counts as stuck.
     private static let giveBackLimit = 5
 
     private let host: any NotifierHost
@@ -43,8 +43,7 @@ struct ObligationFinder {
         blockers = host.blockerFinder(host.operations.editor, among: members)
     }
 
-    /// Returns the obligations of all waiting starts and windows, and of the snapshot's jobs and
-    /// runs.
+    /// Returns all overdue starts and catch-ups, and overdue work of the snapshot's jobs and runs.
     mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
             try await overdueStarts() + overdueSchedules(snapshot.jobs)

@@ -1,4 +1,4 @@
-// Raises incidents for obligations that stay unmet.
+// Raises incidents for obligations (past-due starts, kills and the like) that stay unmet.
 
 internal import Messages
 package import Vocabulary

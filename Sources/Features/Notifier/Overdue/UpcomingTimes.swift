@@ -1,4 +1,4 @@
-// Tracks times that come due before the scan reaches their jobs again.
+// Tracks times that come due before the periodic health scan reaches their jobs again.
 
 internal import Vocabulary
 
@@ -10,7 +10,7 @@ struct UpcomingTimes: Sendable {
         let job: ObjectKey
         let uid: UID
         let time: Instant
-        /// Whether the job's cursor shows if the time was met; otherwise the job is read again.
+        /// Whether `time` comes from the job's schedule, rather than being a deadline to recheck.
         var isScheduled = true
     }
 
