@@ -23,7 +23,6 @@ package enum RunEvent: Equatable, Sendable {
     /// Scheduled times of a job were skipped.
     case skipped(UID, ObjectKey, SkipRange)
 
-    /// The uid of the event's job.
     package var job: UID {
         switch self {
         case .claimed(let run), .ended(let run, _): run.key.job
@@ -42,7 +41,7 @@ package enum RunEvent: Equatable, Sendable {
 
 /// A position in the event feed, just after one commit of one epoch.
 ///
-/// Within a store, commit numbers increase but have gaps.
+/// A new epoch begins when the store is restored. Commit numbers increase but have gaps.
 package struct EventPosition: Comparable, Hashable, Sendable {
     package let epoch: UInt32
     package let commit: Int64

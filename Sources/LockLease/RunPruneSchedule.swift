@@ -8,14 +8,14 @@ package import Vocabulary
 /// those. Runs also age, and a job's retention can be lowered, so each pass checks the next slice
 /// of all jobs as well.
 package struct RunPruneSchedule {
-    /// How many jobs a slice has.
+    /// The number of jobs that each pass checks in rotation, whether or not they have run.
     package static let slice = 2_000
     /// The number of jobs checked in one batch; other work proceeds between batches.
     static let batchSize = 100
     /// The number of runs of one job that are read or removed at a time.
     package static let pageSize = 500
     /// How far back the first pass searches for new runs.
-    private static let first = Duration.seconds(3_600)
+    private static let initialLookback = Duration.seconds(3_600)
 
     private var lastPassAt: Instant?
     /// The last job of the previous slice; empty if the next slice begins with the first job.
@@ -26,7 +26,7 @@ package struct RunPruneSchedule {
     /// Starts a pass at `now`; returns the time from which runs count as new.
     package mutating func begin(at now: Instant) -> Instant {
         defer { lastPassAt = now }
-        return lastPassAt ?? now - Self.first
+        return lastPassAt ?? now - Self.initialLookback
     }
 
     /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in

@@ -56,7 +56,7 @@ extension Grant {
 }
 
 extension RunRecord {
-    /// A copy with no values but the origin: thousands of spans may queue, with up to 64 KiB each.
+    /// A copy without inputs and results (up to 64 KiB), since thousands of spans may be queued.
     fileprivate var withOriginOnly: Self {
         var run = self
         run.values = RunValues()

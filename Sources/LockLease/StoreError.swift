@@ -13,7 +13,7 @@ package enum StoreError: Error, Equatable, Sendable {
     case nodeNameInUse(SessionView)
     /// An edit expected another version; nothing was applied.
     case conflict(EditConflict)
-    /// This ledger key does not have the expected value; nothing was changed.
+    /// This key of the store's key-value table has an unexpected value; nothing was changed.
     case ledgerChanged(String)
     /// The requested history is gone; start from a snapshot.
     case compacted(oldest: Revision)

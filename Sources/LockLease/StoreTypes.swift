@@ -8,7 +8,7 @@ package struct StoreIdentity: Equatable, Sendable {
     package let id: String
     package let schema: Int
     package let head: Position
-    /// Grows with every write of any kind: the high-water mark for the history check.
+    /// The number of writes so far; if it decreases, the store has lost history.
     package let writes: Int64
     /// The store's clock, where it has one.
     package let clock: Instant?
@@ -25,7 +25,7 @@ package struct StoreIdentity: Equatable, Sendable {
 /// Counters that advance when the store has something new to read.
 package struct StorePulse: Equatable, Sendable {
     package let head: Position
-    /// Advances with every trigger written or released.
+    /// Advances whenever a pending start (trigger) is added or unblocked.
     package let triggers: Int64
     /// Advances with every kill order.
     package let kills: Int64
@@ -54,7 +54,7 @@ package struct NodeIdentity: Equatable, Sendable {
     }
 }
 
-/// A session as others see it.
+/// A node's lease in the store; `beat` counts its renewals, which must come within `term`.
 package struct SessionView: Equatable, Sendable {
     package let id: SessionID
     package let node: NodeIdentity
@@ -170,7 +170,7 @@ package struct JobGate: Equatable, Sendable {
 
     package init(_ job: Job) {
         self.init(
-            // A timed pause expires by itself, so only an indefinite one closes the gate.
+            // A timed pause expires by itself, so only an indefinite one disables the job.
             isEnabled: job.pause == nil || job.pause?.until != nil,
             overlap: job.spec.overlap,
             retries: job.spec.retries,
@@ -189,7 +189,9 @@ package struct JobGate: Equatable, Sendable {
     }
 }
 
-/// A request to claim scheduled times of one job, or one trigger.
+/// A node's request for the sole right to run some scheduled times of a job, or one trigger.
+///
+/// The job's cursor is the time up to which all its scheduled times have been run or skipped.
 package struct ClaimItem: Equatable, Sendable {
     package enum Subject: Equatable, Sendable {
         /// Moves the cursor `from → to`; `runs` and `skips` cover every scheduled time in between.
@@ -204,7 +206,7 @@ package struct ClaimItem: Equatable, Sendable {
     /// The calendars used to compute the scheduled times; empty for a trigger.
     package let calendars: [CalendarVersion]
     package var snapshot: ClaimContext?
-    /// The claimant's clock reading, if it was used to skip scheduled times.
+    /// The claiming node's clock time, if the node used it to decide that times were missed.
     ///
     /// On a clock that is ahead, a time that has only just become due appears long missed.
     package var judgedAt: Instant?
@@ -282,7 +284,7 @@ package struct Grant: Equatable, Sendable {
     package var inputs: [String: String] = [:]
     /// The results that the run does not receive although they may have been set.
     package var withheld: [String: ResultLoss] = [:]
-    /// For a follower, the first job of its chain.
+    /// For a job that runs after others, the first job of its chain.
     package var firstJob: UID?
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: FencingToken, digest: Digest) {
@@ -308,7 +310,7 @@ package struct Completion: Equatable, Sendable {
     package let ending: RunEnding
     /// How long to wait before the next attempt, if the job's policy allows one.
     ///
-    /// The shell draws the jitter; the store decides whether there is a next attempt.
+    /// The node picks the random delay; the store decides whether there is a next attempt.
     package let retryDelay: Duration
     /// Whether further attempts are ruled out, regardless of the job's policy.
     package var isFinal = false
@@ -358,7 +360,7 @@ package struct RunFilter: Equatable, Sendable {
     /// The pagination cursor: selects only runs with a smaller id.
     package var before: RunID?
     package var limit = 50
-    /// Whether no start is decided by the result, so that a store may bound its search by run ids.
+    /// Whether the result is only displayed, so that a store may use a faster, approximate search.
     package var isForDisplay = false
 
     package init() {}

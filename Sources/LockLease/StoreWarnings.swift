@@ -44,7 +44,7 @@ package final class StoreWarnings: Catalogue {
     package let compactionRefused = PlainSentence(
         "store-compaction-refused",
         """
-        this user may not compact etcd; newer etcd releases allow only root to. Start etcd with \
+        this user may not compact etcd; newer etcd releases reserve that for root. Start etcd with \
         --auto-compaction-mode=periodic --auto-compaction-retention=10m, or it will run out of \
         space
         """

@@ -1,4 +1,5 @@
-// The triggers that can be claimed now, and when the next one is due.
+// The triggers (pending starts, such as retries) that can be claimed now, and when the next one is
+// due.
 
 package import Vocabulary
 
@@ -28,7 +29,7 @@ private struct StartQueue: Hashable {
         case manual
         /// Shards, which bypass the overlap policy and may be bound to a node.
         case shards(on: NodeName?)
-        /// Backfills of a job with a flow, which start one at a time.
+        /// Backfills of a job with a flow (a chain, shards or a pool), which start one at a time.
         case backfillOfFlow
         case other
     }
@@ -60,10 +61,10 @@ private struct StartQueue: Hashable {
 }
 
 extension StoreModel {
-    /// The first due triggers of each queue of each job, as far as the job has room; oldest first.
+    /// Returns the due triggers that each job has capacity for, `limit` per queue, oldest first.
     ///
     /// There is no limit on the total, so no backlog can hide the starts of another job. In a job
-    /// with a flow, further attempts go first, because the other starts may be waiting for them.
+    /// with a flow, retries go first, because the other starts may be waiting for them.
     package func dueTriggers(perJob limit: Int, at now: Instant) -> [Trigger] {
         guard !pending.isEmpty else { return [] }
         var queues: [StartQueue: [Trigger]] = [:]

@@ -48,7 +48,6 @@ package struct LogBatch: Equatable, Sendable {
         }
     }
 
-    /// Makes room for `size` bytes of text at once.
     package mutating func reserve(_ size: Int) {
         text.reserveCapacity(size)
     }
@@ -59,7 +58,6 @@ package struct LogBatch: Equatable, Sendable {
         if !line.isOpen { text.append(LogLine.newline) }
     }
 
-    /// Appends the lines of `other`.
     package mutating func append(_ other: LogBatch) {
         guard let first = other.segments.first else { return }
         extend(by: first.size, from: first.stream, at: first.at)
@@ -69,7 +67,7 @@ package struct LogBatch: Equatable, Sendable {
 
     /// Appends the lines in `bytes[range]`, with `start` as a prefix of the first line.
     ///
-    /// If the last byte is not a newline, the last line stays open.
+    /// If the last byte is not a newline, the last line is unterminated (open).
     package mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,

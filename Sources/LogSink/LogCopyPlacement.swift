@@ -1,4 +1,4 @@
-// Which neighbour keeps copies of a node's logs.
+// Which other node (the neighbour) keeps copies of a node's logs.
 
 package import Vocabulary
 

@@ -73,7 +73,6 @@ package struct LogLayout: Equatable, Sendable {
         return batch.dropping(Int(min(end - offset, Int64(batch.size))))
     }
 
-    /// Adds the lines of `batch`.
     package mutating func add(_ batch: LogBatch) {
         var position = 0
         for segment in batch.segments {

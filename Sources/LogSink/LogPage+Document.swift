@@ -5,9 +5,10 @@ package import Vocabulary
 
 /// The JSON form of a page, compatible with members of release 0.1.0.
 ///
-/// They do not support open lines, and count each line as one byte longer than its text. So an open
-/// line is sent with its last byte in a separate field. If the log ends with an open line, its end
-/// is instead reported one byte later, and `unended` lets newer readers subtract that byte.
+/// That release does not support lines without a newline (open lines), and counts each line as one
+/// byte longer than its text. So an open line is sent with its last byte in a separate field. If
+/// the log ends with an open line, its end is instead reported one byte later, and `unended` lets
+/// newer readers subtract that byte.
 extension LogPage {
     /// The page as a document; text that is not valid UTF-8 is encoded in hexadecimal.
     package var value: Value {

@@ -35,7 +35,7 @@ package struct LogPage: Equatable, Sendable {
     /// The offset after everything printed so far.
     package let end: Int64
     package let isComplete: Bool
-    /// Bytes in the middle that the limit dropped: `[from, until)`; empty if none.
+    /// Bytes in the middle that the log's size limit dropped: `[from, until)`; empty if none.
     package let missing: Range<Int64>
 
     /// The page's lines, each with its start offset.

@@ -1,6 +1,6 @@
 // How the SQL log stores share their total limit among tenants.
 
-/// The table of tenants that both stores have, and SQLite's query on it.
+/// The SQL that maps logs to tenants, and selects the logs to remove when the store is too large.
 enum LogShares {
     /// Maps jobs to tenants; earlier releases ignore this table, so it needs no new schema version.
     static let table = "log_tenant(job text PRIMARY KEY, tenant text NOT NULL)"

@@ -193,7 +193,7 @@ package struct SecretFilter: Sendable {
             held.append(byte)
             node = mask.step(node, byte)
             let length = mask.found(at: node)
-            if length > 0 { cover(held.count - length..<held.count) }
+            if length > 0 { recordMatch(held.count - length..<held.count) }
         }
         release(into: &output, keeping: mask.depth(of: node))
         return output
@@ -207,7 +207,7 @@ package struct SecretFilter: Sendable {
         return output
     }
 
-    private mutating func cover(_ found: Range<Int>) {
+    private mutating func recordMatch(_ found: Range<Int>) {
         var found = found
         while let last = matches.last, last.upperBound > found.lowerBound {
             found = min(last.lowerBound, found.lowerBound)..<found.upperBound

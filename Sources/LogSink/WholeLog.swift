@@ -36,7 +36,7 @@ package struct WholeLog: Equatable, Sendable {
 }
 
 extension WholeLog {
-    /// The document sent to a neighbour: run, job, bytes and seconds to keep, and the segments.
+    /// The form sent to the node that keeps a copy: run, job, size limit, age limit and segments.
     package var value: Value {
         var rest = lines.text[...]
         let segments = lines.segments.map { segment -> Value in

@@ -1,4 +1,4 @@
-// The model's ledger, and the quotas stored in it.
+// The ledger (the store's general key-value table), and the run quotas stored in it.
 
 package import Vocabulary
 
@@ -63,7 +63,7 @@ extension StoreModel {
         return min((quota.running ?? .max) - running, (quota.starts ?? .max) - starts)
     }
 
-    /// The tenants of the jobs in this slice.
+    /// The tenants of the jobs that are loaded into this model.
     package var tenants: Set<String> { Set(jobs.values.lazy.map(\.cursor.name.tenant)) }
 }
 

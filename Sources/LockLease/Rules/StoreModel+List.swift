@@ -6,6 +6,7 @@ package import Vocabulary
 package let deadSessionRetention = Duration.seconds(3_600)
 
 extension StoreModel {
+    /// Applies `edits` atomically as the next revision; a repeated `id` gets the first result.
     package mutating func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
@@ -39,18 +40,19 @@ extension StoreModel {
             staged[edit.key] = record
             records.append(record)
         }
-        // A pool may have more room now.
-        var moved = edits.contains { $0.key.kind == .pool }
+        // A pool may have more capacity now.
+        var affectsTriggers = edits.contains { $0.key.kind == .pool }
         for (index, edit) in edits.enumerated() where edit.key.kind == .job {
             if let origin = edit.origin {
                 restoreJob(records[index], from: origin, at: now)
             } else if let tombstone = tombstones[index] {
                 let record = records[index]
                 handOverFences(of: record.uid, to: tombstone, from: previous[index])
-                moved = putJob(edit, record, replacing: record) || moved
+                affectsTriggers = putJob(edit, record, replacing: record) || affectsTriggers
                 records.append(tombstone)
             } else {
-                moved = putJob(edit, records[index], replacing: previous[index]) || moved
+                affectsTriggers =
+                    putJob(edit, records[index], replacing: previous[index]) || affectsTriggers
             }
         }
         objects.merge(staged) { $1 }
@@ -60,10 +62,11 @@ extension StoreModel {
         batches.append(batch)
         head = batch.position
         remember(id, .commit(revision.sequence), at: now)
-        countWrite(triggers: moved)
+        countWrite(triggers: affectsTriggers)
         return batch
     }
 
+    /// Updates the job's scheduling state; returns whether pending starts may be affected.
     private mutating func putJob(
         _ edit: ObjectEdit,
         _ record: ObjectRecord,
@@ -81,10 +84,10 @@ extension StoreModel {
         // Other jobs may have been waiting for the slots that this job held in its old pool.
         let pool = before?.gate.flow?.pool
         let leavesPool = pool != nil && pool != after.gate.flow?.pool
-        let moved = leavesPool || hasPending(after.uid)
+        let affectsTriggers = leavesPool || hasPending(after.uid)
         if after.isDeleted { pending = pending.filter { $1.trigger.key.job != after.uid } }
         jobs[after.uid, default: Job(cursor: after)].cursor = after
-        return moved
+        return affectsTriggers
     }
 
     private var compactedRevision: Revision { Revision(epoch: epoch, sequence: compactedThrough) }

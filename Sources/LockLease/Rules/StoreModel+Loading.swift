@@ -1,4 +1,4 @@
-// Methods with which a back end loads the records it has read into a slice of the store.
+// Methods with which a back end loads the records it has read into a partial ``StoreModel``.
 
 package import Vocabulary
 
@@ -28,7 +28,7 @@ extension StoreModel {
         set(timer, as: timer.id)
     }
 
-    /// Adds a skip that the call only reads, so its age does not matter.
+    /// Adds a range of skipped times for reading only, with a placeholder for its write time.
     package mutating func add(_ skip: SkipRange, of job: UID) {
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: .epoch)
     }

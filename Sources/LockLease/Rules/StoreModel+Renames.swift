@@ -76,8 +76,8 @@ extension EditStamp {
 extension StoreModel {
     /// Keeps the fencing tokens of both names increasing across a rename.
     ///
-    /// The old name keeps the token of `job`, and `job` continues from the token of the deleted
-    /// `namesake` whose name it takes.
+    /// The old name's `tombstone` keeps the token of `job`. If a deleted job (`namesake`) had the
+    /// new name, `job` continues from the higher of their two tokens.
     mutating func handOverFences(
         of job: UID,
         to tombstone: ObjectRecord,

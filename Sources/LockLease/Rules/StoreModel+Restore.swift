@@ -5,7 +5,7 @@ package import Vocabulary
 /// The saved state of a restored object, and the backup that it comes from.
 struct ObjectOrigin: Equatable, Sendable {
     let saved: SavedObject
-    /// The job's gate; `nil` unless the object is a job that is not deleted.
+    /// The job settings that the store enforces; `nil` for a deleted job or another object.
     let gate: JobGate?
     let backup: BackupIdentity
 
@@ -27,7 +27,7 @@ struct ObjectOrigin: Equatable, Sendable {
 }
 
 extension StoreModel {
-    /// Sets a restored job's cursor past every scheduled time that the old cluster may have run.
+    /// Makes a restored job resume after every scheduled time that the old cluster may have run.
     mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin, at now: Instant) {
         var job = JobCursor(absent: record.uid, record.key, since: record.updatedAt)
         // This store's clock may be behind the old one's.
@@ -42,7 +42,7 @@ extension StoreModel {
         jobs[job.uid]?.skips[job.at] = StoredSkip(range: unknown, at: now)
     }
 
-    /// See ``LeaseStore/restore(past:)``.
+    /// Adds a backup's runs and skipped times; runs that were still open become lost.
     package mutating func restore(past: [RunEvent], at now: Instant) {
         for event in past {
             if jobs[event.job] == nil { add(JobCursor(absent: event.job, event.name, since: now)) }

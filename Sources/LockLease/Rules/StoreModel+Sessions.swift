@@ -1,4 +1,4 @@
-// The model's sessions and how runs end.
+// Node sessions (leases that nodes keep renewing in the store), and how their runs end.
 
 package import Vocabulary
 
@@ -65,6 +65,7 @@ extension StoreModel {
         return Renewal(beat: beat, head: head, writes: counters.writes, kills: orders)
     }
 
+    /// Ends `session` if its renewal count (beat) is still `observed`; returns whether it did.
     package mutating func expire(_ session: SessionID, observed: Beat, at now: Instant) -> Bool {
         guard isLive(session) == true, sessions[session]?.view.beat == observed else {
             return false
@@ -78,14 +79,15 @@ extension StoreModel {
         guard let isLive = isLive(session) else { throw .sessionLost }
         guard isLive else { return }
         end(session, at: now)
-        var moved = false
+        var affectsTriggers = false
         for run in open(where: { $0.session == session }) {
             let reason = Reasons.endings.sessionClosed(run.record.node)
-            moved = lose(run, because: reason, at: now) || moved
+            affectsTriggers = lose(run, because: reason, at: now) || affectsTriggers
         }
-        countWrite(triggers: moved)
+        countWrite(triggers: affectsTriggers)
     }
 
+    /// Closes up to `limit` open runs of the session `dead` as lost, except the `spared` ones.
     package mutating func takeOver(
         _ dead: SessionID,
         by session: SessionID,
@@ -97,12 +99,13 @@ extension StoreModel {
         guard isLive(dead) == false else { return [] }
         let lost = open { $0.session == dead && !spared.contains($0.id) }.prefix(max(0, limit))
         guard !lost.isEmpty else { return [] }
-        var moved = false
+        var affectsTriggers = false
         for run in lost {
-            moved =
-                lose(run, because: Reasons.endings.nodeLost(run.record.node), at: now) || moved
+            affectsTriggers =
+                lose(run, because: Reasons.endings.nodeLost(run.record.node), at: now)
+                || affectsTriggers
         }
-        countWrite(triggers: moved)
+        countWrite(triggers: affectsTriggers)
         return lost.compactMap { runs[$0.record.id]?.record }
     }
 
@@ -111,7 +114,7 @@ extension StoreModel {
         completions: [Completion],
         at now: Instant
     ) -> [FinishOutcome] {
-        var moved = false
+        var affectsTriggers = false
         var hasChanged = false
         let outcomes = completions.map { completion -> FinishOutcome in
             precondition(!completion.state.isOpen, "run \(completion.run) was finished as open")
@@ -125,11 +128,11 @@ extension StoreModel {
                 return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
             }
             let (retry, hasMoved) = close(run, completion, at: now)
-            moved = moved || hasMoved
+            affectsTriggers = affectsTriggers || hasMoved
             hasChanged = true
             return .recorded(retry: retry)
         }
-        if hasChanged { countWrite(triggers: moved) }
+        if hasChanged { countWrite(triggers: affectsTriggers) }
         return outcomes
     }
 
@@ -167,6 +170,7 @@ extension StoreModel {
         return close(run, Completion(closing: run, as: .lost, ending), at: now).hasMovedTriggers
     }
 
+    /// Ends `run` and schedules any retry; also returns whether its job has pending starts.
     mutating func close(
         _ run: StoredRun,
         _ completion: Completion,
@@ -194,7 +198,7 @@ extension StoreModel {
         if completion.state != .returned { beginCooldown(after: run.record, at: now) }
         usePool(of: key.job, freeingAt: now)
         if run.retry == nil {
-            // Only a kill or a deletion keeps a returned run from its next attempt.
+            // Only a kill or a deletion prevents the retry of a run given back unstarted.
             let state = completion.state == .returned ? .killed : completion.state
             recordOutcome(
                 key,
@@ -230,7 +234,7 @@ extension StoreModel {
 
     /// Adds the overall state of the scheduled time to the end event just recorded for `shard`.
     private mutating func recordShardConsequence(after shard: RunRecord) {
-        // A deleted job has no steps.
+        // A deleted job no longer tracks the combined state of its shards (its step).
         guard jobs[shard.key.job]?.cursor.isDeleted == false else { return }
         let step = step(shard.key.job, shard.key.scheduledTime)
         amend(endOf: shard.id, to: step.isFinished ? .finished(step.state) : .shardsPending)

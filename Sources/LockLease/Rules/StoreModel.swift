@@ -1,9 +1,9 @@
-// The store's rules on plain values: the oracle for every back end, and a fast fake.
+// The store's rules on plain values: used by every back end, and as a fake in tests.
 
 internal import Sealing
 package import Vocabulary
 
-/// A store without disk, threads or clocks, holding all data or the slice that one call needs.
+/// A store without disk, threads or clocks, holding all data or only what one call needs (a slice).
 ///
 /// Calls are atomic: each either throws before changing anything or completes. The current time is
 /// passed to each call. A back end loads the data that the call reads, guards it against concurrent
@@ -50,7 +50,9 @@ package struct StoreModel {
     }
 
     let storeID: String
+    /// How far a claimed time may be ahead of the store's clock.
     let tolerance: Duration
+    /// How long a request's outcome is kept, so that a retry gets the same one.
     let requestMemory: Duration
 
     package var epoch: UInt32 = 1
@@ -83,7 +85,7 @@ package struct StoreModel {
     package var runningByTenant: [String: Int] = [:]
     /// Tracks the data loaded into a slice; `nil` if the model holds the whole store.
     package var facts: SliceFacts?
-    /// Whether the current call involves a ``JobFlow``, and so must advance the trigger pulse.
+    /// Whether the current call involves a chain, shards or a pool, so triggers may be due.
     var isInFlow = false
     package var requests: [RequestID: RequestOutcome] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
@@ -94,7 +96,7 @@ package struct StoreModel {
         self.requestMemory = requestMemory
     }
 
-    /// Counts one write; the pulses move by at most one per call.
+    /// Counts one write, and whether it changed `triggers` (pending starts) or `kills`.
     package mutating func countWrite(triggers: Bool = false, kills: Bool = false) {
         counters.writes += 1
         if triggers || isInFlow { counters.triggerPulse += 1 }
@@ -148,9 +150,9 @@ package struct StoreModel {
 package struct StoreCounters: Equatable, Sendable {
     /// The number of calls that changed anything.
     package var writes: Int64 = 0
-    /// See ``StorePulse/triggers``.
+    /// Advances when pending starts change, so that nodes read them again.
     package var triggerPulse: Int64 = 0
-    /// See ``StorePulse/kills``.
+    /// Advances with every kill order.
     package var killPulse: Int64 = 0
     /// The id of the newest trigger.
     package var triggers: Int64 = 0

@@ -6,7 +6,7 @@ package import Vocabulary
 package struct StoredRun: Equatable, Sendable {
     package var record: RunRecord
     package var lineage: Lineage
-    /// The trigger that the run's end created.
+    /// The pending start of the next attempt, if the run is retried.
     package var retry: TriggerID?
 
     package init(record: RunRecord, lineage: Lineage, retry: TriggerID? = nil) {
@@ -16,7 +16,7 @@ package struct StoredRun: Equatable, Sendable {
     }
 }
 
-/// A trigger with the lineage that its run will need.
+/// A pending start (trigger), with the counts of earlier retries (lineage) that its run inherits.
 package struct PendingTrigger: Equatable, Sendable {
     package var trigger: Trigger
     package var lineage: Lineage
@@ -27,7 +27,7 @@ package struct PendingTrigger: Equatable, Sendable {
     }
 }
 
-/// A skip with the time it was written, which determines when it is pruned.
+/// A range of skipped times with the time it was written, which determines when it is pruned.
 package struct StoredSkip: Equatable, Sendable {
     package var range: SkipRange
     package var at: Instant

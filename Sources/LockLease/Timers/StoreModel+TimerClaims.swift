@@ -6,6 +6,7 @@ extension StoreModel {
     /// The limit on timer data in one claim, so that its commit fits every store.
     private static let claimBytes = 512 << 10
 
+    /// Starts due timers of `job` on `node` as limits allow, and reports when to claim again.
     mutating func claim(
         _ claim: TimerClaim,
         of job: JobCursor,
@@ -41,9 +42,9 @@ extension StoreModel {
         }
         call.outcome.blocker = admission.blocker
         let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
-        let turns = (left + timerFacts.ahead).map(claim.claimableTime)
-        // A slice that reached the limit may be missing timers that are due.
-        let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
+        let claimableTimes = (left + timerFacts.ahead).map(claim.claimableTime)
+        // If the limit was reached, more timers may be due than were loaded.
+        let next = !due.isEmpty && due.count == claim.limit ? now : claimableTimes.min()
         call.outcome.next =
             admission.retry
             ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The ledger keys that count open timer runs, which job cursors do not count.
+/// The keys in the store's key-value table (ledger) that count open timer runs by pool and tenant.
 ///
 /// Each run records the keys that count it, and the commit that ends it decrements them. So editing
 /// a job or a quota cannot leak a slot.
@@ -79,25 +79,25 @@ extension StoreModel {
         }
         if let pool = job.pool {
             admission.usageKeys.append(TimerUsage.key(pool))
-            let pace = rateLimiter(of: pool, at: now)
-            let (free, kept) = poolCapacity(
+            let limiter = rateLimiter(of: pool, at: now)
+            let (free, reservedForOthers) = poolCapacity(
                 forTimersOf: job,
                 in: pool,
-                starts: pace?.available ?? .max,
+                starts: limiter?.available ?? .max,
                 &call
             )
             let nextPoll = now + Self.poolPollInterval
-            admission.limit(to: free - kept, by: .pool, until: nextPoll)
-            if var pace {
-                let available = max(0, pace.available - kept)
-                pace.consume(min(available, admission.count))
+            admission.limit(to: free - reservedForOthers, by: .pool, until: nextPoll)
+            if var limiter {
+                let available = max(0, limiter.available - reservedForOthers)
+                limiter.consume(min(available, admission.count))
                 // The bucket may be full, with all its tokens reserved for other jobs.
                 admission.limit(
                     to: available,
                     by: .rate,
-                    until: pace.halfFullAt > now ? pace.halfFullAt : nextPoll
+                    until: limiter.halfFullAt > now ? limiter.halfFullAt : nextPoll
                 )
-                if admission.count > 0 { save(pace, of: pool) }
+                if admission.count > 0 { save(limiter, of: pool) }
             }
         }
         guard admission.count > 0 else { return admission }

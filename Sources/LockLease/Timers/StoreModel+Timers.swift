@@ -1,17 +1,16 @@
-// The model's timers, and how a timer order changes them.
+// How the store applies requests (orders) to timers, which are one-off starts of a job.
 
 package import Vocabulary
 
-/// The data that a back end reads for an order besides its timers, job and
-/// ``HistoryAcceptance/key``.
+/// The extra data that a back end loads when a node claims timers.
 package struct TimerFacts {
-    /// For a claim, a number greater than at any earlier claim of the same timers.
+    /// The basis of the fencing token: greater than at any earlier claim of the same timers.
     package var number: Int64?
     /// For a claim, the positions of waiting timers that are not loaded; at least the earliest.
     package var ahead: [TimerPosition] = []
 }
 
-/// When a restored store was last accepted.
+/// When an operator last accepted a store that had lost recent writes, which began a new epoch.
 package struct HistoryAcceptance {
     package static let key = "local/accepted"
 
@@ -82,7 +81,7 @@ extension StoreModel {
         return call.outcome
     }
 
-    /// Returns a timer, as failed and in doubt if it was due when a restored store was accepted.
+    /// Returns a timer, marked as failed if it may have run in the history that the store lost.
     func timer(_ id: TimerID, _ call: TimerCall) -> TimerRecord? {
         guard var timer = timers[id] else { return nil }
         let accepted = call.acceptance

@@ -16,7 +16,8 @@ package struct TimerOrder: Equatable, Sendable {
         case kill(TimerKey, KillOrder, cancels: Bool = true)
         /// Removes the oldest timers in a state, up to `through`.
         ///
-        /// Only settled timers qualify or, for a deleted job, any that are not running.
+        /// Only done, cancelled and expired timers qualify or, for a deleted job, any that are not
+        /// running.
         case purge(TimerState, through: Instant, limit: Int)
         /// Adds the timers from a backup that do not exist yet.
         case restore([TimerRecord])
@@ -86,7 +87,7 @@ package struct TimerChange: Equatable, Sendable {
 
     package let key: TimerKey
     package let request: Request
-    /// Identifies a cancel or retry that has an idempotency key; a setting carries its own stamp.
+    /// The idempotency token of a cancel or retry; `set` has its own in ``TimerSetting``.
     package var stamp: UInt64?
 
     package init(_ request: Request, _ key: TimerKey) {
@@ -111,6 +112,7 @@ package struct TimerSetting: Equatable, Sendable {
     }
 
     package var time: Time
+    /// The time beyond which replacements cannot postpone the timer.
     package var latest: Time?
     package var data = TimerData()
     /// Whether to replace an existing timer with the same key.
@@ -155,12 +157,12 @@ package struct TimerClaim: Equatable, Sendable {
     package static let horizon = Duration.seconds(10)
 
     package var session: SessionID
-    /// The job's revision in the claimant's replica.
+    /// The job's revision as the node knows it.
     package var revision: Revision
     package var nonce: ClaimNonce
     package var limit: Int
-    /// The lanes in which the node goes first; in the others it claims timers late by
-    /// `takeoverDelay`.
+    /// The hash partitions (lanes) of timers that the node claims when due; it claims the others
+    /// only `takeoverDelay` later.
     package var lanes = TimerLanes.all
     package var takeoverDelay = Duration.zero
     /// The node's lower bound on the times of waiting timers; stores need not scan before it.
@@ -175,8 +177,8 @@ package struct TimerClaim: Equatable, Sendable {
         self.limit = limit
     }
 
-    /// Returns where to find the first timer not yet claimable, in the node's lanes and in the
-    /// rest.
+    /// Returns, for the node's lanes and for the others, the time after which timers are not yet
+    /// claimable.
     package func probes(at now: Instant) -> [(lanes: TimerLanes, after: Instant)] {
         [(lanes, now), (TimerLanes.all.subtracting(lanes), now - takeoverDelay)]
             .filter { !$0.0.isEmpty }

@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// Which timers to read.
 package enum TimerQuery: Equatable, Sendable {
-    /// The timers of any job that have this hash.
+    /// The timers of any job whose key has this hash.
     case withHash(TimerHash)
     /// A page of a job's timers in one state, ordered by ``TimerPosition``.
     case page(UID, TimerState, after: TimerPosition?, limit: Int)
@@ -144,7 +144,7 @@ extension LeaseStore {
         }
     }
 
-    /// Removes timers settled for longer than `keep` allows, and all timers of deleted jobs.
+    /// Removes timers that ended longer ago than `keep` allows, and all timers of deleted jobs.
     ///
     /// - Parameter keep: How long a job keeps its timers in a state; `nil` leaves them alone.
     /// - Returns: The number of timers removed.

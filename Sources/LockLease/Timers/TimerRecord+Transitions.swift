@@ -1,11 +1,11 @@
-// The state transitions of a timer.
+// The state transitions of a timer; a round is one due time with all its attempts.
 
 internal import Vocabulary
 
 extension TimerRecord {
     /// The maximum stored length of a reason, in bytes.
     private static let reasonBytes = 500
-    /// The number of request stamps kept in addition to the latest.
+    /// The number of idempotency tokens (stamps) kept in addition to the latest.
     private static let formerStampLimit = 31
 
     /// Creates a new timer from `setting`.
@@ -63,7 +63,7 @@ extension TimerRecord {
         return remembers(request) ? (change.request == .retry ? .retried : .cancelled) : nil
     }
 
-    /// Records the request's stamp, inverted for a cancel that came too late, to save a field.
+    /// Records the request's stamp; its bits are inverted to flag a cancel that came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
         guard let request = change.stamp, result != .nothingToRetry else { return }
         remember(result == .started ? ~request : request)
@@ -106,7 +106,7 @@ extension TimerRecord {
         enter(.running, at: attempt.claimedAt)
     }
 
-    /// Ends the run under way; `gate` is `nil` if no further attempt may follow.
+    /// Ends the current run; `gate` has the job's retry settings, and `nil` forbids a retry.
     mutating func end(_ completion: Completion, under gate: JobGate?, at now: Instant) {
         guard var attempt = attempts.popLast() else { return }
         attempt.state = completion.state

@@ -1,14 +1,14 @@
 // An index of the timers that are being retried, ordered by when they were first due.
 //
-// It is in the ledger, because 0.3.0 members could not write to a timer table with an extra column.
+// It is in the key-value table (ledger), as a new timer column would break writes by release 0.3.0.
 
 package import Vocabulary
 
 extension TimerRecord {
     fileprivate static let retryPrefix = "local/timer-retry/"
 
-    /// The index key; `nil` unless the timer is retrying after a failure or several `returned`
-    /// runs.
+    /// The index key; `nil` unless the timer is retrying after a failure or several runs that were
+    /// given back unstarted.
     var retryKey: String? {
         guard let firstDueTime, state == .waiting || state == .running,
             retries + losses > 0 || returned > 2
@@ -50,7 +50,7 @@ extension LeaseStore {
         return found
     }
 
-    /// Removes the stale entries that a 0.3.0 member has left at the head of each job's index.
+    /// Removes the stale entries that release 0.3.0 has left at the head of each job's index.
     func pruneTimerRetries() async throws(StoreError) {
         var range = LedgerRange(under: TimerRecord.retryPrefix)
         while !Task.isCancelled, let entry = try await ledger(in: range, limit: 1).first {

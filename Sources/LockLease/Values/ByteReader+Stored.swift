@@ -16,6 +16,7 @@ extension ByteReader {
         return Revision(epoch: epoch, sequence: try unsigned())
     }
 
+    /// Reads a dictionary with string keys, using `read` for each value.
     mutating func named<Value>(
         _ read: (inout Self) throws -> Value
     ) throws(UnreadableValue) -> [String: Value] {

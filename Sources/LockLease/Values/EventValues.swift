@@ -54,7 +54,7 @@ extension RunEvent {
     }
 }
 
-/// The code of a consequence, written after its run, where members before 0.3.0 stop reading.
+/// Encodes what follows a run's end; it is written last, so releases before 0.3.0 ignore it.
 private enum ConsequenceCode: UInt64 { case attempt, shardsPending, finished }
 
 extension ByteWriter {

@@ -1,5 +1,5 @@
-// The binary encoding of the facts of a run's ending; its text is stored where older releases read
-// it.
+// The binary encoding of why a run ended, as a reason code with values; the message text is stored
+// separately, where older releases read it.
 
 internal import Vocabulary
 
@@ -10,7 +10,7 @@ extension ByteWriter {
         put(ending.details) { writer, facts in
             writer.put(facts.unconfirmedEnd?.rawValue ?? "")
             writer.put(facts.reason.code)
-            // A relayed reason can be long, and its only value duplicates its text.
+            // A relayed reason only wraps free text, which is stored already and can be long.
             let isRelayed = facts.reason.code == Reasons.general.relayed.code
             writer.put(named: isRelayed ? [:] : facts.reason.values) { $0.put(tagged: $1) }
         }
@@ -38,7 +38,7 @@ extension ByteReader {
     /// A nesting depth that exceeds any reason with its notes, but cannot overflow the stack.
     private static let nestingLimit = 32
 
-    /// Reads the facts of the ending whose text is `sentence`.
+    /// Reads the reason code and values of the ending whose text is `sentence`.
     mutating func ending(withText sentence: String) throws(UnreadableValue) -> RunEnding {
         guard try flag() else { return RunEnding(legacyText: sentence) }
         let rawValue = try text()

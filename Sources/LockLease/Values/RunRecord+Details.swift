@@ -1,4 +1,4 @@
-// The binary encoding of a run's inputs, its results, and the facts of its ending.
+// The binary encoding of a run's inputs, its results, and the structured reason for its end.
 
 package import Vocabulary
 
@@ -77,7 +77,7 @@ extension ByteReader {
         try named { try $0.text() }
     }
 
-    /// Reads the named ``ResultLoss`` values, omitting unknown ones from later releases.
+    /// Reads why each named result was dropped, omitting unknown reasons from later releases.
     mutating func losses() throws(UnreadableValue) -> [String: ResultLoss] {
         try namedTexts().compactMapValues(ResultLoss.init)
     }

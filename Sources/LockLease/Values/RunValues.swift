@@ -103,7 +103,7 @@ extension StoredRun {
         writer.put(record.reason)
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
-        // The details come last, after the point where members before 0.3.0 stop reading.
+        // The details come last, so that releases before 0.3.0 ignore them.
         let details = record.details
         if !details.isEmpty { writer.put(details) }
         return writer.bytes

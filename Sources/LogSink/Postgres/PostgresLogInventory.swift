@@ -52,7 +52,10 @@ enum PostgresLogInventory {
             set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)
         """
 
-    /// Returns a row if the sink `$1` did the last round, or if another one has missed its round.
+    /// Makes the writer `$1` the pruner, unless another began a pruning round in the last 90 s.
+    ///
+    /// On success it returns the last log ids that were counted (`settled`) and rechecked
+    /// (`audited`).
     static let takeTurn = """
         UPDATE log_upkeep SET holder = $1, began = now() WHERE EXISTS (
             SELECT FROM log_upkeep

@@ -179,6 +179,7 @@ enum PostgresLogQueries {
         return Dictionary(open.compactMap { $0 }) { $1 }
     }
 
+    /// Records the tenant of each job, unless one is recorded already.
     static func remember(_ tenants: [UID: String]) -> Step {
         // Sorted, so that two nodes cannot deadlock.
         let rows = tenants.sorted { $0.key < $1.key }

@@ -20,7 +20,7 @@ package actor PostgresLogSink: LogSink {
     /// For each log whose last write got no response, its state if that write was applied.
     private var unconfirmed: [RunID: LogBuffer] = [:]
     /// The logs that another process has written to since this sink loaded them.
-    private var overtaken: Set<RunID> = []
+    private var changedElsewhere: Set<RunID> = []
     private var isFlushArmed = false
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -61,7 +61,7 @@ package actor PostgresLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         let now = SystemClock.monotonic
         let end: Int64
-        if unconfirmed[run] == nil, !overtaken.contains(run),
+        if unconfirmed[run] == nil, !changedElsewhere.contains(run),
             open[run]?.canBuffer(for: offset, at: now) == true
         {
             // Mutates in place to avoid copying the buffer.
@@ -156,7 +156,9 @@ package actor PostgresLogSink: LogSink {
 
     /// Loads the log of `run` from the server, unless the cached state is current.
     private func load(_ run: RunID) throws(LogError) {
-        guard open[run] == nil || unconfirmed[run] != nil || overtaken.contains(run) else { return }
+        guard open[run] == nil || unconfirmed[run] != nil || changedElsewhere.contains(run) else {
+            return
+        }
         let responses = try client.runWithRetry([
             PostgresLogQueries.row(of: run), PostgresLogQueries.tailChunks(of: run),
         ])
@@ -165,7 +167,7 @@ package actor PostgresLogSink: LogSink {
             forget(run)
             throw responses[0].first == nil ? .noSuchLog(run) : .closed(run)
         }
-        overtaken.remove(run)
+        changedElsewhere.remove(run)
         let uncertain = unconfirmed.removeValue(forKey: run)
         if let uncertain, uncertain.layout.storedEnd == row.end {
             open[run] = uncertain
@@ -180,7 +182,7 @@ package actor PostgresLogSink: LogSink {
     private func forget(_ run: RunID) {
         open[run] = nil
         unconfirmed[run] = nil
-        overtaken.remove(run)
+        changedElsewhere.remove(run)
     }
 
     private func flush(_ run: RunID) throws(LogError) {
@@ -209,7 +211,7 @@ package actor PostgresLogSink: LogSink {
         stored.markStored(at: SystemClock.monotonic)
         do throws(LogQueryFailure) {
             guard try client.runOnce([PostgresLogQueries.store(buffer)])[0].count == 1 else {
-                overtaken.insert(run)
+                changedElsewhere.insert(run)
                 return false
             }
             open[run] = stored

@@ -32,7 +32,7 @@ actor PostgresLogUpkeep {
 
     private let loop: EventLoop
     private let client: PostgresLogClient
-    private let holder = Int64.random(in: 0...Int64.max)
+    private let prunerID = Int64.random(in: 0...Int64.max)
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -47,12 +47,12 @@ actor PostgresLogUpkeep {
         loop.stop()
     }
 
-    /// Stores the tenants of `policy`, and does a round unless another sink is in charge.
+    /// Stores the tenants of `policy`, and prunes once (a round) unless another writer does so.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
         var pruned = PrunedLogs()
         let responses = try send([
             PostgresLogQueries.remember(policy.tenants),
-            .once(Inventory.takeTurn, [.integer(holder)]),
+            .once(Inventory.takeTurn, [.integer(prunerID)]),
         ])
         guard let settled = responses[1].first?.integer(0),
             let audited = responses[1].first?.integer(1)

@@ -241,8 +241,8 @@ package actor SQLiteLogSink: LogSink {
 
     private func requireSpace(for bytes: Int) throws(LogError) {
         // The bytes are written twice: to the write-ahead log, then to the database.
-        let owed = DiskSpace.pendingBytes(by: path) + 2 * Int64(bytes)
-        guard !DiskSpace.isLow(at: path, pending: owed) else {
+        let pendingSize = DiskSpace.pendingBytes(by: path) + 2 * Int64(bytes)
+        guard !DiskSpace.isLow(at: path, pending: pendingSize) else {
             throw .full("the remaining space is reserved for the job list")
         }
     }

@@ -203,6 +203,7 @@ struct SQLiteLogTables {
 
     // MARK: Retention
 
+    /// Records the tenant of each job, unless one is recorded already.
     func remember(_ tenants: [UID: String]) throws(SQLiteError) {
         for (job, tenant) in tenants {
             try connection.run(

@@ -43,7 +43,7 @@ package enum JSON {
         ifValid { try parse(bytes, limit: limit) }
     }
 
-    /// Reads as Go and JavaScript do: a whole number beyond 64 bits is rounded, not refused.
+    /// Parses as Go and JavaScript do: a whole number beyond 64 bits is rounded, not refused.
     package static func parse(rounding bytes: [UInt8]) throws(DocumentError) -> Value {
         var reader = JSONReader(bytes)
         reader.roundsNumbers = true

@@ -11,6 +11,7 @@ struct JSONReader {
     /// The key paths of the members that are validated and kept as raw JSON.
     var verbatimPaths: [[String]] = []
     var roundsNumbers = false
+    /// The fields whose numbers and Booleans are read as strings, as written.
     private let textFields: TextFields
     private var path: [String] = []
     private var position = 0
@@ -244,7 +245,7 @@ struct JSONReader {
         return code
     }
 
-    // MARK: Places
+    // MARK: Scanning and errors
 
     private var current: UInt8? { position < bytes.count ? bytes[position] : nil }
 

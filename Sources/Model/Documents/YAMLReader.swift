@@ -4,6 +4,7 @@ internal import Vocabulary
 
 struct YAMLReader: ~Copyable {
     private let bytes: [UInt8]
+    /// The fields whose numbers and Booleans are read as strings, as written.
     private let textFields: TextFields
     private var events: YAMLEvents
     private var depth = 0

@@ -84,7 +84,7 @@ struct YAMLWriter {
 
     /// Whether `text` without quotes reads back as itself, here and in YAML 1.1.
     private static func isPlain(_ text: String) -> Bool {
-        guard PlainScalar(text) == .value(.string(text)), !readsOtherwiseElsewhere(text),
+        guard PlainScalar(text) == .value(.string(text)), !isAmbiguousInOldYAML(text),
             let first = text.unicodeScalars.first, let last = text.unicodeScalars.last
         else { return false }
         let opensPlain =
@@ -97,7 +97,7 @@ struct YAMLWriter {
     }
 
     /// Whether YAML 1.1 parsers such as PyYAML may read `text` as something other than a string.
-    private static func readsOtherwiseElsewhere(_ text: String) -> Bool {
+    private static func isAmbiguousInOldYAML(_ text: String) -> Bool {
         if ["y", "n", "yes", "no", "on", "off"].contains(text.lowercased()) { return true }
         guard let first = text.first, first.isNumber || first == "+" || first == "." else {
             return false

@@ -87,7 +87,6 @@ extension Field {
         )
     }
 
-    /// The field's name in documents.
     package var name: String { description.name }
 
     /// Returns the field's encoded value for `owner`, or `nil` if the field is omitted.
@@ -116,7 +115,7 @@ extension Field {
     /// A copy that treats `null` as a value rather than as an omission.
     package var readingNull: Self { modified(self) { $0.readsNull = true } }
 
-    /// Returns a copy that is one of its table's alternatives, unless `other` is present too.
+    /// Returns a copy that is one of several mutually exclusive fields, unless `other` is present.
     package func alternative(unless other: String? = nil) -> Self {
         modified(self) { $0.description.presence = .alternative(unless: other) }
     }

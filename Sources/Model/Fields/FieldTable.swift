@@ -4,7 +4,8 @@ package import Vocabulary
 
 /// The fields of an `Owner`, in the order in which they are decoded, reported and shown.
 package struct FieldTable<Owner: Document>: Sendable {
-    /// How to report a document that does not have exactly one of its alternatives.
+    /// How to report a document that does not have exactly one of its mutually exclusive fields
+    /// (alternatives).
     private struct Choice {
         let noun: String
         let reportMissing: @Sendable (MappingMembers<Owner>) -> Void
@@ -79,15 +80,12 @@ package struct FieldTable<Owner: Document>: Sendable {
 
     // MARK: Describing, encoding and decoding
 
-    /// The names of all fields.
     package var names: [String] { descriptions.map(\.name) }
 
-    /// The names of the fields that have `trait`.
     package func names(with trait: FieldTrait) -> [String] {
         descriptions.filter { $0.traits.contains(trait) }.map(\.name)
     }
 
-    /// The description of each field.
     package var descriptions: [FieldDescription] { index.descriptions }
 
     func name(of path: PartialKeyPath<Owner>) -> String {

@@ -92,14 +92,12 @@ extension Format where Content: CaseIterable & RawRepresentable<String> & Sendab
 }
 
 extension Format<Bool> {
-    /// `true` or `false`.
     package static var flag: Self {
         Self(.flag, advice: "true or false", parse: \.bool, write: Value.bool)
     }
 }
 
 extension Format<Int> {
-    /// A whole number.
     package static func integer(in range: ClosedRange<Int>) -> Self {
         bounded(.integer(range), in: range) {
             $0.integer.flatMap(Int.init(exactly:))

@@ -8,7 +8,6 @@ extension Format<String> {
 }
 
 extension Format<Int> {
-    /// Any whole number.
     package static var anyInteger: Self { .integer(in: Int.min...Int.max) }
 }
 

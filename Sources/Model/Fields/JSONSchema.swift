@@ -1,4 +1,4 @@
-// Conversion of shapes to JSON Schema.
+// Conversion of shapes (Rota's own descriptions of field types) to JSON Schema.
 
 package import Vocabulary
 
@@ -23,7 +23,7 @@ package struct JSONSchema: Sendable {
 
     typealias Keywords = [String: Value]
 
-    /// One choice of a shape.
+    /// The schema of one of the alternative forms (choices) that a shape allows.
     private struct Part {
         let types: [String]
         var keywords: Keywords = [:]

@@ -1,4 +1,4 @@
-// The string fields and key order that JSON and YAML coding derive from shapes.
+// Derives from a schema which fields a parser reads as strings, and how a writer orders keys.
 
 package import Vocabulary
 

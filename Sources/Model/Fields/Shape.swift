@@ -9,6 +9,7 @@ package import Vocabulary
 package indirect enum Shape: Sendable {
     /// Any string of at most `bytes` bytes.
     case text(bytes: Int)
+    /// One of these strings.
     case word([String])
     /// Text of a small grammar: `forms` show it to people, the regular expression to programs.
     case phrase(forms: [String], pattern: String)
@@ -134,12 +135,11 @@ extension FieldDescription {
 
 /// A property of a field that other code would otherwise track in a list of field names.
 package enum FieldTrait: CaseIterable, Sendable {
-    /// The field affects scheduling, so it is part of a job's outline.
+    /// The field affects scheduling, so it is kept in the scheduler's reduced copy of a job.
     case scheduling
     /// A tenant may give a default for it.
     case tenantDefault
-    /// An application's code may declare the field, as may all callers that ``writableInApp``
-    /// covers.
+    /// An application's code may set the field in jobs it declares; implies ``writableInApp``.
     case declarableByCode
     /// A person's token that is restricted to one app may write the field.
     case writableInApp

@@ -18,9 +18,9 @@ package struct CalendarBody: Equatable, Sendable {
     package static let eraLimit = 4
 
     package var spec: CalendarSpec
-    /// The earlier definitions, oldest first; as with a job's eras, the oldest are dropped.
+    /// The last ``eraLimit`` earlier definitions, each with the time it ended, oldest first.
     package var eras: [DatedCalendar.Era]
-    /// The set of manifests that it was applied with, if it has a name.
+    /// The name given to `rota apply --set` when the calendar was applied, if any.
     package var applySet: String?
 
     package init(spec: CalendarSpec, eras: [DatedCalendar.Era] = []) {

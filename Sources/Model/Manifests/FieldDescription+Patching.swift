@@ -4,7 +4,7 @@ internal import Fields
 package import Vocabulary
 
 extension [FieldDescription] {
-    /// Returns the `present` document without the short-form names that `patch` replaces.
+    /// Returns `present` without the shorthand values, such as `after: a`, that `patch` replaces.
     ///
     /// `after: {b: failed}` is a complete value, and replaces `after: a` as RFC 7396 says. A patch
     /// that contains `null` can only be meant for the expanded mapping, so the names are kept.

@@ -64,7 +64,7 @@ package struct Manifest: Equatable, Sendable {
     /// The pause to give a job; `nil` leaves its pause unchanged.
     package var pause: Pause?
     package var takesTenantDefaults = true
-    /// The apply set for the object; `nil` defers to the apply's ``SetAssignment``.
+    /// The named group in which the object is applied and pruned; `nil` uses that of the request.
     package var applySet: String?
     /// The name of the job to rename, if no job has this manifest's name yet.
     package var formerName: String?
@@ -109,7 +109,7 @@ extension Manifest.Subject {
                 "The kind of object; `job` by default."
             )
         case (.name, .tenant):
-            return field(name, "The only tenant that it may be applied to; any if it is empty.")
+            return field(name, "The tenant that this manifest is for; empty allows any.")
         case (.name, .object):
             return field(
                 name,
@@ -121,7 +121,7 @@ extension Manifest.Subject {
         case (.spec, .object(let kind)):
             return field(kind.shape, required: true, "The definition of the \(kindName).")
         case (.tenant, _):
-            return field(name, "The only tenant that it may be applied to.")
+            return field(name, "The only tenant that this manifest may be applied to.")
         case (.version, .object):
             return field(
                 .integer(0...Int.max),

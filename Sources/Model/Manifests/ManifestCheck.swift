@@ -7,8 +7,8 @@ package import Vocabulary
 
 /// Validates manifests with the code that a master uses, individually and against each other.
 ///
-/// A reference to an object without a manifest is an error only if its kind is pruned, since the
-/// cluster may have the object.
+/// A reference to an object without a manifest is an error only if the apply would delete (prune)
+/// that object, since the cluster may have it.
 package struct ManifestCheck {
     /// Something that a master would refuse.
     package struct ManifestError: Equatable, Sendable {
@@ -21,7 +21,8 @@ package struct ManifestCheck {
 
     /// The errors found, in the order of the manifests.
     package private(set) var errors: [ManifestError] = []
-    /// The sorted titles of the objects that are referenced but have no manifest.
+    /// The sorted titles (such as `job/etl`) of the objects that are referenced but have no
+    /// manifest.
     package private(set) var externalReferences: [String] = []
     /// The titles of the manifests with a placeholder for a secret that only a cluster has.
     package private(set) var withHiddenSecrets: [String] = []

@@ -67,7 +67,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     package var plural: String { descriptor.quota.rawValue }
     /// The kinds that a spec of this kind may refer to.
     package var referencedKinds: [Self] { descriptor.referencedKinds }
-    /// Whether objects of this kind configure the notifier.
+    /// Whether objects of this kind configure alerts and messages.
     package var isMessageRule: Bool { self == .channel || self == .template || self == .policy }
     /// The type that parses a `spec` of this kind.
     package var specType: any NamedSpec.Type { descriptor.spec }

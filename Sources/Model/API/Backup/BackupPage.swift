@@ -55,7 +55,7 @@ package struct BackupHead: Payload {
     ])
 }
 
-/// A backup page after the first; its strings and logs are opaque to all but masters.
+/// A backup page after the first; only masters can decode its data.
 package struct BackupContents: Payload {
     /// A log that could not be fetched, or only in part.
     package struct MissingLog: Payload {
@@ -93,10 +93,20 @@ package struct BackupContents: Payload {
             "Jobs and other objects, in an opaque encoding.",
             as: ""
         ).readingNull,
-        Field.optional("ledger", \.ledger, "Ledger entries, in an opaque encoding.", as: "")
-            .readingNull,
-        Field.optional("past", \.history, "Runs or skips, in an opaque encoding.", as: "")
-            .readingNull,
+        Field.optional(
+            "ledger",
+            \.ledger,
+            "Users, tenants and other records, in an opaque encoding.",
+            as: ""
+        )
+        .readingNull,
+        Field.optional(
+            "past",
+            \.history,
+            "Past runs or skipped times, in an opaque encoding.",
+            as: ""
+        )
+        .readingNull,
         Field.optional(
             "timers",
             \.timers,

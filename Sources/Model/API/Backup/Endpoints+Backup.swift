@@ -63,7 +63,7 @@ package struct BackupView: Payload {
 
 /// The items of a backup page that are too large for the store.
 package struct OversizeView: Payload {
-    /// An object, or an entry of the ledger.
+    /// An oversized item: an object such as a job, or a key-value record (ledger entry).
     package struct Piece: Payload {
         package var name = ""
         package var bytes = 0

@@ -7,7 +7,7 @@ package import Vocabulary
 /// The delivery state of an incident's notification to one recipient.
 package enum NoticeState: WireEnum {
     case message(Message.State)
-    /// No message is written yet.
+    /// The notification is scheduled, but its message does not exist yet.
     case planned
 
     package static let allCases = Message.State.allCases.map(Self.message) + [.planned]

@@ -68,6 +68,9 @@ package struct ClusterView: Payload {
 /// One problem that needs attention.
 package struct AttentionView: Payload {
     /// The category of a problem.
+    ///
+    /// `homeless`: no node can run a job. `blocking`: a run holds up its job's later starts.
+    /// `sealed`: an encrypted value is missing.
     package enum Kind: String, WireEnum {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
         case waiting, approval, worker, store, timers

@@ -13,7 +13,7 @@ extension Endpoints {
 
 /// What one check has found, and what fixes it.
 package struct FindingView: Payload {
-    /// What is checked.
+    /// What is checked; `courier` is the API's name for the notifier, the node that sends alerts.
     package enum Check: String, WireEnum {
         case settings, members, versions, ports, clock, tzdata, store, replica
         case certificate, session, runner, cgroups, disk, notifier = "courier", traces, background

@@ -55,7 +55,7 @@ package struct KeyHead: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "From 1 to 255.", as: 2),
+        .always("id", \.id, "The key's id, from 1 to 255.", as: 2),
         .always("fingerprint", \.fingerprint, "The key's fingerprint.", as: "7b1e40b9c2a56d38"),
         .always("state", \.state, "Whether the key is not yet in use, active, or retired."),
     ])

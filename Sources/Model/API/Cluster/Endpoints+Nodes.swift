@@ -45,7 +45,7 @@ extension NodeName: PathParameters {
     package var segments: [String] { [text] }
 }
 
-/// A page of members, with the reference values of the master that lists them.
+/// A page of members, with the responding master's own state for comparison.
 package typealias MemberListing = Listing<MemberView, ObserverView>
 /// A page of the members' views of each other's states.
 package typealias ViewpointListing = Listing<ViewpointView, Nothing>
@@ -183,7 +183,7 @@ package struct RemovedMemberView: Payload {
         .always(
             "same_host",
             \.sameHostMembers,
-            "Offline members on the same host, which still receive keys.",
+            "Stopped members on the same host; unless removed, they get new encryption keys.",
             as: ["web1-master"]
         ),
         .always(

@@ -71,7 +71,7 @@ package struct MemberNewsView: Payload {
 /// One member and its problems.
 @dynamicMemberLookup
 package struct MemberView: Payload {
-    /// The accuracy of a member's clock.
+    /// The accuracy of a member's clock; `out` is so far off that a node stops claiming runs.
     package enum Clock: String, WireEnum {
         case ok, skewed, out
         case unknown = ""
@@ -139,7 +139,7 @@ package struct MemberView: Payload {
                 \.lag,
                 "The number of revisions it is behind; null if its history differs."
             ),
-            .always("open_runs", \.openRuns, "How many runs its session holds in the store."),
+            .always("open_runs", \.openRuns, "The number of the member's unfinished runs."),
             .always("session", \.session, "The id of its live session in the store."),
             .always("key", \.key, "The id of the key that it was last seen to encrypt with."),
         ],

@@ -51,10 +51,10 @@ package struct EventsQuery: Payload {
 
 /// One event of a feed.
 package struct EventView: Payload {
-    /// The type of an event.
+    /// The type of an event; a `bookmark` only reports the feed's position.
     package enum EventType: String, WireEnum { case put, delete, bookmark, lagging, reset }
 
-    /// Why a reader has to list again.
+    /// Why a feed cannot resume: its position is too old, predates a restore, or is in the future.
     package enum ResetReason: String, WireEnum { case compacted, epoch, future }
 
     package var type = OpenEnum(EventType.bookmark)

@@ -1,4 +1,4 @@
-// The endpoints that show, retry and kill chains, and that decide approvals.
+// The endpoints that show, retry and kill chains (jobs linked by `after`), and decide approvals.
 
 package import Fields
 package import Vocabulary
@@ -54,7 +54,7 @@ package struct GraphQuery: Payload {
     ])
 }
 
-/// The result of retrying or killing a chain.
+/// The response to retrying, continuing or killing ("steering") a chain: the affected jobs.
 package struct SteeredView: Payload {
     package var jobs: [String] = []
 

@@ -1,4 +1,4 @@
-// The endpoint for a grid of a chain's jobs by its recent scheduled times.
+// The endpoint for a table of states: a row per job linked by `after`, a column per scheduled time.
 
 package import Fields
 package import Vocabulary

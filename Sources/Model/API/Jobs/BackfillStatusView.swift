@@ -1,9 +1,9 @@
-// The status of a requested backfill.
+// The status of a backfill: a request to run a job for past scheduled times.
 
 package import Fields
 package import Vocabulary
 
-/// The newest backfills; there is no next page.
+/// The newest backfills in a single page; ``RestView`` adds a flag that says whether more exist.
 package typealias BackfillListing = Listing<BackfillStatusView, RestView>
 
 /// The progress of a backfill.
@@ -15,14 +15,14 @@ package struct BackfillStatusView: Payload {
         case running, succeeded, failed, cancelled
     }
 
-    /// The state of one scheduled time, across all jobs of its chain.
+    /// The state of one scheduled time, across the job and its downstream jobs (its chain).
     package enum ItemState: String, WireEnum {
         case waiting, running, succeeded, failed
-        /// A job of its chain was paused when its turn came.
+        /// The chain was cut short, because it reached a paused job.
         case cut
-        /// Its precondition was not met, or its start was cancelled.
+        /// It never ran: an upstream job lacked the required outcome, or the start was cancelled.
         case notRun = "not-run"
-        /// No record remains: its runs have been pruned, or its start was cancelled.
+        /// It may have run: no run is on record, but retention may have removed one.
         case unknown
     }
 

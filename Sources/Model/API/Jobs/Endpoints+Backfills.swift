@@ -82,7 +82,9 @@ package struct BackfillView: Payload {
         case startAgain = "start-again"
         case hasRun = "has-run"
         case underWay = "under-way"
+        /// Left to the scheduler, which has not yet run or skipped it.
         case toCome = "to-come"
+        /// Left out because it may have run: neither a run nor a skip is on record.
         case unknown
     }
 

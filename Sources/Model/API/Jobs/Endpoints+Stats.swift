@@ -12,7 +12,7 @@ extension Endpoints {
     )
 }
 
-/// Either some `days`, perhaps of one `job`, or a page of the jobs of one `day`.
+/// Selects totals per day for recent `days` (optionally of one `job`), or per job for one `day`.
 package struct StatsQuery: Payload {
     package var job: String?
     package var days: Int?
@@ -37,7 +37,7 @@ package struct StatsQuery: Payload {
     )
 }
 
-/// A page of sums.
+/// A page of run totals.
 package typealias TotalsListing = Listing<TotalsView, Nothing>
 
 /// One day's run totals, for one job or for all.

@@ -116,7 +116,7 @@ extension JobView {
         package static let table = FieldTable<Self>([
             .always("id", \.id, "The run's id."),
             .always("state", \.state, "The run's state.", as: "failed"),
-            .always("claimed", \.claimed, "When it was started."),
+            .always("claimed", \.claimed, "When the run started."),
             .always("duration_ms", \.durationMilliseconds, "The run's duration.", as: 1_250),
             .optional("instant", \.scheduledTime, "For a shard: its scheduled time."),
             .optional("shard", \.shard, "For a shard: its number and the shard count.", as: "2/4"),

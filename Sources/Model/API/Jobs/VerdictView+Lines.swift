@@ -1,4 +1,4 @@
-// The lines of a verdict, and the commands that it offers.
+// The lines with which `rota why` explains a scheduled time, and the commands that it suggests.
 
 package import Fields
 package import Vocabulary
@@ -7,6 +7,9 @@ extension VerdictView {
     /// One line of the explanation of a scheduled time.
     package struct Line: Payload {
         /// What a line is about.
+        ///
+        /// `era` is the schedule in effect at the time; `turn` and `place` concern the order in
+        /// which nodes try to claim the job.
         package enum Topic: String, WireEnum {
             case due, era, calendar, paused, attempt, ran, approval, turn, skipped, missed
             case notRun = "not-run"

@@ -2,7 +2,7 @@
 
 /// The past or expected outcome of a scheduled time.
 package enum WhyVerdict: String, WireEnum {
-    /// Started by the node whose turn it was, when it was due.
+    /// Started on time.
     case ran
     /// Started later than it was due, or caught up.
     case late
@@ -14,19 +14,19 @@ package enum WhyVerdict: String, WireEnum {
     case missed
     /// Its run is queued.
     case waiting
-    /// Due, and not decided yet.
+    /// Due, but no node has started or skipped it yet.
     case pending
-    /// Still to come.
+    /// In the future.
     case toCome = "to-come"
     /// Falls within a pause that is still in effect.
     case paused
     /// Excluded or moved by a calendar.
     case calendar
     case notDue = "not-due"
-    /// Before the job was made.
+    /// Before the job was created.
     case unborn = "before-the-job"
     /// After the job was deleted.
     case deleted
-    /// Decided, but the record has since been pruned.
+    /// Run or skipped, but the record has since been pruned.
     case pruned
 }

@@ -20,7 +20,8 @@ extension Endpoints {
 
 extension Manifest.Action: WireEnum {}
 
-/// The query parameters that name the apply set, and say which unlisted objects to prune.
+/// The query parameters that name the set (a group of objects managed together), and say which
+/// unlisted objects to prune.
 package struct ApplyQuery: Payload {
     package var prunes = false
     package var prunedKinds: [OpenEnum<ManifestKind>] = []
@@ -180,7 +181,7 @@ extension Field where Owner: Payload {
 }
 
 extension Manifest {
-    /// The merged schema of all kinds; only their names show which `spec` goes with which `kind`.
+    /// One schema for manifests of all kinds; it does not tie the type of `spec` to `kind`.
     fileprivate static let inAPI = Shape.named(
         "Manifest",
         .mapping(

@@ -89,7 +89,7 @@ package struct IncidentView: Payload {
         healthySince = incident.healthySince
     }
 
-    /// Why it was opened.
+    /// Why the incident was opened.
     package var reason: String { facts[Incident.reasonFact] ?? "" }
 
     package static let table = FieldTable<Self>(
@@ -147,7 +147,7 @@ package struct IncidentView: Payload {
             .optional(
                 "listed_as",
                 \.listedAs,
-                "The incident under which the job is listed, if not this one.",
+                "The other incident that represents this job in the list of problems, if any.",
                 as: exampleID
             ),
             .optional(

@@ -94,7 +94,7 @@ package struct MessagesQuery: Payload {
         [
             .optional("channel", \.channel, "Return only messages for this channel.", as: "ops"),
             .onlyJob(\.job),
-            .optional("run", \.run, "Return only messages from or about this run."),
+            .optional("run", \.run, "Return only messages that this run sent or caused."),
             .optional("state", \.state, "Return only messages in this state."),
             .defaulted(
                 "q",
@@ -133,7 +133,7 @@ package struct SendingQuery: Payload {
     }
 }
 
-/// The messages of one request; the first unsent one represents them all at the top level.
+/// The response to sending: all messages, plus the inlined fields of the first unsent one.
 package struct SendingView: Payload {
     package var first = MessageView()
     package var items: [Encoded<MessageView>] = []

@@ -79,8 +79,18 @@ package struct MessageView: Payload {
                 "The sender: `policy/NAME`, `job/NAME` or a user.",
                 as: "ada"
             ),
-            .defaulted("job", \.job, "The job that it is about or from.", as: "report"),
-            .defaulted("run", \.run, "The run that it is about or from.", as: RunID.wireExample),
+            .defaulted(
+                "job",
+                \.job,
+                "The job that sent the message or caused the alert.",
+                as: "report"
+            ),
+            .defaulted(
+                "run",
+                \.run,
+                "The run that sent the message or caused the alert.",
+                as: RunID.wireExample
+            ),
             .optional("alert", \.alert, "The incident that the message reports."),
             .defaulted("output", \.showsOutput, "Whether the tail of the run's log is included."),
             .defaulted("private", \.isPrivate, "Whether the text is omitted from the message log."),

@@ -32,13 +32,13 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
                     "kind",
                     \.kind,
                     "Ignored; the path determines the kind.",
-                    format: .orNone
+                    format: .ignoringWrongType
                 ),
                 .optional(
                     "name",
                     \.name,
                     "The object's name; required unless the path contains it.",
-                    format: .orNone
+                    format: .ignoringWrongType
                 ),
                 .applySet(\.applySet, "Ignored; only `/v1/apply` changes the set."),
                 .sentSpec(\.spec, "The object's complete spec."),
@@ -51,7 +51,7 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
                     "version",
                     \.version,
                     "The expected version, for a PUT without `If-Match`.",
-                    format: .orNone
+                    format: .ignoringWrongType
                 ),
             ],
             ObjectDocument.readOnlyFields.map { name in
@@ -90,7 +90,7 @@ extension Field where Owner: Payload {
 
 extension Format where Content: WireValue {
     /// The type's usual format, except that a value of the wrong type is treated as absent.
-    fileprivate static var orNone: Self {
+    fileprivate static var ignoringWrongType: Self {
         let format = Content.wireFormat
         return Self(
             format.shape,

@@ -47,7 +47,7 @@ package struct ObjectStatus: Payload {
     ])
 }
 
-/// A pool with its use.
+/// A pool, which limits the concurrent runs of several jobs, with its current usage.
 package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
 
 /// The current usage of a pool.

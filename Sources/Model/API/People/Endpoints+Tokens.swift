@@ -30,7 +30,7 @@ package typealias TokenListing = Listing<TokenView, Nothing>
 
 /// An API token; its rights are `nil` if this release cannot read the stored token.
 package struct TokenView: Payload {
-    /// When and from where a token was used; the ledger keeps it in this form.
+    /// When and from where a token was used; the store keeps it in this form.
     package struct Use: Payload {
         package var time = Instant.epoch
         package var address = ""
@@ -149,7 +149,7 @@ package struct TokenRequest: Payload {
         .optional(
             "ttl",
             \.lifetime,
-            "How long it is valid.",
+            "How long the token is valid.",
             as: "90d",
             format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
         ),

@@ -10,7 +10,7 @@ extension Role: WireEnum {
 }
 
 extension Endpoints {
-    /// Restricts a request to its `tenant` parameter, which otherwise is only the client's context.
+    /// The header that makes the `tenant` parameter a filter for cluster admins too.
     package static let onlyTenantHeader = FieldDescription(
         "Rota-Only-Tenant",
         .word(["1"]),

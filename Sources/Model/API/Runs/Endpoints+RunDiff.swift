@@ -30,7 +30,7 @@ package struct RunDiffQuery: Payload {
 package struct RunDiffView: Payload {
     /// One value that differs.
     package struct Change: Payload {
-        /// What sort of value it is.
+        /// The kind of value; `given` is a result received from an upstream job.
         package enum Kind: String, WireEnum { case version, node, parameter, given, result }
 
         package var kind = OpenEnum(Kind.version)

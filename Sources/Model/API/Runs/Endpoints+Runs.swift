@@ -40,7 +40,7 @@ extension Endpoints {
     package static let markRun = Endpoint<RunID, Nothing, MarkRequest, RunView>(
         .post,
         "/v1/runs/{id}:mark",
-        "Marks a step as done manually, so that its chain continues",
+        "Marks a run's work as done manually, so that downstream jobs continue",
         statuses: [201]
     )
 }

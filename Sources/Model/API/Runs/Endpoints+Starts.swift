@@ -1,4 +1,4 @@
-// The endpoints that start a job manually, and that list and cancel pending starts.
+// The endpoints that start a job manually, and that list and cancel pending starts (triggers).
 
 package import Fields
 package import Vocabulary

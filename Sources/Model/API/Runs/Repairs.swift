@@ -65,9 +65,9 @@ package struct RetryPlanView: Payload {
     ])
 }
 
-/// A request to record that a person has completed a step manually.
+/// A request to record that a person has manually done a job's work for one scheduled time.
 package struct MarkRequest: Payload {
-    /// The states that a step can be marked with.
+    /// The outcomes that can be recorded manually.
     package enum End: String, WireEnum {
         case succeeded, skipped
 
@@ -105,7 +105,7 @@ package struct MarkRequest: Payload {
         .defaulted(
             "force",
             \.isForced,
-            "Mark the step even if its serial chain has since run another scheduled time."
+            "Record the state even if the job's serial chain has since run another scheduled time."
         ),
     ])
 }

@@ -35,7 +35,8 @@ package struct RunView: Payload {
     package var isLost = false
     /// Why the run's work may still be running.
     ///
-    /// `nil`: not reported, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
+    /// `nil`: not reported, as in lists and by release 0.2.0. `.some(nil)`: the end is not in
+    /// doubt.
     package var unconfirmedEnd: Doubt??
     package var progress: Progress?
     package var results: [String: String] = [:]
@@ -107,14 +108,14 @@ package struct RunView: Payload {
             .always("rev", \.revision, "The revision of the job that it runs."),
             .always("node", \.node, "The node that has claimed it."),
             .always("state", \.state, "The run's state.", as: "failed"),
-            .always("claimed", \.claimed, "When it was started."),
+            .always("claimed", \.claimed, "When the run started."),
             .always("finished", \.finished, "When it ended."),
             .always("duration_ms", \.durationMilliseconds, "The run's duration.", as: 1_250),
             .always("exit", \.exit, "How its task ended."),
             .always("reason", \.reason, "The reason for the outcome, if any.", as: ""),
             .coded("reason", \.ending),
             .always("kill", \.kill, "The request to kill the run, if any."),
-            .always("lost", \.isLost, "Whether its node's session is gone."),
+            .always("lost", \.isLost, "Whether the run's node has lost its session in the store."),
         ],
         [
             .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
@@ -212,7 +213,7 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("kind", \.kind, "What `value` is."),
+            .always("kind", \.kind, "Whether `value` is an exit code, a signal or an HTTP status."),
             .always("value", \.number, "The exit code, signal or HTTP status."),
         ])
     }
@@ -283,7 +284,7 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("percent", \.percent, "From 0 to 100.", as: 40),
+            .always("percent", \.percent, "The percentage done, from 0 to 100.", as: 40),
             .always("text", \.text, "A description of the current step.", as: "copying"),
         ])
     }

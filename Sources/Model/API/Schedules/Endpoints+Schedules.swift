@@ -64,7 +64,11 @@ package struct ScheduleRequest: Payload {
                 "List the scheduled times after this time; now by default.",
                 format: String.wireFormat.described(as: .instant)
             ),
-            .optional("seed", \.seed, "A job's uid, which determines `H` and the jitter."),
+            .optional(
+                "seed",
+                \.seed,
+                "A job's uid, which seeds the jitter and any hashed `H` cron fields."
+            ),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }
     )

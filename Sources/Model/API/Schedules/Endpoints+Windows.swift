@@ -25,7 +25,7 @@ extension Endpoints {
 /// A page of windows.
 package typealias WindowListing = Listing<WindowView, Nothing>
 
-/// Selects whether ending a window also abandons its catch-up.
+/// Selects whether ending a window also stops catching up the runs that it skipped.
 package struct WindowEndQuery: Payload {
     package var abandonsCatchUp = false
 
@@ -35,7 +35,7 @@ package struct WindowEndQuery: Payload {
         .defaulted(
             "give_up",
             \.abandonsCatchUp,
-            "Catch up no further jobs; running backfills continue."
+            "Stop catching up the window's skipped runs; backfills already started continue."
         )
     ])
 }

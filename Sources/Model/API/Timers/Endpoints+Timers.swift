@@ -1,4 +1,4 @@
-// The endpoints and requests for timers and webhooks.
+// The endpoints and requests for webhooks and timers (one-off starts of a job, each with a key).
 
 package import Fields
 package import Vocabulary
@@ -18,7 +18,7 @@ extension Endpoints {
     package static let timer = Endpoint<TimerPath, Nothing, Nothing, TimerView>(
         .get,
         "/v1/jobs/{name}/timers/{key}",
-        "Shows a timer with its verdict and its runs"
+        "Shows a timer with its outcome and its runs"
     )
     package static let setTimer = Endpoint<TimerPath, Nothing, TimerRequest, TimerChangeView>(
         .put,
@@ -94,7 +94,7 @@ package struct TimerRequest: Payload {
         case keep, replace
     }
 
-    /// A time, or how long from now.
+    /// The limit on postponing a timer, as a time or as a delay from now.
     package enum Latest: Equatable, Sendable, WireValue {
         case at(Instant)
         case after(Duration)

@@ -108,7 +108,7 @@ package struct TimerChangeView: Payload {
         .always(
             "result",
             \.result,
-            "The outcome. Cancelling gives `cancelled`, or `started` if the timer already has."
+            "The outcome; a cancel gives `started` if it came too late to prevent the run."
         ),
         .always("state", \.state, "The timer's current state; null if it does not exist."),
         .always("due", \.due, "The time that it is set for."),

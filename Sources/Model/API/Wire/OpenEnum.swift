@@ -7,6 +7,7 @@ internal import Vocabulary
 package protocol WireEnum: CaseIterable, Equatable, Sendable {
     /// The cases that the API exposes.
     static var exposedCases: [Self] { get }
+    /// The case's string in the API.
     var word: String { get }
     /// An alias that requests may use, and that the API description does not list.
     var synonym: String? { get }

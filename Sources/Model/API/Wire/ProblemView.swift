@@ -43,7 +43,7 @@ package struct ProblemView: Payload {
     }
 
     package static let mediaType = "application/problem+json"
-    /// The size limit for the values of all errors, which duplicate up to a hundred messages.
+    /// The total size limit for the `values` of all errors, whose messages already contain them.
     private static let errorValueBytes = 8 << 10
 
     package var kind = OpenEnum<Problem.Kind>(text: "")
@@ -123,7 +123,11 @@ package struct ProblemView: Payload {
             .optional("limit", \.limit, "The quota's limit."),
             .optional("used", \.used, "The quota's current usage."),
             .optional("current", \.current, "With 412: the object as it is now."),
-            .optional("current_version", \.currentVersion, "With 412: its version."),
+            .optional(
+                "current_version",
+                \.currentVersion,
+                "With 412: the object's current version."
+            ),
             .optional("head", \.head, "For a change feed: the latest revision."),
             .optional("lacking", \.membersWithoutKey, "The members that do not have the key yet."),
             .optional("sealing", \.membersUsingKey, "The members that still encrypt with the key."),

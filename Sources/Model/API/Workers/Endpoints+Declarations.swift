@@ -40,7 +40,7 @@ package struct DeclarationRequest: Payload {
         Field.optional(
             "items",
             \.manifests,
-            "Each job with its name.",
+            "The declared jobs, each with its name and spec.",
             as: [["name": "close-month", "spec": ["worker": ["handler": "close-month"]]]],
             format: .list(of: Value.wireFormat.described(as: job), count: .max)
         )

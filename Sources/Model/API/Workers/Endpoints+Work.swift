@@ -278,7 +278,7 @@ package struct LeasesView: Payload {
         .always(
             "lease_ms",
             \.leaseMilliseconds,
-            "The lease, counted from when the report was sent.",
+            "How long the worker owns its runs, counted from when the report was sent.",
             as: 5_400
         ),
         .always(

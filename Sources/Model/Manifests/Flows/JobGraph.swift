@@ -3,6 +3,8 @@
 package import Vocabulary
 
 /// A validated graph of jobs that are connected by `after`.
+///
+/// A chain is one first job, and the jobs without a schedule (followers) that run after it.
 package struct JobGraph: Sendable {
     package typealias Member = (uid: UID, job: Job)
 
@@ -32,7 +34,7 @@ package struct JobGraph: Sendable {
 
     /// Builds and validates the graph.
     ///
-    /// - Throws: A problem with the path to an unknown job, a cycle, or a job with two first jobs.
+    /// - Throws: A problem for an unknown upstream job, a cycle, or a job in two chains.
     package init(_ members: [String: Member]) throws(Problem) {
         do { try self.init(checking: members) } catch { throw error.problem }
     }

@@ -4,9 +4,9 @@ package import Fields
 internal import Messages
 package import Vocabulary
 
-/// The user-defined settings of a pool.
+/// The user-defined settings of a pool, which limits the runs of several jobs together.
 package struct PoolSpec: Equatable, Sendable {
-    /// How many runs of its jobs may be under way at once.
+    /// How many runs of its jobs may be running at once.
     package var limit = 0
     package var rate: StartRate?
     package var description = ""

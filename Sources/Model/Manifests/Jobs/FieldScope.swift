@@ -3,15 +3,15 @@
 internal import Fields
 package import Vocabulary
 
-/// What can start a job.
+/// What can start a job; `follower` means the end of an upstream job.
 package enum StartKind: String, CaseIterable, Sendable {
     case schedule, follower, manual, timer, webhook
 }
 
 /// The kinds of start and of task to which a field applies.
 ///
-/// A job that sets the field outside its scope is rejected if every release has rejected that, and
-/// gets a warning otherwise.
+/// A job that sets the field outside its scope gets a warning. It is rejected only where no earlier
+/// release accepted it, so that existing manifests stay valid.
 package struct FieldScope: Sendable {
     /// The task or the kinds of start that ignore a field in one job.
     enum Mismatch {
@@ -68,6 +68,7 @@ struct ScopedField<Owner: Document>: Sendable {
 }
 
 extension Field {
+    /// Returns this field with the kinds of start and of task on which it has an effect.
     func honored(by starts: Set<StartKind>, tasks: Set<TaskKind>) -> ScopedField<Owner> {
         ScopedField(field: self, scope: FieldScope(starts: starts, tasks: tasks))
     }

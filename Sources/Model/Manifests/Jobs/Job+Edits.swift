@@ -1,5 +1,5 @@
-// Edits, pauses and resumes of a job, which record eras so that past scheduled times stay
-// unchanged.
+// Edits, pauses and resumes of a job, which record each past schedule and pause (an era) so that
+// past scheduled times stay unchanged.
 
 package import Vocabulary
 
@@ -49,7 +49,7 @@ extension Job {
         return job
     }
 
-    /// Returns the job with one owner's pause added or removed; other pauses are unchanged.
+    /// Returns the job with the pause of one owner (such as a user or app) added or removed.
     package func setting(_ part: Pause.Part, to isPaused: Bool, at time: Instant) -> Job {
         guard isPaused else {
             return isHeld(by: part.owner) ? released(by: part.owner, at: time) : self

@@ -1,4 +1,4 @@
-// The fields of a job as the job list stores it: its spec, pauses, eras and links to other jobs.
+// The fields of a job as the job list stores it: spec, pauses, past schedules (eras) and links.
 
 package import Fields
 package import Vocabulary
@@ -104,7 +104,12 @@ extension Era: Document {
             Field("paused", \.isPaused, .flag, help: "Whether the job was paused."),
             Field("until", \.until, .instant, help: "The last time at which this schedule applied.")
                 .required(),
-            Field("keeps_delay", \.keepsDelay, .flag, help: "Whether its times keep their jitter."),
+            Field(
+                "keeps_delay",
+                \.keepsDelay,
+                .flag,
+                help: "Whether these times keep their old delay after a jitter edit."
+            ),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }
     )

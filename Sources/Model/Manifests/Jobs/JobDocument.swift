@@ -29,8 +29,8 @@ package enum JobDocument {
         spec.encoded
     }
 
-    /// Makes the anchor of a `stored` spec explicit, so that saving it again, even as a new job,
-    /// keeps its scheduled times.
+    /// Makes explicit the time from which a `stored` spec counts its interval (its anchor), so that
+    /// saving it again, even as a new job, keeps its scheduled times.
     package static func keepingTimes(of stored: Value) -> Value {
         guard stored[ScheduleRules.name(of: \.bounds.first)] != nil,
             JobSpec(lenient: stored).lacksAnchor
@@ -67,7 +67,8 @@ package enum JobDocument {
         return Job.format.read(value, Place("#", in: context)).map { ($0, context.errors) }
     }
 
-    /// Returns `bytes` with the pauses and eras of `job`; other fields stay, even unreadable ones.
+    /// Returns `bytes` with the pauses and past schedules (eras) of `job`; other fields stay, even
+    /// unreadable ones.
     package static func encodeBody(_ job: Job, over bytes: [UInt8]) -> [UInt8] {
         let fresh = job.encoded
         guard var members = ifValid({ try Value(stored: bytes) })?.object else {
@@ -79,7 +80,7 @@ package enum JobDocument {
         return JSON.bytes(.object(members))
     }
 
-    /// A stored job without the facts about its pauses and eras that 0.3.0 cannot read.
+    /// Returns a stored job without the pause and era fields that release 0.3.0 cannot read.
     package static func removingNewerFields(from job: Value) -> Value {
         guard var members = job.object else { return job }
         let (present, planned) = (Job.name(of: \.pause), Job.name(of: \.plannedPauses))

@@ -4,13 +4,13 @@ internal import Fields
 package import Vocabulary
 
 extension JobSpec {
-    /// Reports fields that could never have an effect, and inputs that nothing supplies.
+    /// Reports fields that could never have an effect, and undeclared parameters or results.
     static func checkFlow(_ spec: Self, _ members: MappingMembers<Self>) {
         let flow = MappingMembers<FlowSpec>(members)
         if spec.flow.shards == .executors, members[TaskKind.executor.rawValue] == nil {
             flow.report(\.shards, Reasons.jobs.shardsNeedExecutor())
         }
-        // A stored spec was checked when it was written, and may be an outline now.
+        // A stored spec was checked when it was written, and may now lack some fields.
         guard !members.location.context.isStored else { return }
         spec.checkUse(of: flow)
         spec.checkInputs(flow)
@@ -30,6 +30,7 @@ extension JobSpec {
         }
     }
 
+    /// Whether the other fields allow `cooldown`, the minimum delay between two runs.
     var canCoolDown: Bool {
         flow.after.isEmpty && timers == nil && (overlap == .forbid || overlap == .queue)
     }
@@ -80,7 +81,7 @@ extension JobSpec {
             .map { rest[$0...].dropFirst() }
     }
 
-    /// Whether the job uses the results of all shards of another, which 0.2.0 does not collect.
+    /// Whether the job uses the results of all shards of another, unsupported in release 0.2.0.
     package var hasShardResults: Bool {
         !flow.after.isEmpty
             && inputNames.contains {

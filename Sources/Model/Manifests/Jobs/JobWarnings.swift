@@ -33,8 +33,7 @@ extension JobSpec {
         return all.withoutDuplicates
     }
 
-    /// The limit on warnings about names, as a payload may hold an application's own whole
-    /// template.
+    /// The limit on warnings about placeholders, since a payload may contain very many.
     private static let nameWarningLimit = 10
 
     /// Warnings about placeholders in a command, which are never expanded, to prevent injection.
@@ -102,6 +101,7 @@ extension JobSpec {
         return [Reasons.warnings.pingUUIDIsUID()]
     }
 
+    /// Returns a warning if the placeholder's value could break the JSON around it.
     private func warning(_ position: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
         let name = position.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value

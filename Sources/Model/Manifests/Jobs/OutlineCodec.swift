@@ -4,7 +4,7 @@ internal import Documents
 internal import Fields
 package import Vocabulary
 
-/// Extracts outlines from stored jobs, and decodes them.
+/// Extracts and decodes outlines: stored jobs reduced to the fields that affect scheduling.
 ///
 /// Equal jobs have equal bytes, so equal outlines nearly always do too. If they do not, the same
 /// outline is merely kept twice.

@@ -1,4 +1,4 @@
-// Redaction of a ping job's `uuid`, which is hidden from readers because it authorizes pings.
+// Hides `ping.uuid` from readers: anyone who knows it can report (ping) runs of the job.
 
 internal import Documents
 package import Vocabulary

@@ -71,12 +71,12 @@ struct ScheduleCheck {
         guard !bounds.isUnbounded else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         guard let text = spec.schedule else { return }
-        // The times that `H` and a calendar's shift produce are not known here.
+        // Times that depend on a hashed `H` field or on a calendar are not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
         }.first
-        // Nor is it known which anchor the job will get.
+        // Nor is it known from which time (anchor) the job's interval will be counted.
         var anchored = bounds
         anchored.anchor = bounds.anchor ?? .firstDay
         if let schedule,

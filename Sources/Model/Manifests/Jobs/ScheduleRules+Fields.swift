@@ -1,4 +1,4 @@
-// The fields that modify how a schedule is evaluated, in a spec and in its eras.
+// The fields that modify how a schedule is evaluated, for current and past schedules.
 
 package import Fields
 package import Vocabulary

@@ -62,7 +62,7 @@ extension HookSpec: Document {
         Field(
             "key",
             \.key,
-            .part,
+            .headerOrPointer,
             help:
                 "With `token`: the header or JSON pointer that identifies a delivery. By default, "
                 + "the whole body.",
@@ -80,7 +80,7 @@ extension HookSpec: Document {
         Field(
             "parameters",
             \.parameters,
-            .map(of: .part, count: 64),
+            .map(of: .headerOrPointer, count: 64),
             help: "The header or JSON pointer from which each of the job's parameters is taken.",
             example: ["commit": "/after"]
         ),
@@ -100,7 +100,7 @@ extension HookSpec: Document {
 extension Format<HookSelector> {
     fileprivate static let advice = "the name of a header, or a JSON pointer such as /data/id"
 
-    fileprivate static var part: Self {
+    fileprivate static var headerOrPointer: Self {
         .parsed(.scalar(bytes: 200), advice: advice, parse: HookSelector.init, text: \.text)
     }
 }

@@ -1,4 +1,4 @@
-// The names by which a job refers to a password taken from a third-party client's URL.
+// Names for the secret into which Rota moves the password in a URL sent by a third-party client.
 
 /// The secret that holds a job's URL password, and is created and deleted with the job.
 package enum URLSecret {
