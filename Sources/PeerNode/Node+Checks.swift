@@ -37,7 +37,7 @@ extension NodeContext {
             + (await PodController(self).checkResults())
     }
 
-    /// Checks that a transient node's key file is current, since it has nothing else after a
+    /// Checks that the key file is current on a disposable node, which has no other keys on
     /// restart.
     private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
@@ -82,7 +82,7 @@ extension NodeContext {
         ]
     }
 
-    /// Checks the current host rule, and returns only problems.
+    /// Checks the host rule, the host owner's limits on tasks; returns only problems.
     private func checkHostRule() -> [CheckResult] {
         let path = settings.host.ruleFile
         let rule: HostRule

@@ -87,7 +87,7 @@ extension NodeContext {
         await dispatcher.update(.members(candidates))
     }
 
-    /// Records and publishes whether the local replica is stale.
+    /// Records and publishes whether this node's copy of the job list is stale.
     func recordStale(_ isStale: Bool) async {
         health.change { $0.isStale = isStale }
         let fields: KeyValuePairs = ["revision": "\(await replica.position().revision)"]
@@ -160,7 +160,7 @@ extension NodeContext {
         log.error("disk.full", fields)
     }
 
-    /// Lets the node claim again once `folder` has room for a large order.
+    /// Lets the node claim again once `folder` has room for a test file of 1 MiB.
     private func probeDisk(at folder: String) async {
         let path = folder + "/disk-probe"
         do throws(SystemError) {

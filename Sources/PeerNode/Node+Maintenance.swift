@@ -13,8 +13,7 @@ internal import Runner
 internal import Vocabulary
 
 extension NodeContext {
-    /// The number of nodes, first by name, that check windows, so store load does not grow with the
-    /// fleet.
+    /// How many nodes check maintenance windows, so that store load does not grow with the fleet.
     private static let windowManagers = 3
 
     /// Catches up runs after maintenance windows; nodes do this so that it needs no master.
@@ -27,7 +26,7 @@ extension NodeContext {
         }
     }
 
-    /// Keeps this node's ``NodeProfile`` in the store up to date.
+    /// Keeps this node's tags, drain state and stuck Pods up to date in the store.
     func publishProfile() async {
         var written: LedgerWrite?
         var profile = NodeProfile.blank
@@ -129,8 +128,8 @@ extension NodeContext {
 }
 
 extension JobSpec {
-    /// How long timers in `state` are kept; expired ones wait for a user as long as the job has
-    /// timers.
+    /// How long timers in `state` are kept; `nil`, or indefinitely, for expired ones while the job
+    /// accepts timers.
     func retention(ofTimersIn state: TimerState) -> Duration? {
         state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }

@@ -1,4 +1,4 @@
-// This node as the notifier's host, and the messages of its runs.
+// What the notifier, which sends alerts, needs from this node, and the sending of runs' messages.
 
 internal import Notifier
 internal import Gossip
@@ -17,6 +17,7 @@ extension NodeContext: NotifierHost {
     var vault: Vault { keys.keys.ring.vault }
     var members: [Member] { gossip.members }
 
+    /// Returns the members, counting nodes with a store session as alive even if gossip does not.
     func workingMembers() async throws(StoreError) -> [Member] {
         try await store.members(completing: members, as: .alive)
     }

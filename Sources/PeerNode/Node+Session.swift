@@ -63,7 +63,8 @@ extension NodeContext {
         return nil
     }
 
-    /// Saves each session for the next process, and has the runner hold it so it seems alive.
+    /// Saves each session for the next process, and has the runner hold the session's lock file so
+    /// that the node does not seem dead while it restarts.
     ///
     /// Failures are retried at the next renewal.
     func saveSessions() async {

@@ -7,14 +7,13 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// The capabilities that a node advertises, based on its host rule.
+/// What a node advertises that it can run under its host rule, the limits set by the host's owner.
 struct HostCapabilities: Equatable, Sendable {
     var served = ServedTenants.all
     var runsContainers = false
     /// The names of Kubernetes clusters, in order.
     var clusters: [String] = []
 
-    /// Writes these capabilities into a node's `tags`.
     func writeTags(_ tags: inout [String: String]) {
         tags[ServedTenants.tag] = served.tagValue
         tags[ContainerTask.nodeTag] = runsContainers ? "yes" : nil
@@ -66,8 +65,8 @@ final class TenantWatch: Sendable {
 }
 
 extension NodeContext {
-    /// Applies edits to the rule while the node runs; `published` holds the offer from the previous
-    /// check.
+    /// Applies edits to the rule while the node runs; `published` holds the capabilities from the
+    /// previous check.
     func checkTenants(_ published: inout HostCapabilities) async {
         tenants.refresh()
         guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else {
@@ -82,7 +81,7 @@ extension NodeContext {
                 the host rule is enforced but too large to advertise, so other members wait \
                 for this node needlessly
                 """,
-                "next": "give it fewer or shorter tags or tenants",
+                "next": "give the node fewer or shorter tags or tenants",
             ]
             log.warning("tenants.untold", fields)
         }

@@ -64,7 +64,7 @@ package struct Node: Sendable {
                     await context.keys.run(under: context.monitor)
                     return context.keys.isRemoved
                 }
-                for job in work {
+                for job in backgroundLoops {
                     group.addTask {
                         await job()
                         return false
@@ -83,7 +83,7 @@ package struct Node: Sendable {
         context.log.info("node.stopped")
     }
 
-    private var work: [@Sendable () async -> Void] {
+    private var backgroundLoops: [@Sendable () async -> Void] {
         let context = context
         return [
             { await context.completions.run() },
@@ -138,7 +138,7 @@ extension NodeContext {
     /// Routes each event to its consumers, one at a time and in order.
     ///
     /// Store calls run in separate tasks, because a slow store must not delay unrelated events: the
-    /// runner starts nothing without updates of the session's trust.
+    /// runner starts nothing unless it keeps learning that the session was renewed.
     func routeEvents() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
@@ -238,6 +238,7 @@ extension NodeContext {
         }
     }
 
+    /// Returns the notice to the runner that `session` is certain to be alive until `until`.
     private func trust(in session: SessionID?, until: MonotonicInstant?) -> SessionTrust? {
         guard let session, let until else { return nil }
         return SessionTrust(session: session, until: until, term: settings.session.term)

@@ -250,6 +250,7 @@ private struct NodeBuilder {
         )
     }
 
+    /// Adds to jobs with `shards: nodes` the nodes that have a session but are missing from gossip.
     private func addStoreOnlyNodes(
         to jobs: inout [UID: JobDefinition],
         _ services: MemberServices

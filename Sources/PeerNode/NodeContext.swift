@@ -48,12 +48,14 @@ struct NodeContext: Sendable {
     let notifierWakeUp = NotifierWakeUp()
     let triggerWatch = TriggerWatch()
     let saveSessionTask = CoalescingTask<SessionID>()
+    /// Requests to fetch the job list's latest edits from the store.
     let listTask = CoalescingTask<Void>()
 
     var store: any LeaseStore { services.store }
     var monitor: ActivityMonitor { services.monitor }
     var replica: Replica { services.replica }
     var feed: ChangeFeed { services.feed }
+    /// Fetches edits from the store into `replica`, this node's copy of the job list.
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
@@ -69,7 +71,6 @@ struct NodeContext: Sendable {
         )
     }
 
-    /// Runs the readiness checks.
     func checks() async -> [(name: String, isPassing: Bool)] {
         let trusted = await dispatcher.isTrusted
         return [

@@ -115,7 +115,7 @@ package final class ManifestProblems: Catalogue {
     )
     package let otherSetNamed = Sentence<String, String>(
         "other-set-named",
-        "this is {named}, but the set {set} is being applied; remove this field"
+        "the manifest names the set {named}, but the set {set} is being applied; remove this field"
     )
     package let inOtherSet = Sentence<String, String>(
         "in-other-set",

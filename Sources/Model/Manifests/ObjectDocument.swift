@@ -16,8 +16,8 @@ package enum ObjectDocument {
 
     /// Returns `{kind, tenant, name, uid, version, rev, created, updated, updated_by, spec, …}`.
     ///
-    /// A job's `pause` is next to its `spec`; its past eras are not shown. A deleted object has
-    /// `"deleted": true` and no spec. An object whose body cannot be parsed has no spec either.
+    /// A job's `pause` is next to its `spec`; its former schedules are not shown. A deleted object
+    /// has `"deleted": true` and no spec. An object whose body cannot be parsed has no spec either.
     package static func value(of record: ObjectRecord) -> Value {
         var fields: [String: Value] = [
             "kind": .string(record.key.kind.rawValue),
@@ -46,7 +46,7 @@ package enum ObjectDocument {
     /// Returns a job's pause as stored, whether or not this release understands it.
     package static func pause(of record: ObjectRecord) -> Value? { body(of: record)?[.pause] }
 
-    /// Returns the apply set named in a stored `body`.
+    /// Returns the apply set, a group of objects applied together, that a stored `body` names.
     ///
     /// - Complexity: O(the body's bytes); the body is scanned, not parsed into a value.
     package static func applySet(of body: [UInt8]) -> String? {

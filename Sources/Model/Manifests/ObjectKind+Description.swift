@@ -29,7 +29,6 @@ extension ObjectKind {
         }
     }
 
-    /// The plural name used in routes and messages.
     package var plural: String { manifestKind?.plural ?? rawValue + "s" }
 
     /// The key for this kind's count in backup pages; files of every release spell it `policys`.

@@ -1,4 +1,4 @@
-// The pruning refusals shared by masters and the validation of manifest files.
+// The refusals that keep `rota apply --prune` from deleting every object of a kind or set.
 
 package import Vocabulary
 
@@ -8,7 +8,8 @@ extension Problem {
         Problems.manifests.wouldEmptySet(applySet).at("#/items", Problems.manifests.noManifest())
     }
 
-    /// Returns the refusals for pruning the kinds `pruned`, given the manifests' `subjects`.
+    /// Returns a refusal for each kind in `pruned`, or for the applied set, that would be emptied
+    /// because the manifests, which define `subjects`, have no object for it.
     package static func problems(
         toPrune pruned: Set<ManifestKind>,
         beside subjects: Set<Manifest.Subject>,

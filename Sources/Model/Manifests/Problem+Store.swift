@@ -4,7 +4,7 @@ package import LockLease
 package import Vocabulary
 
 extension Problem {
-    /// The refusal of a ledger write that was based on data that has changed concurrently.
+    /// The refusal of a store write that was based on data that has changed concurrently.
     package static let concurrentChange = Problems.objects.concurrentChange()
 
     /// The refusal for a run that does not exist or belongs to another tenant.

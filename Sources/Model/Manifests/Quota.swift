@@ -38,7 +38,6 @@ package enum Quota: String, CaseIterable, Sendable {
         }
     }
 
-    /// Formats an amount of this resource for display.
     package func formatted(_ amount: Int) -> String {
         self == .logBytes ? SizeText.format(amount) : "\(amount)"
     }

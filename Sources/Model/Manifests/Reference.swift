@@ -32,7 +32,7 @@ package struct Reference: Hashable, Sendable {
         ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
     }
 
-    /// Returns the first error of a non-templated recipient for the channel with this `spec`.
+    /// Validates the recipients, except templates, for the channel `spec`; returns the first error.
     package func errorInRecipients(byChannel spec: Value) -> String? {
         guard let channel = Channel(spec) else { return nil }
         return channel.recipients(recipients).filter { !$0.contains("{{") }

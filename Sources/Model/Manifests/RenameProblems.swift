@@ -44,7 +44,7 @@ package final class RenameProblems: Catalogue {
         "rename-in-window",
         .conflict,
         "{job} is in the maintenance window {id}, which refers to it by name.",
-        hint: "Rename it after the window, or remove that first: rota window rm {id}"
+        hint: "Rename it after the window, or remove the window first: rota window rm {id}"
     )
     package let followerInvalid = ProblemType<String, Reason>(
         "rename-follower-invalid",
@@ -54,7 +54,7 @@ package final class RenameProblems: Catalogue {
     package let duringBackup = ProblemType<String>(
         "rename-during-backup",
         .conflict,
-        "{job} was renamed during the backup, which may therefore lack it.",
+        "{job} was renamed during the backup, so the job may be missing from the backup.",
         hint: "Start the backup again"
     )
     package let inSet = Sentence<String, String>(

@@ -3,7 +3,7 @@
 package import Fields
 package import Vocabulary
 
-/// How one apply assigns its objects to sets.
+/// How one `rota apply` assigns objects to sets, the named groups that are pruned together.
 ///
 /// An object is in at most one set. The set's name is stored in the object's body, so it is
 /// committed, backed up and deleted with the object.

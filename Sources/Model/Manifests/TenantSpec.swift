@@ -38,10 +38,8 @@ package struct TenantSpec: Equatable, Sendable {
         return (legacy.value, newer.isEmpty ? nil : Quotas(limits: newer).encoded)
     }
 
-    /// The name of the field that holds its quotas.
     package static let quotasField = name(of: \.writtenQuotas)
 
-    /// Returns a copy with its quotas replaced.
     package func with(quotas: [Quota: Int]) -> Self {
         modified(self) { $0.quotas = quotas }
     }

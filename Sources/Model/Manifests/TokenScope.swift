@@ -50,7 +50,7 @@ package struct TokenScope: Equatable, Sendable {
         ObjectKey(tenant: "system", kind: .token, name: digest)
     }
 
-    /// The ledger key that records when and from where a token was last used.
+    /// The key of the store record that says when and from where a token was last used.
     package static func useKey(of digest: String) -> String { "token-use/" + digest }
 
     /// The short ID by which users refer to the token with this digest.

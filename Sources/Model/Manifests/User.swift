@@ -48,7 +48,7 @@ package struct User: Equatable, Sendable {
 extension User: Document {
     package static let blank = Self()
 
-    /// The fields of a user's record in the ledger.
+    /// The fields of a user's record in the store.
     package static let table = FieldTable<Self>(
         [
             Field("name", \.name, .anyText, help: "The user's sign-in name."),

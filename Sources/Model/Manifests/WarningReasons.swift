@@ -18,7 +18,7 @@ package final class WarningReasons: Catalogue {
     package let pingUUIDIsUID = PlainSentence(
         "ping-uuid-is-uid",
         """
-        ping: its uuid is its uid, so every reader can ping this job; set ping.uuid to the output \
+        ping: uuid is the job's uid, so every reader can ping it; set ping.uuid to the output \
         of uuidgen
         """
     )
@@ -61,7 +61,7 @@ package final class WarningReasons: Catalogue {
     )
     package let clientFieldsLeftOut = Sentence<[String]>(
         "client-fields-left-out",
-        "its client sent fields that Rota does not fully support: {fields}"
+        "the client that saved this job sent fields that Rota does not fully support: {fields}"
     )
     package let alertsByPolicy = Sentence<String>(
         "alerts-by-policy",
@@ -72,7 +72,7 @@ package final class WarningReasons: Catalogue {
     )
     package let tenantSettingsKept = PlainSentence(
         "tenant-settings-kept",
-        "its settings differ but were not changed: only the tenant's admins may change them"
+        "the tenant's settings differ but were not changed: only its admins may change them"
     )
     package let setMayUndo = Sentence<String>(
         "set-may-undo",
@@ -120,7 +120,7 @@ package final class WarningReasons: Catalogue {
     )
     package let secretWithoutValue = Sentence<String>(
         "secret-without-value",
-        "it has no value here, so anything that uses it fails; rota secret set {secret}"
+        "the secret has no value here, so anything that uses it fails; rota secret set {secret}"
     )
     package let ignoredByTask = Sentence<String, String>(
         "ignored-by-task",
@@ -152,24 +152,24 @@ package final class WarningReasons: Catalogue {
     )
     package let limitTimersByPool = PlainSentence(
         "limit-timers-by-pool",
-        "they run concurrently; to run one at a time, give the job a pool with limit: 1"
+        "timers run concurrently; to run one at a time, give the job a pool with limit: 1"
     )
     package let holdTimersByWindow = PlainSentence(
         "hold-timers-by-window",
-        "to hold them back for a time, see rota window add"
+        "to hold timers back for a time, see rota window add"
     )
     package let expireTimersByDeadline = PlainSentence(
         "expire-timers-by-deadline",
-        "to drop late ones, write timers.deadline"
+        "to drop late timers, write timers.deadline"
     )
     package let useTimersKeep = PlainSentence(
         "keep-timers-by-keep",
-        "it only limits their logs; for their records, write timers.keep"
+        "keep limits only the logs of timers; for their records, write timers.keep"
     )
     package let linesHideFailure = PlainSentence(
         "lines-hide-failure",
         """
-        only its last line decides whether a run fails; to stop at the first error, begin with \
+        only the last line decides whether a run fails; to stop at the first error, begin with \
         set -e
         """
     )
@@ -232,7 +232,7 @@ package final class WarningReasons: Catalogue {
     )
     package let timersReserveNoSlot = PlainSentence(
         "timers-keep-no-place",
-        "they no longer yield to other jobs, but no pool slot is reserved for them"
+        "with a priority, timers do not yield to other jobs, but no pool slot is reserved for them"
     )
     package let nameNeedsFilling = Sentence<String, String>(
         "name-needs-filling",

@@ -1,7 +1,7 @@
 // Parsing of app names from node tags.
 
 extension AppName {
-    /// Parses an app's ``tag`` or ``goneTag``; returns `nil` for any other tag.
+    /// Parses the tag by which a node says that it has, or had, an app's workers; otherwise `nil`.
     ///
     /// A tag set by the host's owner, such as `app.tier=web`, is distinguished by its value.
     package init?(tag: String, value: String) {

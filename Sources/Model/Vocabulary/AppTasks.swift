@@ -41,7 +41,7 @@ package struct ExecutorTask: Hashable, Sendable {
     /// XXL-JOB's `logId`; it has 53 bits, because JavaScript rounds longer numbers.
     package static func logID(of run: RunID) -> Int64 { Int64(hash(run.text) >> 11) }
 
-    /// FNV-1a.
+    /// Returns the 64-bit FNV-1a hash of `text`.
     private static func hash(_ text: String) -> UInt64 {
         text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
     }
@@ -59,6 +59,7 @@ package struct PingTask: Hashable, Sendable {
     package var period = Duration.seconds(86_400)
     /// Cron text in the job's time zone, in place of the period.
     package var schedule: String?
+    /// How late a ping may arrive.
     package var grace = Duration.seconds(3_600)
     /// The secret at the end of the ping URL; `nil` to use the job's uid, which every reader can
     /// see.

@@ -11,6 +11,7 @@
 package struct BytePattern: Equatable, Sendable {
     package static let stepLimit = 1_000
 
+    /// One instruction of the compiled pattern; a number is the index of the step to go to.
     enum Step: Equatable {
         case match
         case bytes(ByteSet)

@@ -16,6 +16,7 @@ struct BytePatternReader {
     private let bytes: [UInt8]
     private var position = 0
     private var ignoresCase = false
+    /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.
     private(set) var usesNewerSyntax = false
 
     init(_ text: String) {
@@ -82,12 +83,12 @@ struct BytePatternReader {
                 throw validationError("unmatched (; write \\( to match it literally")
             }
             return inner
-        case "[": return .bytes(cased(try set()))
+        case "[": return .bytes(foldingCase(try set()))
         case ".": return .bytes(ByteSet([0x0A]).inverted)
         case "^": return .anchor(.atStart)
         case "$": return .anchor(.atEnd)
         case "\\":
-            guard accept("b") else { return .bytes(cased(try escaped())) }
+            guard accept("b") else { return .bytes(foldingCase(try escaped())) }
             usesNewerSyntax = true
             return .anchor(.atBoundary)
         case "*", "+", "?", "{":
@@ -95,11 +96,11 @@ struct BytePatternReader {
             throw validationError(
                 "nothing to repeat here; write a \\ before the character to match it literally"
             )
-        default: return .bytes(cased(ByteSet([byte])))
+        default: return .bytes(foldingCase(ByteSet([byte])))
         }
     }
 
-    private func cased(_ set: ByteSet) -> ByteSet { ignoresCase ? set.ignoringCase : set }
+    private func foldingCase(_ set: ByteSet) -> ByteSet { ignoresCase ? set.ignoringCase : set }
 
     private mutating func repetition(of atom: Tree) throws(ValidationError) -> Tree {
         let tree: Tree

@@ -6,7 +6,7 @@ package struct Candidate: Equatable, Sendable {
     package var tags: [String: String]
     /// Whether the node has stopped taking new runs.
     package var isDraining: Bool
-    /// Whether the node reports that its replica is too old to schedule from.
+    /// Whether the node reports that its copy of the job list is too old to schedule from.
     package var isStale = false
     /// Whether the node reports that its wall clock is off by more than the allowed bound.
     package var isClockSkewed = false
@@ -46,7 +46,7 @@ package struct Candidate: Equatable, Sendable {
 
 /// A reason why a node is not eligible to run a job.
 package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
-    /// The host rule does not include this tenant.
+    /// The host rule, in which the host's owner limits tasks, does not include this tenant.
     case tenant(String)
     /// The node does not match the job's selector; the value is the unmet term, such as `gpu=1`.
     case selector(String)
@@ -108,7 +108,6 @@ package struct Eligibility: Equatable, Sendable {
     ///
     /// With `shards: nodes` each gets a shard, so that no fault makes a host miss a run unnoticed.
     package private(set) var selected: [NodeName] = []
-    /// The reason why each ineligible node is excluded.
     package private(set) var ineligible: [NodeName: Ineligibility] = [:]
 
     /// A job's requirements on nodes, including whether it needs time zone data.
@@ -244,7 +243,7 @@ package struct Eligibility: Equatable, Sendable {
     }
 }
 
-/// The inputs, besides the virtual shard, that determine the order of nodes for a job.
+/// A job's route policy, with the data that it needs to rank the nodes.
 package struct RouteContext: Hashable, Sendable {
     package var route: RoutePolicy
     /// The node on which the job last ran, for ``RoutePolicy/sticky``.

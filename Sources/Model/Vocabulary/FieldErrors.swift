@@ -27,7 +27,7 @@ extension FieldError: CustomStringConvertible {
     }
 }
 
-/// All faults of one document, in the order of its fields; never empty when thrown.
+/// All errors of one document, in the order of its fields; never empty when thrown.
 package struct FieldErrors: Error, Equatable, Sendable {
     package var errors: [FieldError]
 

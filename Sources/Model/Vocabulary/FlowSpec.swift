@@ -1,6 +1,6 @@
 // A job's dependencies, shards, pool and parameters.
 
-/// The fields that make a scheduled time more than one independent run; see `docs/jobs/chains.md`.
+/// A job's flow: its dependencies, shards, concurrency pool and parameters (`docs/jobs/chains.md`).
 package struct FlowSpec: Hashable, Sendable {
     package static let defaultWait = Duration.seconds(3_600)
     package static let outageGraceLimit = Duration.seconds(3_600)
@@ -54,7 +54,6 @@ package enum Sharding: Hashable, Sendable {
     /// One for each XXL-JOB executor of the app.
     case executors
 
-    /// Reads ``text``.
     package init?(text: String) {
         if let count = Int(text), (1...Self.limit).contains(count) {
             self = .count(count)
@@ -116,8 +115,8 @@ extension JobSpec {
     /// Whether the job has schedule bounds or a cooldown, which release 0.2.0 cannot parse.
     package var hasBoundsOrCooldown: Bool { !rules.bounds.isUnbounded || flow.cooldown != nil }
 
-    /// Whether the store keeps a step for each scheduled time, which release 0.1.0 does not
-    /// support.
+    /// Whether the store must track each scheduled time across its attempts and shards, which
+    /// release 0.1.0 does not support.
     package var needsFlows: Bool {
         let isNewTask =
             switch task {

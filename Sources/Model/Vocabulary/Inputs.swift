@@ -4,7 +4,7 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
-    /// The inputs of a timer's run: its payload if any, and its round if after the first.
+    /// A timer run's inputs: its payload, and its version number if the timer has been replaced.
     package static let payload = RunVariable.payload.rawValue
     package static let round = "timer-round"
     /// The size limit in bytes for the results passed to the next job, including their names.
@@ -96,8 +96,8 @@ extension JobSpec {
         possibleTemplate(in: text).flatMap { fills($0) ? $0 : nil }
     }
 
-    /// Whether `data` is filled; unless the job opts in, that needs an input or timer name, as in
-    /// release 0.3.0.
+    /// Whether the placeholders in `data` are expanded: always with `fill_names`, and otherwise
+    /// only if it uses a parameter, a result or a timer variable.
     package func fills(_ data: TaskTemplate) -> Bool { fillsNames || data.namesInputOrTimer }
 
     /// Parses `text` for the names that this job could fill; `nil` if it has nothing in double

@@ -1,6 +1,6 @@
 // Which jitter a scheduled time has, across the edits of its job.
 
-/// An edit of a job's jitter.
+/// An edit of a job's jitter, the maximum delay that is added to its scheduled times.
 ///
 /// A scheduled time keeps the delay that applied when it was reached, so an edit neither repeats a
 /// run that has started, nor drops one that is still waiting out its delay.
@@ -11,7 +11,7 @@ package struct JitterChange: Hashable, Sendable {
     /// commit.
     package static let activationDelay = Duration.seconds(60)
 
-    /// The era that the edit has ended, which has the former jitter.
+    /// The era (period of schedule history) that the edit ended, which has the old jitter.
     package let former: Era
     package let newJitter: Duration
 
@@ -25,7 +25,7 @@ package struct JitterChange: Hashable, Sendable {
 }
 
 extension Job {
-    /// The time up to which an era may also cover dropped eras; `nil` if none was dropped.
+    /// The time up to which the history may have gaps; `nil` if no old era was dropped.
     package var uncertainThrough: Instant? {
         guard eras.count >= JobSpec.eraLimit else { return nil }
         return (eras.first { !$0.keepsDelay } ?? eras[0]).until

@@ -3,7 +3,6 @@
 /// A job as stored in the job list: the user's spec, plus the state that edits maintain.
 package struct Job: Hashable, Sendable {
     package var spec: JobSpec
-    /// Set while the job is paused.
     package var pause: Pause?
     /// Pauses that had not begun at the last edit, the earliest first; each has an end.
     package var plannedPauses: [Pause] = []
@@ -25,7 +24,6 @@ package struct Job: Hashable, Sendable {
 }
 
 extension Job {
-    /// The maximum number of planned pauses per job.
     package static let plannedPauseLimit = 8
 
     /// Returns the pause in force at `time`; a pause with an end expires just after `until`.
@@ -82,7 +80,7 @@ package struct JobSpec: Hashable, Sendable {
     /// Whether a job with timers explicitly sets `overlap: forbid`; stored so that the warning
     /// persists.
     package var forbidsOverlapOfTimers = false
-    /// Cron text, `@every`, `@at`; `nil`: started by hand or by triggers only.
+    /// Cron text, `@every`, `@at`; `nil`: started only manually or by other jobs and timers.
     package var schedule: String?
     /// The IANA name of the schedule's time zone.
     package var timeZone = "UTC"
@@ -144,7 +142,7 @@ package struct RetryPolicy: Hashable, Sendable {
     package init() {}
 }
 
-/// What happens when a run is due while another run of the same job is under way.
+/// What happens when a run is due while another run of the same job is running.
 package enum OverlapPolicy: Hashable, Sendable {
     /// The new run is skipped, with its reason recorded.
     case forbid

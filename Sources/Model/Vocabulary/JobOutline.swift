@@ -2,7 +2,7 @@
 
 /// The part of a job that schedulers use; jobs with equal outlines share the data derived from it.
 package struct JobOutline: Hashable, Sendable {
-    /// The tenant whose calendars the job uses, and whose share and quota it counts against.
+    /// The tenant whose calendars the job uses, and whose quota it counts against.
     package let tenant: String
     /// The job, with its task reduced to what it requires of a node: workers, podman or a cluster.
     package let job: Job

@@ -21,9 +21,9 @@ extension Instant {
 extension Job {
     /// The periods of this job's history, oldest first; the last one has no end.
     ///
-    /// Each era applies up to and including its `until`; the current spec applies after the last. A
-    /// pause applies in `(since, until]` and expires if it has an `until`. Eras that are out of
-    /// order are skipped.
+    /// Each era, a schedule that an edit replaced, applies up to and including its `until`; the
+    /// current spec applies after the last. A pause applies in `(since, until]` and expires if it
+    /// has an `until`. Eras that are out of order are skipped.
     package var periods: [JobPeriod] {
         var periods: [JobPeriod] = []
         var last = Instant.startOfTime

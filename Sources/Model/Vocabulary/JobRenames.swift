@@ -17,8 +17,7 @@ package struct JobRenames: Sendable {
         return result
     }
 
-    /// Returns the new name of the input `name`, which belongs to the longest matching name in
-    /// `jobs`.
+    /// Renames JOB in the input name `after.JOB.RESULT`; the longest match among `jobs` is JOB.
     package func input(_ name: String, among jobs: Set<String>) -> String {
         let owners = jobs.filter { name.hasPrefix(InputName.result("", of: $0)) }
         guard let job = owners.max() else { return name }

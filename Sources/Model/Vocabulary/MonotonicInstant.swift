@@ -1,4 +1,4 @@
-// Elapsed time on one machine, used for timeouts, probes and session trust.
+// Elapsed time on one machine, used for timeouts, probes and session expiry.
 
 /// A reading of the clock that counts suspended time (`CLOCK_BOOTTIME`).
 ///

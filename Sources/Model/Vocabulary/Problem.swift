@@ -75,12 +75,10 @@ package struct Problem: Error, Equatable, Sendable {
         self.extra = extra
     }
 
-    /// The reason's message.
     package var detail: String { reason.text }
 }
 
 extension Problem {
-    /// Returns a copy with its errors replaced.
     package func with(errors: [FieldDetail]) -> Self {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
@@ -90,7 +88,6 @@ extension Problem {
         with(errors: [FieldDetail(pointer: pointer, cause ?? reason)])
     }
 
-    /// Returns a copy with its extension members replaced.
     package func with(extra: [String: Value]) -> Self {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }

@@ -15,10 +15,14 @@ package enum ResultName {
 
 /// Why a result has not reached the next job.
 package enum ResultLoss: String, CaseIterable, Sendable {
+    /// The result's name is invalid.
     case name
+    /// The value exceeds 1 KiB.
     case length
     case encoding
+    /// The run has set too many results.
     case count
+    /// The run's results together exceed 4 KiB.
     case total
     /// The values of all shards together exceed the size limit.
     case parts
@@ -50,14 +54,14 @@ package struct RunValues: Equatable, Sendable {
     package var inputs: [String: String] = [:]
     /// The parameters that the run's chain was started with, keyed by their unprefixed names.
     package var startParameters: [String: String] = [:]
-    /// The results passed downstream; set only for a job that has followers.
+    /// The results passed downstream; set only for a job that others run after.
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]
     /// Whether nothing ran, and the outcome was set by a user or by a lost run's late report.
     package var isMarkedOutcome = false
     package var origin: ChainOrigin?
     package var pod: PodReference?
-    /// The job's `outage_grace` when the run was claimed.
+    /// The extra time that the run may continue without the store, fixed when it was claimed.
     package var outageGrace = Duration.zero
 
     package init() {}

@@ -5,7 +5,7 @@
 /// Except for ``node(_:)``, it affects only order, not eligibility: the next node takes over if the
 /// first is dead, full or ineligible.
 package enum RoutePolicy: Hashable, Sendable {
-    /// By rendezvous hashing of the job's virtual shard: jobs spread evenly, each stays put.
+    /// By rendezvous hashing, so that jobs spread evenly and each keeps its node.
     case spread
     /// The least busy node first, according to gossip; ties are broken by rendezvous hashing.
     case leastLoaded

@@ -27,9 +27,9 @@ package enum Cause: Hashable, Sendable {
     case manual(by: String)
     case retry(of: RunID)
     case nodeLoss(of: RunID)
-    /// Due while another run was under way, under overlap `queue`.
+    /// Due while another run was running, under overlap `queue`.
     case queued
-    /// Due while another run was under way, under overlap `replace`.
+    /// Due while another run was running, under overlap `replace`.
     case replacement
     /// A past scheduled time that a user requested.
     case backfill(by: String)
@@ -162,7 +162,6 @@ package struct RunRecord: Equatable, Sendable {
     package var finishedAt: Instant?
     package var exit: ExitStatus?
     package var ending: RunEnding
-    /// The kill order recorded for this run, if any.
     package var kill: KillOrder?
     /// The run's inputs and results, which events omit.
     package var values = RunValues()
@@ -233,7 +232,7 @@ package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case store
     /// Waiting in the queue when a newer run took its place.
     case superseded
-    /// Due between a restored state of the store and its acceptance, so it may or may not have run.
+    /// Due in the period that a restore of the store lost, so it may or may not have run.
     case history
     /// It waited for its tenant's quota until it was too late.
     case quota
@@ -257,7 +256,7 @@ package struct SkipRange: Hashable, Sendable {
     }
 }
 
-/// A pending run that cron did not cause.
+/// A pending run that the schedule did not cause, such as a retry or a manual start.
 package struct Trigger: Equatable, Sendable {
     package var id: TriggerID
     package var key: RunKey

@@ -17,7 +17,7 @@ package struct RunEnding: Hashable, Sendable {
     /// `nil` if the ending is ``unexplained``, or was recorded by an earlier release.
     package let details: Details?
 
-    /// Creates an ending, which is confirmed unless there is a `unconfirmedEnd`.
+    /// Creates an ending, which is confirmed unless there is an `unconfirmedEnd`.
     package init(_ reason: Reason?, unconfirmedEnd: UnconfirmedEnd? = nil) {
         text = reason?.text ?? ""
         details = reason.flatMap {
@@ -43,7 +43,7 @@ package struct RunEnding: Hashable, Sendable {
         }
     }
 
-    /// The outcome that a lost run's node reported after the takeover, if any.
+    /// The outcome that a lost run's node reported after the run was closed, if any.
     package var lateState: RunState? {
         guard let note = details?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
             return nil

@@ -9,7 +9,7 @@ package struct SQLTask: Hashable, Sendable {
     package var statement: String
     /// Templates for the question marks in the statement, in order; `nil` is NULL.
     package var parameters: [String?] = []
-    /// Whether a guard row in the task's own transaction makes the effect happen at most once.
+    /// Whether a marker row in the same transaction keeps a retry from repeating the effect.
     package var once = false
     /// Whether the run counts as skipped if the statement finds and changes no row.
     package var skipsWithoutRows = false

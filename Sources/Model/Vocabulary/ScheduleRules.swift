@@ -2,7 +2,6 @@
 
 /// The rules under which a job's schedule is evaluated.
 package struct ScheduleRules: Hashable, Sendable {
-    /// The maximum jitter.
     package static let jitterLimit = Duration.seconds(86_400)
 
     /// The handling of wall times that clock changes skip or repeat.

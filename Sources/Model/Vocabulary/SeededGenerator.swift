@@ -1,4 +1,4 @@
-// Reproducible random numbers; cores get their seed from the shell.
+// Reproducible random numbers, for state machines that must be deterministic.
 
 /// SplitMix64: small, fast, and the same on every machine.
 ///

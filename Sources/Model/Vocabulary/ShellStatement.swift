@@ -128,6 +128,7 @@ struct ShellScope {
 
     func has(_ name: String) -> Bool { definite.contains(name) || chained.contains(name) }
 
+    /// Advances to `statement`, opening and closing the blocks that it begins or ends.
     mutating func enter(_ statement: ShellStatement) {
         isChained = statement.isChained
         if !isChained { chained = [] }

@@ -15,7 +15,6 @@ package struct TaskFile: Hashable, Sendable {
         package static let depth = 8
     }
 
-    /// The file name of a task's script.
     package static let scriptName = "rota-script"
 
     /// Its path within the run's folder.

@@ -108,7 +108,6 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    /// The secrets that the template uses.
     package var secrets: Set<String> {
         Set(
             pieces.compactMap {
@@ -120,7 +119,6 @@ package struct TaskTemplate: Hashable, Sendable {
     /// The parameters and results that the template uses.
     package var inputs: [String] { names.filter(InputName.matches) }
 
-    /// The built-in run variables that the template uses.
     package var runVariables: [RunVariable] { names.compactMap(RunVariable.init) }
 
     /// Whether the template uses a parameter, a result, or a timer's key or payload.

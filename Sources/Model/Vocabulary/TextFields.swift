@@ -18,7 +18,7 @@ package struct TextFields: Sendable {
         case textOrTexts
         /// An application's own document, in which every value's type is inferred from its syntax.
         case data
-        /// A mapping in which one field is data, although fields of that name elsewhere are not.
+        /// A mapping with one field that is ``data`` only there, such as `spec` within `pod`.
         case holder
 
         /// Whether a scalar here is text.
@@ -27,7 +27,7 @@ package struct TextFields: Sendable {
 
     private var contexts: [String: Place] = [:]
 
-    private var heldName: String?
+    private var dataFieldInHolder: String?
 
     /// No string fields, so every value's type is inferred from its syntax.
     package static let none = Self(single: [], several: [], data: [])
@@ -45,7 +45,7 @@ package struct TextFields: Sendable {
         var fields = self
         fields.contexts[name] = nil
         fields.contexts[holder] = .holder
-        fields.heldName = name
+        fields.dataFieldInHolder = name
         return fields
     }
 
@@ -56,7 +56,7 @@ package struct TextFields: Sendable {
         return switch parent {
         case .texts, .textOrTexts: .text
         case .data: .data
-        case .holder where name == heldName: .data
+        case .holder where name == dataFieldInHolder: .data
         case .text, .other, .holder: contexts[name] ?? .other
         }
     }

@@ -24,7 +24,6 @@ package struct Timings: Equatable, Sendable {
     /// How long work may be overdue before that is reported.
     package var overdueWork = Duration.seconds(60)
 
-    /// Creates the production defaults.
     package init() {}
 
     /// The usual values, except for those that `text` names.

@@ -37,8 +37,8 @@ package struct TraceContext: Hashable, Sendable {
     package var traceparent: String { "00-\(traceID)-\(spanID)-01" }
 }
 
-/// The upstream origin of a follower's run, stored with it so that chain edits do not change its
-/// trace.
+/// What led to the run of a follower, a job that runs after others; it is stored with the run so
+/// that later edits do not change its trace.
 package struct ChainOrigin: Equatable, Sendable {
     /// The first job of its chain.
     package let first: UID

@@ -1,6 +1,6 @@
 // The claim order of nodes: 1,024 virtual shards, each ranking them by rendezvous hashing.
 
-/// A group of jobs that decides which node claims first, not which nodes are eligible.
+/// A hash bucket of jobs, for which nodes try to claim runs in the same order.
 package struct VirtualShard: Hashable, Comparable, Sendable {
     package static let count = 1_024
 
@@ -65,7 +65,6 @@ package struct StableHash: Sendable {
         for byte in text.utf8 { add(byte) }
     }
 
-    /// The hash of what was added so far.
     package var value: UInt64 {
         var hash = (state ^ (state >> 33)) &* 0xFF51_AFD7_ED55_8CCD
         hash = (hash ^ (hash >> 33)) &* 0xC4CE_B9FE_1A85_EC53

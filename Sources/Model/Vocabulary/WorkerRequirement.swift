@@ -2,6 +2,7 @@
 
 /// An application of one tenant.
 package struct AppName: Hashable, Sendable {
+    /// The rule for valid names, as error messages state it.
     package static let form = "up to 127 letters, digits and . _ / -"
 
     package let tenant: String

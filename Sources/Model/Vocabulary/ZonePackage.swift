@@ -8,7 +8,7 @@ package enum ZonePackage {
         "Europe", "Indian", "Pacific",
     ]
 
-    /// Says `has no time zone US/Pacific: install tzdata-legacy`.
+    /// Returns a message such as `has no time zone US/Pacific: install tzdata-legacy`.
     ///
     /// Since Debian 13 old names are in a package of their own.
     package static func reason(lacking zone: String) -> Reason {

@@ -42,8 +42,7 @@ struct DeliveryRelay: Sendable {
 
     /// Asks the first three of `relayNodes` in turn, until one has made the attempt or may have.
     ///
-    /// A carrier's host fault is not attributed to this node, since another notifier would use the
-    /// same carriers.
+    /// `isHostFailure` is cleared in the result, since it concerns the relay node and not this one.
     ///
     /// - Returns: `nil` if none of them accepts deliveries, so that nothing was sent.
     static func offer(

@@ -74,8 +74,7 @@ struct NodeAPI: Sendable {
         ]
     }
 
-    /// Runs the readiness checks, and throws unless the session is trusted and the job list is
-    /// loaded.
+    /// Runs the readiness checks, and throws unless all pass.
     private func checks() async throws(Problem) -> [String] {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isPassing }.map(\.name)
@@ -124,7 +123,7 @@ struct NodeAPI: Sendable {
     /// Returns one page of a log; with `wait`, it first waits for data beyond `offset` or the log's
     /// end.
     ///
-    /// `packed` replaces `limit`, and requests the packed format, which release 0.1.0 lacks.
+    /// The parameter `packed` is like `limit`, but asks for a compact encoding in place of JSON.
     private func log(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))

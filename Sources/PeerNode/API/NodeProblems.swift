@@ -11,7 +11,7 @@ package final class NodeProblems: Catalogue {
     package let deliveryInvalid = PlainProblemType(
         "delivery-invalid",
         .badRequest,
-        "The delivery is invalid, or encrypted with another key."
+        "The forwarded message is invalid, or encrypted with a cluster key that this node lacks."
     )
     package let notReady = ProblemType<[String]>("not-ready", .unavailable, "Not ready: {checks}.")
     package let callbackMalformed = ProblemType<Reason>(

@@ -30,8 +30,7 @@ final class LogCopier: Sendable {
     /// The limits for one batch of short logs, by count and by bytes of text.
     private static let batchLogs = 500
     private static let batchBytes: Int64 = 256 << 10
-    /// The limits on logs resent after a restart: enough for some seconds of a burst, but little of
-    /// a neighbour's space for copies.
+    /// The limits on logs resent after a restart, low enough not to crowd out a neighbour's copies.
     private static let resumeLimits = ClosedLog.Limits(
         age: .seconds(LogCopies.ageInSeconds),
         count: 5_000,
@@ -40,7 +39,7 @@ final class LogCopier: Sendable {
 
     private let pending = Mutex(PendingCopies())
     private let wakeUps = Mailbox<Void>()
-    private let timerRuns = Mutex<[RunID: Retention]>([:])
+    private let timerRunRetention = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let logs: any LogReader
     private let client: MemberClient
@@ -67,7 +66,7 @@ final class LogCopier: Sendable {
     func track(_ order: RunOrder) {
         let grant = order.grant
         guard grant.cause.timer == nil else {
-            return timerRuns.withLock { $0[grant.run] = order.spec.keep }
+            return timerRunRetention.withLock { $0[grant.run] = order.spec.keep }
         }
         add(grant.run, job: grant.key.job, keep: order.spec.keep)
     }
@@ -82,7 +81,7 @@ final class LogCopier: Sendable {
 
     /// Records that a run has ended, so its log will soon be complete.
     func recordEnd(_ report: RunReport) {
-        if let keep = timerRuns.withLock({ $0.removeValue(forKey: report.run) }) {
+        if let keep = timerRunRetention.withLock({ $0.removeValue(forKey: report.run) }) {
             guard !report.isSilent else { return }
             add(report.run, job: report.key.job, keep: keep)
         }

@@ -16,7 +16,6 @@ struct LogCopies: Sendable {
 
     private let sink: SQLiteLogSink
 
-    /// The reader for the stored copies.
     var reader: any LogReader { sink }
 
     init(dataFolder: String) throws(LogError) {

@@ -76,7 +76,6 @@ struct RestoredLogs: Sendable {
 }
 
 extension NodeContext {
-    /// The logs that were restored to this node from a backup.
     var restoredLogs: RestoredLogs {
         RestoredLogs(path: settings.member.dataFolder + "/restored.db", file: restoredFile)
     }

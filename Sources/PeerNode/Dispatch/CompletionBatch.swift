@@ -2,7 +2,8 @@
 
 internal import Runner
 
-/// Batches completions while a node has a backlog, since a slot freed by itself costs two commits.
+/// Collects finished runs on a busy node, so that one commit records them and one claim refills
+/// their slots.
 struct CompletionBatch {
     static let maxDelay = Duration.milliseconds(40)
 

@@ -6,8 +6,8 @@ package import Vocabulary
 
 /// Sends completions to the store, keeping each until the store has acknowledged it.
 ///
-/// Each ``CommitLane`` has its own queue, as do the timers of each job, so a completion waits only
-/// for others in its lane.
+/// Completions wait in independent queues, called lanes: one for plain jobs, one for each tenant's
+/// chains, shards and pools, and one for each job's timers.
 package actor Completions {
     /// One finished run.
     package struct Item: Sendable {

@@ -6,9 +6,9 @@ internal import Runner
 internal import Scheduler
 package import Vocabulary
 
-/// A timer event that the shell reports to the machine.
+/// A timer event that the ``Dispatcher`` reports to the machine.
 package enum TimerEvent: Sendable {
-    /// The store's timer summary; `nil` if the store did not respond.
+    /// Each job's timer counts and earliest times; `nil` if the store did not respond.
     case summary(TimerSummary?)
     case hint(TimerHint)
     /// The store has recorded this node's completions of the job's timers.
@@ -20,12 +20,12 @@ package enum TimerEvent: Sendable {
     case deadlineReached
 }
 
-/// A timer action for the shell, which must always respond to a summary read and to a claim.
+/// A timer action for the ``Dispatcher``, which must always respond to `readSummary` and `claim`.
 package enum TimerAction: Sendable {
     case readSummary
     /// Read the job, give the claim its deadline, and send it.
     case claim(UID, TimerClaim)
-    /// Read the runs that have been open since this time or longer.
+    /// Read the runs open since `through` or longer, to find orphaned ones and pending kills.
     case audit(UID, through: Instant)
     case kill(KillOrder)
     /// Close a run that this node does not have.
@@ -190,6 +190,7 @@ extension DispatchMachine {
         return actions
     }
 
+    /// Closes the runs that no node is executing, and passes on kill orders for this node's runs.
     private func audit(_ running: RunningTimers, of job: UID) -> [TimerAction] {
         var actions = running.lost.filter { !isOpen($0.completion.run) }.map {
             TimerAction.close(job, $0)

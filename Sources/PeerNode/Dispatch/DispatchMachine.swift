@@ -9,13 +9,12 @@ internal import Documents
 
 /// Decides what is claimed, started and reported, without side effects.
 ///
-/// The shell must answer every `define` with `definitionsLoaded`, and every `claim` with `claimed`
-/// or `failed`.
+/// The shell, ``Dispatcher``, performs the actions. It must answer every `loadDefinitions` with
+/// `definitionsLoaded` or `definitionsUnavailable`, and every `claim` with `claimed` or `failed`.
 ///
-/// Jobs with a flow are moved from their claim to their tenant's ``CommitLane``. A lane has one
-/// claim in flight, and batches the items that arrive meanwhile into the next.
+/// Jobs with a flow (a chain, shards or a pool) are claimed in a queue for each tenant, called a
+/// lane. A lane has one claim in flight, and batches what arrives meanwhile into the next.
 package struct DispatchMachine: Sendable {
-    /// An input to the machine.
     package enum Event: Sendable {
         /// The shell is ready to carry out actions, or its number of slots has changed.
         case began
@@ -48,13 +47,11 @@ package struct DispatchMachine: Sendable {
         case timers(TimerEvent)
     }
 
-    /// An action for the shell to perform.
     package enum Action: Sendable {
-        /// Read the definitions of these jobs.
         case loadDefinitions(RequestID, [UID])
         case claim(RequestID, [ClaimItem], SessionID)
         case start(RunOrder)
-        /// Tell the runner that ``RunOrder/successorAt`` has changed.
+        /// Tell the runner the earliest start of a run that must not overlap with this one.
         case successor(of: RunID, at: Instant)
         /// Report why a run that was won is not started; its `finish` follows.
         case refuse(Grant, NotStartedReason)
@@ -62,7 +59,7 @@ package struct DispatchMachine: Sendable {
         case readCursors([UID])
         /// Ask the store where these jobs last ran.
         case readLastNodes([UID])
-        /// Notify the other nodes of how far virtual shards are settled.
+        /// Notify the other nodes of the time up to which groups of jobs need no more claims.
         case settle([SettledNote])
         /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
@@ -72,7 +69,7 @@ package struct DispatchMachine: Sendable {
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
         case wake(at: Instant)
-        /// Fill in the survey, and respond with `surveyed` unless that fails.
+        /// Look up the survey's jobs, and respond with `surveyed` unless that fails.
         case survey(JobSurvey)
         case timers(TimerAction)
     }
@@ -236,7 +233,6 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Status
 
-    /// Whether the session may be relied on.
     package func isTrusted(at now: MonotonicInstant) -> Bool {
         trustedUntil.map { now < $0 } ?? false
     }
@@ -256,7 +252,6 @@ package struct DispatchMachine: Sendable {
         (scheduler.status.jobs, openRuns.count, slots, isDraining)
     }
 
-    /// The scheduler's current status.
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
@@ -326,7 +321,8 @@ package struct DispatchMachine: Sendable {
         guard let request = requests[id] else { return schedule(.claimRefused(id), at: now) }
         requests[id]?.definitions = found
         let missing = Set(request.items.map(\.job)).filter { found[$0] == nil }
-        // Catch-up runs need the ledger, as flows do. A lane takes all items of a job or none.
+        // Catch-up runs are counted in the store, so they use a lane too. A lane takes all items of
+        // a job or none.
         let catchingUp = Set(request.items.filter { $0.catchUp != nil }.map(\.job))
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
@@ -518,7 +514,7 @@ package struct DispatchMachine: Sendable {
 
 /// Finds the jobs with a sticky route in the events that are passed to the scheduler.
 private struct StickyJobFinder {
-    /// The number of outlines loaded so far, and the indices of the sticky ones.
+    /// The number of scheduling settings (outlines) loaded, and the indices of the sticky ones.
     private var count = 0
     private var indices: Set<Int> = []
 

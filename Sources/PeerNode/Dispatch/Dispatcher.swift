@@ -1,4 +1,4 @@
-// The shell around `DispatchMachine`: claims at the store, starts what was granted.
+// Performs the actions of `DispatchMachine`: claims runs at the store, and starts those granted.
 
 package import JobList
 package import LockLease
@@ -12,6 +12,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
         case start(RunOrder)
+        /// Notify the other nodes of the time up to which groups of jobs need no more claims.
         case settle([SettledNote])
         /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
@@ -24,7 +25,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case triggered
         /// The store has an order to end a timer's run here.
         case kill(KillOrder)
-        /// ``RunOrder/successorAt`` of an open run has changed.
+        /// The earliest start of a run that must not overlap with this one has changed.
         case successor(of: RunID, at: Instant)
     }
 
@@ -156,7 +157,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         machine.status
     }
 
-    /// The scheduler's current status.
     package var scheduling: SchedulerStatus { machine.scheduling }
 
     // MARK: The machine
@@ -265,6 +265,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
+    /// Reads the surveyed jobs, the rest of their chains, and which upstream ones are running.
     private func fill(in request: JobSurvey) async {
         var survey = request
         var requested: Set<UID> = []

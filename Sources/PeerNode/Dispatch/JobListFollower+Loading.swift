@@ -1,4 +1,4 @@
-// Loading of the whole job list into the scheduler's index, from the replica's columns.
+// Loading of the replica, this node's copy of the job list, into the scheduler's index.
 
 package import JobList
 internal import Platform
@@ -56,7 +56,7 @@ extension JobListFollower {
     }
 }
 
-/// Reads the replica's job columns as pages for the scheduler.
+/// Reads the scheduling data of the replica's jobs in pages, without parsing each job's body.
 package enum ListColumns {
     /// Passes all jobs of `replica` to `consume`, in pages of up to `limit`.
     ///
@@ -95,6 +95,7 @@ package enum ListColumns {
         return counts
     }
 
+    /// Parses the jobs that have no compact row because their uids are not of the standard form.
     private static func others(_ uids: [UID], in replica: Replica) async throws -> [JobEntry] {
         var entries: [JobEntry] = []
         for uid in uids {
@@ -105,7 +106,7 @@ package enum ListColumns {
     }
 }
 
-/// Numbers outlines from 0 in the order in which they come.
+/// Numbers outlines, the scheduling settings that many jobs share, from 0 in order of arrival.
 private struct OutlineNumbering {
     private var indices: [Int64: Int] = [:]
     private var count = 0

@@ -16,7 +16,7 @@ protocol JobListConsumer: Sendable {
     func drain(_ isDraining: Bool) async
 }
 
-/// Loads this node's replica in full, and then follows its changes.
+/// Loads this node's copy of the job list in full, and then follows its changes.
 ///
 /// If the history at its cursor is gone, it reloads everything. Objects that are then missing were
 /// deleted meanwhile, and no change will report that.

@@ -10,7 +10,7 @@ extension JobSpec {
     /// The run is not retried, since it would get the same inputs.
     func failure(ofInputsOf grant: Grant) -> RunReport? {
         guard !grant.inputs.isEmpty || !grant.withheld.isEmpty || grant.cause.timer != nil,
-            let why = withheldInput(of: grant)
+            let why = missingInputMessage(of: grant)
                 ?? validationError(of: grant.inputs, fromTimer: grant.cause.timer != nil)
         else { return nil }
         var report = RunReport(grant, .failed, nil, RunEnding(Reasons.endings.notStarted(why)))
@@ -18,7 +18,7 @@ extension JobSpec {
         return report
     }
 
-    private func withheldInput(of grant: Grant) -> String? {
+    private func missingInputMessage(of grant: Grant) -> String? {
         let names = inputNames
         return grant.withheld.filter { names.contains($0.key) }.min { $0.key < $1.key }
             .map { "{{\($0)}} \($1.reason.text)" }

@@ -3,7 +3,7 @@
 package import JobList
 package import Vocabulary
 
-/// A query from the ``SuccessorForecast``, which the shell fills in and returns.
+/// A lookup of running jobs and their chains, used to predict when a conflicting run could start.
 package struct JobSurvey: Sendable {
     /// The queried jobs, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// A node's self-detected health problems, readable from any thread.
 final class NodeHealth: Sendable {
     struct Conditions: Equatable, Sendable {
-        /// Whether the replica has been behind the store for too long.
+        /// Whether the node's copy of the job list has been behind the store for too long.
         var isStale = false
         /// Whether the node's clock is off by more than the allowed bound.
         var isClockSkewed = false
@@ -18,7 +18,7 @@ final class NodeHealth: Sendable {
         var otherZoneData: String?
         /// Whether the runner is not responding.
         var isRunnerUnresponsive = false
-        /// The time since which the node has had no trusted session.
+        /// The time since which the node cannot be sure that its store session is alive.
         var untrustedSince: MonotonicInstant?
         var clockSkewedSince: MonotonicInstant?
 

@@ -11,7 +11,7 @@ struct OutageRecovery: Sendable {
 
     private var claimsFrom: MonotonicInstant?
 
-    /// Whether claims must wait for a later renewal than the one that completed at `now`.
+    /// Whether claims must still wait, given whether the session was just renewed and had lapsed.
     mutating func delaysClaims(isRenewal: Bool, hadLapsed: Bool, at now: MonotonicInstant) -> Bool {
         // A further lapse does not prolong the wait, or a slow store would get no claims at all.
         if hadLapsed, claimsFrom == nil { claimsFrom = now + Self.delay }

@@ -6,8 +6,10 @@ package import Platform
 internal import Vocabulary
 
 /// Polls the store for changes several times a second, and fetches them.
+///
+/// A poll reads the store's pulse, its change counters. A few members, the tailers, fetch edits
+/// into their replica of the job list at once; the others first wait for gossip.
 package struct StoreWatch: Sendable {
-    /// A change that the watch has detected.
     package enum Update: Sendable {
         case triggers
         case kills

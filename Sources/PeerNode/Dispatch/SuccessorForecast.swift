@@ -6,13 +6,14 @@ internal import Runner
 internal import Scheduler
 internal import Vocabulary
 
-/// Keeps ``RunOrder/successorAt`` of this node's open runs up to date.
+/// Predicts for each of this node's open runs when its successor could start on another node.
 ///
 /// A successor is a run that must not overlap with the task. The forecast covers everything that
-/// the cluster would start automatically after a takeover. It cannot cover runs that users request
-/// after this node has been cut off.
+/// the cluster would start automatically after declaring this node dead. It cannot cover runs that
+/// users request after this node has been cut off. A survey is a lookup of the running jobs and
+/// their chains. A forecast of `.epoch` means at once, and `.endOfTime` never.
 struct SuccessorForecast: Sendable {
-    /// The jobs before a follower, any start of which leads to a run of the follower.
+    /// The upstream jobs of a job without a schedule; any start of them leads to a run of that job.
     private struct Chain {
         let upstream: Set<UID>
         let first: UID
@@ -69,7 +70,7 @@ struct SuccessorForecast: Sendable {
 
     private struct Entry {
         let grant: Grant
-        /// The job's cursor when the run began; all scheduled times up to it were decided.
+        /// The time up to which the job's scheduled times were run or skipped when this run began.
         let cursorAtStart: Instant
         var successorAt: Instant
         /// The runs to exclude; `nil` for an adopted run until its possibly edited job has been
@@ -126,10 +127,10 @@ struct SuccessorForecast: Sendable {
         case .triggers(let triggers, let counts):
             waiting = counts
             due = Set(triggers.filter { !$0.cause.isShard && counts[$0.key.job] == 1 }.map(\.key))
-            return revise(&scheduler, now)
+            return updateForecasts(&scheduler, now)
         case .surveyed(let survey):
             apply(from: survey)
-            return revise(&scheduler, now)
+            return updateForecasts(&scheduler, now)
         case .scheduler(.put(let jobs)):
             // Update the exclusions now rather than in the survey, which may need the store.
             let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
@@ -143,9 +144,9 @@ struct SuccessorForecast: Sendable {
                     entries[entry.grant.run]?.exclusion = exclusion
                 }
             }
-            return revise(&scheduler, now) + survey(scheduler, now)
+            return updateForecasts(&scheduler, now) + survey(scheduler, now)
         case .trusted, .scheduler(.calendars):
-            return revise(&scheduler, now) + survey(scheduler, now)
+            return updateForecasts(&scheduler, now) + survey(scheduler, now)
         case .timers(.audited(_, let running)):
             var hasChanged = false
             for (_, attempt) in running.runs
@@ -155,7 +156,7 @@ struct SuccessorForecast: Sendable {
                 entries[attempt.run]?.isFollowedAfterLoss.toggle()
                 hasChanged = true
             }
-            return hasChanged ? revise(&scheduler, now) : []
+            return hasChanged ? updateForecasts(&scheduler, now) : []
         case .claimed: return survey(of: exchange(&unsurveyed, with: []), scheduler, now)
         default: return []
         }
@@ -199,7 +200,7 @@ struct SuccessorForecast: Sendable {
         }
     }
 
-    private mutating func revise(
+    private mutating func updateForecasts(
         _ scheduler: inout SchedulerMachine,
         _ now: Instant
     ) -> [DispatchMachine.Action] {

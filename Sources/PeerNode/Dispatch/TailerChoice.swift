@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Chooses the few members that tail the store's log and inject what gossip missed.
+/// Chooses the tailers: the few members that poll the store for edits and gossip them to the rest.
 package enum TailerChoice {
     package static let count = 3
 

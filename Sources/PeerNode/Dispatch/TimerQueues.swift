@@ -6,7 +6,8 @@ internal import Vocabulary
 
 /// Tracks when to claim the timers of each job that has some due soon.
 ///
-/// Its size does not depend on the number of timers. All times are on the store's clock.
+/// Its size does not depend on the number of timers. All times are on the store's clock. A job's
+/// timers are hashed into lanes; a node claims its own lanes at once, and the others after a delay.
 struct TimerQueues: Sendable {
     /// The tenant quota and the pool that a job's timers count against.
     struct CapacityScope: Equatable {
@@ -17,6 +18,7 @@ struct TimerQueues: Sendable {
     private struct Queue {
         /// The next time at which a claim could win a timer.
         var next: Instant?
+        /// A time before which no timer is waiting, so that the store need not scan there.
         var lowerBound: Instant?
         /// The blocker that limited the last claim, and the time until which to hold off.
         var hold: (blocker: TimerOutcome.Blocker?, until: Instant)?
@@ -24,7 +26,7 @@ struct TimerQueues: Sendable {
         /// in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
-        /// The turn in which this job last won a timer.
+        /// The sequence number of the last claim in which this job won a timer.
         var lastServedTurn = 0
         var scope: CapacityScope?
 
@@ -34,6 +36,7 @@ struct TimerQueues: Sendable {
         }
     }
 
+    /// How often the node reads the store's summary of all jobs' timers.
     static let summaryInterval = Duration.seconds(2)
     private static let batchLimit = 250
     /// How overdue a timer must be for a node to claim it outside its lanes, or if it has no lanes
@@ -72,7 +75,7 @@ struct TimerQueues: Sendable {
         let isFirst = !assignment.lanes.isEmpty
         let limit = isFirst ? clock + TimerClaim.horizon : clock - Self.lanelessStealDelay
         guard oldest <= limit else { return }
-        expect(job, at: oldest)
+        planClaim(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
         queues[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
     }
@@ -80,11 +83,10 @@ struct TimerQueues: Sendable {
     mutating func recordHint(_ hint: TimerHint, _ assignment: TimerAssignment) {
         guard !assignment.lanes.isEmpty else { return }
         let isOthers = assignment.lanes.isDisjoint(with: hint.lanes)
-        expect(hint.job, at: isOthers ? hint.at + Self.stealDelay : hint.at)
+        planClaim(hint.job, at: isOthers ? hint.at + Self.stealDelay : hint.at)
     }
 
-    /// Wakes all jobs that wait for the pool or quota in which this node has freed capacity of
-    /// `job`.
+    /// Wakes the jobs that wait for the pool or quota in which a run of `job` has just ended.
     mutating func release(_ job: UID) {
         guard let freed = queues[job]?.scope else { return }
         for (other, queue) in queues where queue.scope?.tenant == freed.tenant {
@@ -150,7 +152,7 @@ struct TimerQueues: Sendable {
     /// Drops the queue of `job`; the next summary restores it if needed.
     mutating func forget(_ job: UID) { queues[job] = nil }
 
-    private mutating func expect(_ job: UID, at time: Instant) {
+    private mutating func planClaim(_ job: UID, at time: Instant) {
         let known = queues[job]?.next
         queues[job, default: Queue()].next = min(time, known ?? time)
     }

@@ -1,4 +1,4 @@
-// When a node asks the store for triggers.
+// When a node asks the store for triggers: pending runs such as retries and manual starts.
 
 package import LockLease
 package import Vocabulary
@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// Only one query is in flight at a time, so responses stay in order. A change during a query
 /// causes another one afterwards. Wake-ups use monotonic time, not this node's wall clock. The
-/// shell must answer every `fetch` with `fetched` or `failed`.
+/// caller must answer every `fetch` with `fetched` or `failed`.
 package struct TriggerMachine: Sendable {
     package enum Event: Sendable {
         /// The store's triggers may have changed.
@@ -18,7 +18,7 @@ package struct TriggerMachine: Sendable {
     }
 
     package enum Action: Equatable, Sendable {
-        /// Ask the store for its outlook, with ``TriggerMachine/limit``.
+        /// Ask the store which triggers are due, and when the next one will be.
         case fetch
         /// Pass the scheduler the claimable triggers, and the number of waiting starts for each
         /// job.
@@ -37,7 +37,7 @@ package struct TriggerMachine: Sendable {
     /// The poll interval after a truncated response; the rest appears as these triggers are
     /// handled.
     private static let pauseAfterTruncation = Duration.seconds(1)
-    /// The longest poll interval while triggers wait, since nothing reports a step of the store's
+    /// The longest poll interval while triggers wait, since nothing reports a jump of the store's
     /// clock.
     private static let longestPause = Duration.seconds(10)
 
@@ -45,7 +45,7 @@ package struct TriggerMachine: Sendable {
 
     package init() {}
 
-    /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
+    /// Handles `event` at `now`, and returns the actions for the caller to perform in order.
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
         switch (phase, event) {
         case (.idle, .changed), (.fetching(_, isOutdated: true), .failed):

@@ -1,10 +1,10 @@
-// The shell around `TriggerMachine`, which queries the store and passes triggers to the scheduler.
+// Performs the store queries that `TriggerMachine` asks for.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// The only source of a node's triggers.
+/// Fetches triggers, which are pending runs such as retries and manual starts, for the scheduler.
 struct TriggerWatch: Sendable {
     private let events = Mailbox<TriggerMachine.Event>()
 

@@ -4,9 +4,9 @@ internal import LockLease
 internal import Runner
 internal import Vocabulary
 
-/// Sends orders to the runner a few at a time, round robin by tenant.
+/// Sends orders to start runs to the runner process a few at a time, round robin by tenant.
 ///
-/// Nothing can overtake data already on the connection, so orders wait here, where trust updates
+/// Nothing can overtake data already on the connection, so orders wait here, where session renewals
 /// and kills can pass them. The runner must acknowledge every ``window`` bytes.
 struct OrderQueue {
     /// An order with its wire encoding.

@@ -10,6 +10,7 @@ extension RunnerConnection {
         /// The orders of the runs that this node's previous process started.
         case known([RunOrder])
         case report(RunReport)
+        /// A run asks the node to send its messages.
         case messages(MessageOrder, of: RunOrder)
         /// A run has ended whose output is to be mailed.
         case output(RunReport, of: JobSpec)
@@ -23,7 +24,7 @@ extension RunnerConnection {
     package struct Requirements: Sendable {
         /// The path of the node's host rule.
         var ruleFile = RunnerHost.standardRulePath
-        /// Whether the current host rule may have `tenant` or `serve` lines.
+        /// Whether the host rule, the owner's limits on tasks, may require keeping tenants apart.
         var isolatesTenants: @Sendable () -> Bool = { false }
         /// Whether to stop an idle runner of an older release; one under systemd exits by itself.
         var replacesOlderRelease = false

@@ -8,13 +8,13 @@ package import Runner
 package import Vocabulary
 internal import Workers
 
-/// Sends orders to the runner and receives their reports, reconnecting as needed.
+/// Sends orders to the runner, the process that executes tasks, and receives their reports.
 ///
 /// An order is kept until its report arrives. After a reconnect the runner lists its runs; any
 /// other order was never started and is resent. Reports repeat until ``acknowledge(_:)``.
 ///
-/// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
-/// the loop.
+/// Kills and trust (how long the node's session is certain to live) are sent at once; orders wait
+/// in an ``OrderQueue``, and long ones are encoded off the loop.
 package actor RunnerConnection: EventLoopActor {
     package nonisolated let loop: EventLoop
     private let requirements: Requirements
@@ -49,7 +49,7 @@ package actor RunnerConnection: EventLoopActor {
     /// The requests that must be sent after the orders of their runs.
     private var deferredRequests: [(request: RunnerRequest, runs: [RunID])] = []
     private var isClosed = false
-    private var isWaitedFor = true
+    private var waitsForRunner = true
     private var process: DetachedProcess?
     private var failures = 0
     /// The orders that have no report yet.
@@ -166,7 +166,7 @@ package actor RunnerConnection: EventLoopActor {
         send(.trust(trust))
     }
 
-    /// Changes ``RunOrder/successorAt`` of a run.
+    /// Tells the runner the earliest start of a run that must not overlap with `run`.
     func expectSuccessor(of run: RunID, at time: Instant) {
         ordered[run]?.successorAt = time
         if version >= 4, ordered[run] != nil { send(.successor(of: run, at: time), after: [run]) }
@@ -204,7 +204,7 @@ package actor RunnerConnection: EventLoopActor {
     /// Has the runner attempt a delivery, as only it may read secrets and start a mailer.
     func deliver(_ delivery: Delivery) async -> Attempt {
         // Wait for the new runner: the mail of the old one's last run is tried only once.
-        if awaitsSuccessor, isWaitedFor {
+        if awaitsSuccessor, waitsForRunner {
             _ = await withCheckedContinuation { readyWaiters.append($0) }
         }
         let now = SystemClock.monotonic
@@ -270,15 +270,17 @@ package actor RunnerConnection: EventLoopActor {
         reports.removeValue(forKey: number)?.resume(returning: answer)
     }
 
+    /// Ends a run that no worker has taken, so that it can be claimed again.
     func giveBack(_ run: RunID) { send(.giveBack(run), after: [run]) }
 
+    /// Stops watching a run's Pod, so that another node can adopt it.
     func handOver(_ run: RunID) { send(.handOver(run), after: [run]) }
 
-    /// The orders whose tasks are Pods.
     var podOrders: [RunOrder] { ordered.values.filter { $0.spec.pod != nil } }
 
     func has(_ run: RunID) -> Bool { ordered[run] != nil }
 
+    /// Reports whether a run's messages were delivered.
     func settle(_ run: RunID, _ outcome: CallbackOutcome) { send(.settled(run, outcome)) }
 
     package func prune(_ policy: LogRetention) {
@@ -295,13 +297,13 @@ package actor RunnerConnection: EventLoopActor {
     @discardableResult
     package func open() async -> Bool {
         connect()
-        guard !isReady, isWaitedFor else { return isReady }
+        guard !isReady, waitsForRunner else { return isReady }
         return await withCheckedContinuation { readyWaiters.append($0) }
     }
 
     /// Makes current and future calls of ``open()`` return without waiting for a runner.
     package func stopWaiting() {
-        isWaitedFor = false
+        waitsForRunner = false
         endWaiting()
     }
 
@@ -318,7 +320,6 @@ package actor RunnerConnection: EventLoopActor {
         await withCheckedContinuation { stopWaiter = $0 }
     }
 
-    /// Closes the connection and leaves the runner running.
     package func close() {
         isClosed = true
         channel?.close()
@@ -558,7 +559,7 @@ package actor RunnerConnection: EventLoopActor {
         replaceIfIdle()
     }
 
-    /// Waits out worker leases, as closing the session ends runs whose handlers are unaware.
+    /// Delays the stop until workers' leases expire, as their handlers may run until then.
     private func stopOnceLeasesHaveEnded() {
         let graces = ordered.values.filter { $0.spec.task.app != nil }.map(\.spec.flow.outageGrace)
         guard let trust = trust ?? nil, let grace = graces.max() else { return stopped() }

@@ -7,6 +7,7 @@ internal import Runner
 internal import Vocabulary
 
 extension JobSpec {
+    /// Whether the job requires version 3 or later of the protocol between node and runner.
     var needsVersion3: Bool {
         ClusterFeature.allCases.contains {
             $0.since > ClusterFeature.flows.since && $0.isNeeded(by: self)

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// Measures the `outage_grace` of the runs of ended sessions, on this node's monotonic clock.
+/// Tracks how long ago sessions ended, as their runs may continue for a grace period after that.
 struct EndedSessions: Equatable, Sendable {
     private var firstSeen: [SessionID: MonotonicInstant] = [:]
 

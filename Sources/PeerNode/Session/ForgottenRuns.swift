@@ -6,10 +6,11 @@ internal import Vocabulary
 
 /// Closes the open runs of this node's session that the node is not tracking.
 ///
-/// Two kinds have definitely not begun, and are returned. The first was claimed before a restart:
-/// the runner's journal holds every run from before its start until the store records its end, and
-/// no session is resumed after a reboot. The second was won by a claim whose response never
-/// arrived. Any other run is marked lost, because a store failover may have dropped its completion.
+/// Two kinds have definitely not begun, and are released to be claimed again. The first was claimed
+/// before a restart: the runner's journal holds every run from before its start until the store
+/// records its end, and no session is resumed after a reboot. The second was won by a claim whose
+/// response never arrived. Any other run is marked lost, because a store failover may have dropped
+/// its completion.
 struct ForgottenRuns: Sendable {
     let store: any LeaseStore
     /// Returns the live session, as far as this node knows; `nil` if there is none yet.
@@ -18,6 +19,7 @@ struct ForgottenRuns: Sendable {
     let unknown: @Sendable ([RunRecord]) async -> [RunRecord]?
     let finish: @Sendable (Completions.Item) -> Void
     let log: DaemonLog
+    /// Whether this node claimed the run but never received the store's response.
     var isUnanswered: @Sendable (RunID) async -> Bool = { _ in false }
     /// The delays before each check, since a claim of the previous process may still be in flight
     /// when this one starts.

@@ -3,7 +3,7 @@
 package import LockLease
 package import Vocabulary
 
-/// Decides about this node's session, and about the sessions of the others.
+/// Keeps this node's session, its proof of life in the store, and detects dead sessions of others.
 ///
 /// ```text
 ///           opened              refused
@@ -12,16 +12,16 @@ package import Vocabulary
 ///    └──── lost ───────┘
 /// ```
 ///
-/// A node that starts again with runs under way first tries to go on with its session: as long as
-/// the store does not answer, it opens no other, which would end those runs.
+/// The term is how long a session may go unrenewed. A restarted node first tries to resume its
+/// session, and opens no other until the store responds, since that would end its active runs.
 ///
-/// While it cannot open one, it looks at the sessions all the same: after all nodes have died at
-/// once, each finds its own name taken, and nobody else is there to see that the owner is dead.
+/// A node without a session still checks the others: after all nodes have died at once, each finds
+/// its name taken by its former session, and no other node is left to expire that.
 ///
-/// Another session is dead once its beat has stood still for 1.2 of its term on this machine's own
-/// monotonic clock, or at once if the store knows that its process is gone. No wall clock decides.
-/// Only time in which this node could read and write counts: a store that was away, or that took no
-/// writes, kept the others from renewing too.
+/// Another session is dead once its beat (renewal counter) is unchanged for 1.2 of its term on this
+/// machine's own monotonic clock, or at once if the store knows that its process is gone. No wall
+/// clock decides. Only time in which this node could read and write counts: a store that was
+/// unavailable or read-only, kept the others from renewing too.
 package struct SessionMachine: Equatable, Sendable {
     package enum Event: Equatable, Sendable {
         case start

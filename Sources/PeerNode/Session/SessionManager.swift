@@ -1,4 +1,4 @@
-// The shell around `SessionMachine`: turns its actions into calls to the store.
+// Turns the actions of `SessionMachine` into calls to the store.
 
 internal import LockLease
 internal import Platform
@@ -9,6 +9,7 @@ internal import Vocabulary
 actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
     enum Update: Sendable {
+        /// The session is certain to be alive until `until`; `nil` if there is none.
         case trusted(SessionID?, until: MonotonicInstant?)
         case renewal(Renewal)
         /// The runs of a dead node that this node has closed.

@@ -123,6 +123,7 @@ final class WorkRoutes: Sendable {
         return nil
     }
 
+    /// Applies the jobs that an app's code defines.
     private func declare(
         _ request: APIRequest<Nothing, DeclarationQuery, DeclarationRequest>
     ) async throws(Problem) -> DeclarationView {

@@ -1,4 +1,4 @@
-// The shell around `OfferMachine`: polls, offers, and reports of this node's runs.
+// Performs the actions of `OfferMachine`, which decides which polling worker is offered which run.
 
 internal import LockLease
 internal import Operations
@@ -51,8 +51,7 @@ actor WorkerBroker: EventLoopActor {
         if !isOpen, !machine.isIdle { stepSoon() }
     }
 
-    /// Opens a poll, first loading the tenant's drains if needed, as nothing is offered without
-    /// them.
+    /// Opens a long poll, first loading the tenant's drains (workers that may take no new runs).
     func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
             try await readDrains(of: poll.worker.app.tenant)
@@ -92,8 +91,8 @@ actor WorkerBroker: EventLoopActor {
         if let refusal = machine.refusal(of: report) { throw refusal }
     }
 
-    /// Handles the items of `report` for local runs, and returns the response and the remaining
-    /// items.
+    /// Handles the items of `report` for local runs, and returns the response and the other items;
+    /// `isDirect` is false if another node forwarded the report.
     func handle(
         _ report: WorkReport,
         isDirect: Bool
@@ -140,6 +139,7 @@ actor WorkerBroker: EventLoopActor {
         loop.call { self.assumeIsolated { $0.step() } }
     }
 
+    /// Offers waiting runs to open polls, and publishes the free slots and app tags.
     private func step() {
         isStepPlanned = false
         for action in machine.step(at: SystemClock.monotonic) {

@@ -14,7 +14,7 @@ struct Clause {
     private var times: [ClockTime]?
     private var window: (from: ClockTime, to: ClockTime)?
     private var minutesPast: [Int]?
-    /// Whether the parser guessed that days after a list of times narrow an earlier "every day".
+    /// Whether "mon-fri" in "daily at 9 and 17 mon-fri" was guessed to apply to all the times.
     private(set) var narrowsEveryDay = false
 
     init(_ phrases: ArraySlice<Phrase>) throws(ParseError) {
@@ -66,6 +66,7 @@ struct Clause {
     }
 
     private var namesDays: Bool { days != nil || period != nil || months != nil || except != nil }
+    /// Whether the clause leaves out whole days, weeks or months, as in "every 2 weeks".
     private var skipsPeriods: Bool { period.map { $0.count > 1 || $0.unit == .quarter } == true }
     private var isEveryDay: Bool {
         days == nil && months == nil && except == nil
@@ -147,7 +148,7 @@ struct Clause {
 
     // MARK: Days
 
-    /// The day of month, month and day of week fields, and a cycle if there is one.
+    /// The day of month, month and day of week fields, and any suffix such as `every 2 weeks`.
     private func dateFields() throws(ParseError) -> String {
         let days = try chosenDays()
         let months = try chosenMonths(for: days).subtracting(except?.months ?? [])

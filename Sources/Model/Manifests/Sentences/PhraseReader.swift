@@ -69,6 +69,7 @@ extension SentenceWords {
 // MARK: - Days
 
 extension SentenceWords {
+    /// The ordinal that stands for "last".
     private static let last = -1
 
     fileprivate mutating func namedDays() -> [Phrase]? { weekdays().map { [.days(.weekdays($0))] } }

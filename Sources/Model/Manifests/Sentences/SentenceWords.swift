@@ -65,7 +65,7 @@ struct SentenceWords {
 
     init(_ sentence: String) {
         var text = sentence.lowercased()
-        if !text.allSatisfy(\.isASCII) { text = Self.english(text) }
+        if !text.allSatisfy(\.isASCII) { text = Self.translatedFromChinese(text) }
         for (idiom, meaning) in Self.idioms { text.replace(idiom, with: meaning) }
         if text.hasSuffix(".") { text.removeLast() }
         rest = Self.split(text).flatMap { Self.spellings[$0] ?? [String($0)] }[...]
@@ -132,7 +132,7 @@ struct SentenceWords {
         return words
     }
 
-    private static func english(_ text: String) -> String {
+    private static func translatedFromChinese(_ text: String) -> String {
         // "每隔 1 天" means every day to some, and every second day to others.
         // "每 15 日" and "周一二十点" have two readings too.
         guard !text.contains(/每隔 *[0-9两二]* *个?[天日周月星]|每 *[0-9]+ *日|[周期].二十/) else { return text }

@@ -127,14 +127,14 @@ extension FieldTable {
             help: "The name under which the application has registered the function.",
             example: "close-month"
         )
-        let isNamed: @Sendable (MappingMembers<Owner>) -> Bool = {
+        let hasHandler: @Sendable (MappingMembers<Owner>) -> Bool = {
             $0.isRead(appField.name) && $0.isRead(handlerField.name)
         }
         let names = [appField, handlerField.read { $0.isRead(appField.name) }]
-        return Self(names, others.map { $0.read(if: isNamed) })
+        return Self(names, others.map { $0.read(if: hasHandler) })
             .requiring([app, handler])
             .checked { task, members in
-                guard isNamed(members), !AppName.isValid(task[keyPath: app]) else { return }
+                guard hasHandler(members), !AppName.isValid(task[keyPath: app]) else { return }
                 members.location(of: app).reportInvalid(
                     .string(task[keyPath: app]),
                     write: AppName.form

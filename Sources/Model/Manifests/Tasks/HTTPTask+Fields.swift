@@ -187,9 +187,9 @@ private struct CredentialsDocument: Document {
 
     static let blank = Self()
 
-    static let table = FieldTable<Self>(fields.map { $0.read(if: isOfOneKind) })
+    static let table = FieldTable<Self>(fields.map { $0.read(if: isBasicOrBearer) })
         .checked { _, members in
-            if !isOfOneKind(members) {
+            if !isBasicOrBearer(members) {
                 members.location.report(Reasons.tasks.credentialsIncomplete())
             }
         }
@@ -221,7 +221,7 @@ private struct CredentialsDocument: Document {
         ),
     ]
 
-    private static func isOfOneKind(_ members: MappingMembers<Self>) -> Bool {
+    private static func isBasicOrBearer(_ members: MappingMembers<Self>) -> Bool {
         members.has(\.user) == members.has(\.password)
             && members.has(\.user) != members.has(\.token)
     }

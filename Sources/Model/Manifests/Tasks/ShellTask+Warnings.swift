@@ -8,7 +8,7 @@ extension JobSpec {
     /// intended.
     package var shellWarnings: [Reason] {
         guard let started = task.shellTask?.effective else { return [] }
-        // The runner splits the arguments of a shell in a pasted command.
+        // If `command` has a `#!` line for a shell, the runner splits that line's arguments.
         let isSplit = task.shellTask?.script == nil && started.isRunByShell
         return (isSplit ? [] : started.shebangWarnings) + started.hiddenFailureWarnings
     }

@@ -7,8 +7,7 @@ package import Vocabulary
 package enum TaskKind: String, CaseIterable, Sendable {
     case shell, http, sql, message, approval, worker, executor, ping, container, pod
 
-    /// This kind's row in the job's field table; limits on starts are declared by the starts' own
-    /// fields.
+    /// This kind's entry in the job's field table, which applies however a run is started.
     var row: ScopedField<JobSpec> {
         field.honored(by: .all, tasks: self == .sql ? [.sql, .message] : [self])
     }
@@ -62,7 +61,6 @@ package enum TaskKind: String, CaseIterable, Sendable {
 }
 
 extension TaskSpec {
-    /// The task's kind, which names the job field that defines it.
     package var kind: TaskKind {
         switch self {
         case .shell: .shell

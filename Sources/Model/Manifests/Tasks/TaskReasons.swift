@@ -95,7 +95,7 @@ package final class TaskReasons: Catalogue {
     )
     package let onceWithMessage = PlainSentence(
         "once-with-message",
-        "with once, a retry would have no rows to send; remove it"
+        "with once, a retry would have no rows to send; remove once"
     )
     package let scheduleOfPing = PlainSentence(
         "schedule-of-ping",

@@ -10,7 +10,6 @@ package struct ByteReader {
     private let end: Int
     package private(set) var offset: Int
 
-    /// Creates a reader for `range`, or else for all of `bytes`.
     package init(_ bytes: [UInt8], in range: Range<Int>? = nil) {
         self.bytes = bytes
         offset = range?.lowerBound ?? 0
@@ -46,6 +45,7 @@ package struct ByteReader {
         return start..<offset
     }
 
+    /// Reads an eight-byte big-endian number.
     package mutating func fixed() throws(UnreadableValue) -> UInt64 {
         var value: UInt64 = 0
         for index in try skip(8) { value = value << 8 | UInt64(bytes[index]) }
@@ -80,6 +80,7 @@ package struct ByteReader {
         throw makeError(.malformed)
     }
 
+    /// Reads a signed number in zigzag and LEB128 encoding.
     package mutating func number() throws(UnreadableValue) -> Int64 {
         Int64(zigzag: try unsigned())
     }

@@ -1,7 +1,7 @@
 // The encoding of several pauses as one string, the only form in manifests and releases up to
 // 0.3.0.
 
-/// Encodes a pause's parts as the lines of one reason, and parses pauses stored only in that form.
+/// Encodes a job's concurrent pauses, called parts, as the lines of one reason, and parses them.
 enum LegacyPauseText {
     /// The size limit that earlier releases have for a reason.
     private static let byteLimit = 1_024
@@ -47,7 +47,7 @@ enum LegacyPauseText {
     }
 
     private static func part(inLine line: Substring) -> Pause.Part? {
-        guard let end = ending(of: line, after: untilPrefix) else { return nil }
+        guard let end = finalParenthesis(of: line, after: untilPrefix) else { return nil }
         let until = Instant(rfc3339: String(end))
         guard until != nil || end == endless else { return nil }
         let reason = line[..<end.startIndex].dropLast(untilPrefix.count)
@@ -57,7 +57,7 @@ enum LegacyPauseText {
     /// Creates a part whose owner is inferred from `reason`, as earlier releases did.
     private static func part(_ reason: String, until: Instant?) -> Pause.Part {
         var part = Pause.Part(reason: reason, until: until)
-        if let label = ending(of: reason[...], after: "(window ") {
+        if let label = finalParenthesis(of: reason[...], after: "(window ") {
             part.owner = Pause.Owner(.window, name: String(label.prefix { $0 != "," }))
             part.catchesUp = label.hasSuffix(", catches up")
             return part
@@ -72,7 +72,7 @@ enum LegacyPauseText {
     }
 
     /// The rest of the parenthesis at the end of `text`, if that begins with `opening`.
-    private static func ending(of text: Substring, after opening: String) -> Substring? {
+    private static func finalParenthesis(of text: Substring, after opening: String) -> Substring? {
         guard text.hasSuffix(")"), let bracket = text.lastIndex(of: "("),
             text[bracket...].hasPrefix(opening)
         else { return nil }

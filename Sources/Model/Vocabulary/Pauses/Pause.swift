@@ -53,8 +53,8 @@ package struct Pause: Hashable, Sendable {
         return longest
     }
 
-    /// This planned pause converted to an active one, which applies after `since` and through
-    /// `until`.
+    /// This planned pause moved back one millisecond, since an active pause excludes `since` and
+    /// includes `until`.
     ///
     /// A run due at the beginning of planned maintenance must not start, and one due at its end
     /// must.

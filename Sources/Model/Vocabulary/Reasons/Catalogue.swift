@@ -16,7 +16,7 @@ extension Catalogue {
     }
 }
 
-/// A reason that can be given, with the types of its values in the order in which it names them.
+/// A message template that is called to create a ``Reason``; it has one type for each placeholder.
 ///
 ///     let waitsFor = Sentence<String, Instant>("waits-for", "waits for {job} until {end}")
 ///     let reason = waitsFor("load", deadline)
@@ -60,7 +60,6 @@ package protocol Declaring: Sendable {
 }
 
 extension Declaring {
-    /// The code of the reasons that this declaration produces.
     package var code: String { declaration.code }
 }
 

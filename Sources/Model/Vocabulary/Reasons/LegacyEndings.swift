@@ -15,7 +15,7 @@ package enum LegacyEndings {
         text.isEmpty ? nil : sentences.reason(parsing: text)
     }
 
-    /// Returns the unconfirmed end that a runner recorded in `text`, a run's reason or log line.
+    /// Returns why a run's work may still be running, if its reason or log line `text` says so.
     package static func unconfirmedEnd(recordedIn text: String) -> UnconfirmedEnd? {
         if text.contains("processes of this run did not end after KILL") { return .survivedKill }
         if text.contains("its handler has not confirmed the end") { return .handlerSilent }

@@ -31,7 +31,7 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
-    /// Returns what this reason adds to an `exit`, such as `exit 1`, that has just been shown.
+    /// Returns this reason without a leading `exit`, such as `exit 1`; `nil` if that is all.
     package func omitting(exit: String?) -> Self? {
         guard let exit else { return self }
         guard text != exit else { return nil }
@@ -39,7 +39,6 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: values, text: String(text.dropFirst(exit.count + 2)))
     }
 
-    /// Returns a copy with its text truncated to at most `limit` bytes.
     package func truncated(to limit: Int) -> Self {
         text.utf8.count > limit
             ? Self(code: code, values: values, text: text.truncated(to: limit)) : self

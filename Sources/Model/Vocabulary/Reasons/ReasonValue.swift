@@ -6,7 +6,7 @@ package protocol ReasonValue: Sendable {
     static var typeName: String { get }
     /// The value's API representation; `null` if it is omitted.
     var asValue: Value { get }
-    /// Parses `text` from a stored message as this type; returns `nil` if they are invalid.
+    /// Parses `text` from a stored message as this type; returns `nil` if it is invalid.
     static func value(parsing text: String) -> Value?
 }
 

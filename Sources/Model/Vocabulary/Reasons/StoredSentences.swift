@@ -2,12 +2,10 @@
 
 /// Parses the messages of one catalogue, which members of every release store as plain text.
 ///
-/// The wording of such a catalogue has no alternatives. If it changes, the former one is listed
-/// too.
+/// The catalogue's messages must not use `[[…]]` alternatives.
 package struct StoredSentences: Sendable {
     private static let separator = "; "
-    /// More notes than any member appends, which bounds the nesting that a handler's text can
-    /// cause.
+    /// The most notes parsed from one message, so that untrusted text cannot cause deep nesting.
     private static let noteLimit = 4
 
     private let forms: [(stored: Wording, declaration: Declaration)]

@@ -10,8 +10,8 @@
 /// | `[[ until {end}]]` | all of it if its values are there, else nothing |
 /// | `[[by {user}\|\|by hand]]` | the first choice whose values are there |
 ///
-/// A value is not there if it is left out, false or empty. Any other brace is a brace. The console
-/// fills its translations by the same rules.
+/// A value is not there if it is left out, false or empty. Any other brace is literal text. The
+/// console fills its translations by the same rules.
 package struct Wording: Sendable, ExpressibleByStringLiteral {
     /// Literal text, optionally followed by a placeholder.
     struct Step: Sendable {

@@ -1,10 +1,11 @@
 // A notification of timers that will be due before nodes would find them by polling.
 
-/// The earliest due time and the lanes of a group of one job's timers.
+/// Tells other nodes that some of a job's timers are due soon.
 package struct TimerHint: Equatable, Sendable {
     package let job: UID
     /// The earliest due time, on the store's clock.
     package let at: Instant
+    /// The hash buckets of those timers, which decide which node claims first.
     package let lanes: TimerLanes
 
     package init(job: UID, at: Instant, lanes: TimerLanes) {

@@ -2,7 +2,6 @@
 
 /// The caller's name for one timer of a job; two keys are the same only byte for byte.
 package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// The maximum size of a key in bytes.
     package static let byteLimit = 200
 
     package let text: String
@@ -73,7 +72,7 @@ package struct TimerHash: Hashable, Comparable, Sendable {
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// A set of the lanes into which a job's timers are divided.
+/// A set of lanes, the 16 hash buckets into which a job's timers are divided.
 ///
 /// A lane decides which node claims first, not which nodes are eligible.
 package struct TimerLanes: OptionSet, Hashable, Sendable {

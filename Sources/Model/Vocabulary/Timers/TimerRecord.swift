@@ -78,9 +78,9 @@ package struct TimerAttempt: Equatable, Sendable {
     package var exit: ExitStatus?
     package var ending = RunEnding.unexplained
     package var kill: KillOrder?
-    /// The ledger keys under which the attempt is counted while it is open.
+    /// The keys of the store's pool and quota counters that include the attempt while it is open.
     package var ledgerKeys: [String] = []
-    /// The job's `outage_grace` when the attempt was claimed.
+    /// The extra time that the attempt may continue without the store, fixed when it was claimed.
     package var outageGrace = Duration.zero
 
     package init(run: RunID, of job: ObjectKey) {
@@ -106,7 +106,7 @@ package struct TimerPosition: Hashable, Comparable, Sendable {
 
 /// One timer with its newest runs.
 ///
-/// A *round* is one setting with all its attempts; only `if_exists: replace` begins another.
+/// A *round* is one ``TimerPlan`` with all its attempts; replacing the timer begins another.
 package struct TimerRecord: Equatable, Sendable {
     /// The maximum number of runs kept in a timer's record.
     package static let attemptLimit = 5
@@ -129,7 +129,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var firstDueTime: Instant?
     /// The retained attempts of all rounds, oldest first.
     package var attempts: [TimerAttempt] = []
-    /// The round that follows the run under way.
+    /// A replacement that arrived during the current run, and begins the next round after it.
     package var next: TimerPlan?
     /// Whether a cancel arrived too late to prevent the start, and now prevents further attempts.
     package var isStopped = false
@@ -139,7 +139,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var requestStamp: UInt64 = 0
     /// The stamps of earlier requests, oldest first.
     package var earlierRequestStamps: [UInt64] = []
-    /// The store epoch in which the record was last written.
+    /// The store's epoch, which grows with each restore, when the record was last written.
     package var epoch: UInt32 = 0
 
     /// Creates a waiting timer; if its due time has passed, it is due `now`.

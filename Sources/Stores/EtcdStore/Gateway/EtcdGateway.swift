@@ -59,7 +59,6 @@ final class EtcdGateway: Sendable {
 
     // MARK: Calls
 
-    /// Executes `transaction`, and returns its result.
     func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionResponse
     {
         var writer = GatewayWriter(capacity: 4_096)
@@ -72,7 +71,6 @@ final class EtcdGateway: Sendable {
         }
     }
 
-    /// Reads one range.
     func read(_ range: KeyRange) async throws(GatewayError) -> (RangeResponse, revision: Int64) {
         var writer = GatewayWriter()
         writer.write(range)

@@ -31,13 +31,13 @@ package struct EtcdSettings: Sendable {
     package var requestRetention = Duration.seconds(900)
     /// The timeout from sending a request to its full response; renewals use half of it.
     ///
-    /// It must be less than the 0.6 of a term for which a node trusts its session, or a hung etcd
-    /// member would cost sessions.
+    /// It must be less than 0.6 of `--session-term`, or one hung etcd member could delay a renewal
+    /// until the node stops relying on its session.
     package var callTimeout = Duration.seconds(4)
     package var connectTimeout = Duration.seconds(2)
     /// The maximum number of attempts of a call under contention, before it fails as `unavailable`.
     package var attemptLimit = 40
-    /// How long a call may stay first in a reservation queue before its process is presumed dead.
+    /// How long a call may head the queue of conflicting writers before it is presumed dead.
     package var reservationTimeout = Duration.seconds(1)
     /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000

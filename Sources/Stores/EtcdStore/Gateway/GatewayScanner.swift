@@ -15,7 +15,7 @@ struct GatewayParseError: Error, Equatable {
 /// It is meant for input of a known shape, and skips members that are not read. No input can make
 /// it trap or recurse without bound.
 struct GatewayScanner {
-    /// How deep objects and lists may nest; our own transactions nest four levels of three each.
+    /// How deep objects and lists may nest; responses to Rota's transactions need about 12.
     private static let depthLimit = 48
 
     private let bytes: [UInt8]

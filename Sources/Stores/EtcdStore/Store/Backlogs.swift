@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Vocabulary
 
-/// The waiting starts of the jobs that have many, as they were at one revision.
+/// A cache of the pending runs (triggers) of the jobs that have many, as of one etcd revision.
 struct Backlogs {
     /// The page size; a job with more starts has a backlog, so every backlog spans a page boundary.
     fileprivate static let pageSize = 250
@@ -14,7 +14,7 @@ struct Backlogs {
 }
 
 extension EtcdLeaseStore {
-    /// Loads every waiting trigger, and returns the revision at which they were read.
+    /// Loads every trigger into `slice`, a partial copy of the store; returns the revision read.
     func loadAllWaiting(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
         let known = backlogs
         var found = Backlogs()

@@ -6,7 +6,7 @@ internal import Vocabulary
 /// The split of one claim's items into transactions.
 ///
 /// It depends only on the numbers of jobs and runs, so that a retry is split the same way. The
-/// parts have similar sizes, since they are sent concurrently.
+/// batches have similar sizes, since they are sent concurrently.
 struct ClaimBatches {
     /// The job limit per transaction, which has a nested one for each job besides its own writes.
     static let jobs = 100
@@ -14,7 +14,7 @@ struct ClaimBatches {
     static let runs = 700
 
     let ranges: [Range<Int>]
-    /// Whether the parts must be sent sequentially, as when a job has items in several of them.
+    /// Whether the batches must be sent sequentially, as when a job has items in several of them.
     let shareJobs: Bool
 
     init(_ items: [ClaimItem]) {
@@ -23,7 +23,7 @@ struct ClaimBatches {
         var jobs: Set<UID> = []
         var runs = 0
         let total = Set(items.map(\.job)).count
-        // Jobs with a flow need room for more conditions, and may share a pool.
+        // Jobs with a chain, shards or a pool need more conditions, and may share a pool.
         let most = items.contains { $0.snapshot != nil } ? Self.jobs * 2 / 3 : Self.jobs
         let batches = max(1, (total + most - 1) / most)
         let share = (total + batches - 1) / batches
@@ -45,7 +45,7 @@ struct ClaimBatches {
     }
 }
 
-/// One claim while it is decided, in as many rounds as it takes.
+/// A node's request to win runs, with its outcomes so far; conflicting items are retried.
 struct ClaimAttempt {
     let session: SessionID
     let id: RequestID
@@ -96,8 +96,9 @@ struct ClaimAttempt {
     /// Adopts those outcomes of an earlier attempt that took effect.
     ///
     /// That attempt may have won less than it planned. A win is confirmed by its runs or, if it
-    /// started none, by the cursor. An unconfirmed item is decided again: either it was never won,
-    /// or its runs have ended and been pruned, and need no second start.
+    /// started none, by the job's cursor (its last decided scheduled time). An unconfirmed item is
+    /// decided again: either it was never won, or its runs have ended and been pruned, and need no
+    /// second start.
     mutating func recover(_ kept: RequestOutcomeValue, _ slice: EtcdSlice) throws(StoreError) {
         guard case .claim(let remembered) = kept, remembered.count == items.count else {
             throw .reused(id)
@@ -111,6 +112,7 @@ struct ClaimAttempt {
         }
     }
 
+    /// Rebuilds a recorded win; `nil` unless `slice`, the data read from etcd, confirms it.
     private func grants(
         _ granted: [RememberedOutcome.Granted],
         _ digest: Digest,

@@ -3,18 +3,18 @@
 internal import LockLease
 internal import Vocabulary
 
-/// The layout of a claim's transaction: independent writes for each job, and the beat.
+/// How a claim's transaction combines each job's own writes with the shared ones, called `beat`.
 ///
-/// The beat is the session's renewal, the request's deduplication record and the pulses.
+/// The shared writes are the session's renewal, the deduplication record and the change counters.
 ///
-/// A lost claim should write nothing. With one job, its conditions guard the whole transaction.
-/// With several, the beat can be skipped if all cursors have moved; that makes a large claim a
-/// sixth slower, so large ones always write it. They are lost entirely only if the claimant has
-/// missed everything that other nodes did since it read the cursors.
+/// A claim that wins no job should write nothing. Checking for that makes a large claim a sixth
+/// slower, and large claims rarely lose every job, so they omit the check.
 enum ClaimLayout {
+    /// One job, whose conditions guard the whole transaction.
     case flat
+    /// A few jobs; the shared writes are skipped if other writers have changed all of them.
     case guarded
-    /// The beat is written regardless of the jobs' outcomes.
+    /// Many jobs; the shared writes are always made.
     case beating
 
     private static let guardedJobs = 16

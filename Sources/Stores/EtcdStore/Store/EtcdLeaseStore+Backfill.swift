@@ -1,4 +1,4 @@
-// Backfills in etcd.
+// Backfills in etcd: queueing runs for past scheduled times that never ran.
 
 package import LockLease
 package import Vocabulary
@@ -43,7 +43,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads the runs, triggers and skips recorded for the order's scheduled times.
+    /// Loads the runs, pending runs and skips of the order's times into the in-memory `slice`.
     private func load(
         _ order: BackfillOrder,
         of uid: UID,

@@ -1,10 +1,14 @@
 // Claims in etcd: one transaction for many jobs, each of which is decided independently.
+//
+// A claim reads a slice (a partial copy of the store), decides on it in memory, and writes the
+// changes if nothing that it read has changed. A job's gate key holds its claim settings, and its
+// cursor key its last decided scheduled time and open runs.
 
 package import LockLease
 package import Vocabulary
 
 extension EtcdLeaseStore {
-    /// The minimum transaction width reserved for one level of a job's writes.
+    /// How many of a transaction's 128 operations are reserved for one job's nested writes.
     private static let jobWidth = 16
 
     package func claim(
@@ -85,7 +89,7 @@ extension EtcdLeaseStore {
                 let (model, decided) = try await decide(attempt, on: &slice)
                 let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
                 // Cached data may be stale. That is safe for a win, which the write verifies, but
-                // not for advancing a pulse.
+                // not for advancing the change counters that nodes poll.
                 guard !isCached || winsAll && !slice.movesPulses(model) else {
                     isCached = false
                     continue
@@ -156,13 +160,13 @@ extension EtcdLeaseStore {
                 jobs[index].conditions += own.sorted().map(slice.unchanged)
             }
         }
-        var beat: [KeyOperation] =
+        var shared: [KeyOperation] =
             isRecoverable ? [] : [.put(dedupKeys[0], attempt.dedupRecord(with: decided).bytes)]
         // However many rounds it takes, a claim is one renewal.
-        if attempt.dedupKey == nil { beat.append(.touch(keys.liveSession(attempt.session))) }
-        if let pulses = slice.pulseWrite(to: model) { beat.append(pulses) }
+        if attempt.dedupKey == nil { shared.append(.touch(keys.liveSession(attempt.session))) }
+        if let pulses = slice.pulseWrite(to: model) { shared.append(pulses) }
         if slice.isInFlow {
-            transaction.success = beat
+            transaction.success = shared
             let sent = try await send(
                 transaction,
                 with: jobs,
@@ -176,19 +180,19 @@ extension EtcdLeaseStore {
             attempt.dedupKey = (dedupKeys[0], sent.revision)
             return attempt.settle(decided) { !sent.lost.contains($0.job) }
         }
-        beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
+        shared += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
         if form != .flat, let now = model.events.last?.at {
             let claims = ClaimsValue(replacingEventsOf: &jobs, at: now)
-            beat.append(.put(keys.claimEvents, claims.bytes))
+            shared.append(.put(keys.claimEvents, claims.bytes))
         }
-        form.fill(&transaction, with: jobs, beat) { slice.isLost($0) }
+        form.fill(&transaction, with: jobs, shared) { slice.isLost($0) }
         let response = try await send(transaction, movingPulsesOf: slice, to: model)
         guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
             return
         }
         let revision = response.header.revision ?? 0
-        let lost = cache.remember(jobs, form.steps(of: response, after: beat.count), at: revision)
+        let lost = cache.remember(jobs, form.steps(of: response, after: shared.count), at: revision)
         if lost.count < jobs.count || form == .beating {
             attempt.dedupKey = (dedupKeys[0], revision)
         }
@@ -241,7 +245,7 @@ extension EtcdLeaseStore {
         try await loadQuotas(reading.responses[4], at: reading.revision, into: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
-        // Recall only before the first write; afterwards the record is this call's own.
+        // Recover only before the first write; afterwards the record is this call's own.
         if attempt.dedupKey == nil { try await recover(kept, &attempt, reading.revision, &slice) }
         return slice
     }

@@ -99,7 +99,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Extracts the epoch from a read of the job list's head.
+    /// Extracts the epoch, which grows with each restore, from a read of the job list's head.
     func epoch(_ response: RangeResponse) throws(StoreError) -> UInt32 {
         try slice(head: response).head.epoch
     }

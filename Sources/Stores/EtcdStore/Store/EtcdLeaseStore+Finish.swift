@@ -1,4 +1,4 @@
-// How runs end: by a report, by a takeover, or with their session.
+// Closing runs in etcd: when their node reports them, is found dead, or closes its session.
 
 package import LockLease
 package import Vocabulary
@@ -64,7 +64,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Writes the changes in `model`, if `conditions` hold.
+    /// Writes how `model` differs from `slice`, the data read from etcd, if `conditions` hold.
     ///
     /// - Returns: The jobs that conflicted with another writer; `nil` if nothing was written at
     ///   all.
@@ -151,6 +151,7 @@ extension EtcdLeaseStore {
 
     // MARK: Runs of sessions that ended
 
+    /// Closes up to `limit` open runs of the expired session `dead`, and returns them.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,

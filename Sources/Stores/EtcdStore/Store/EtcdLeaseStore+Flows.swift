@@ -1,9 +1,10 @@
-// Flows in etcd: loading the data that their rules need, and writing the results.
+// Flows (chains, shards and pools) in etcd: loading what their rules need, and writing the results.
 
 package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
+    /// Carries out a command on a flow, such as a retry or a kill, in one commit with `writes`.
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
@@ -40,7 +41,7 @@ extension EtcdLeaseStore {
         return failed == []
     }
 
-    /// Repeats `call` until the slice has all the data it needs, and returns the resulting model.
+    /// Runs `call` on `slice`, a partial copy of the store, loading missing data until it has all.
     func decide<Answer>(
         on slice: inout EtcdSlice,
         _ call: (inout StoreModel) throws(StoreError) -> Answer
@@ -60,7 +61,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads any number of `facts` in at most two round trips, unless a job has very many runs.
+    /// Loads `facts`, the records that the rules found missing, usually in two round trips.
     private func load(_ facts: Set<StoreFact>, into slice: inout EtcdSlice) async throws(StoreError)
     {
         let names = facts.ledgerKeys
@@ -115,8 +116,8 @@ extension EtcdLeaseStore {
 
     /// Sends `transaction` with the changes in `model`, per group or as a whole.
     ///
-    /// A group is written only if none of its data has changed since it was read, and no earlier
-    /// reservation is waiting for it.
+    /// A group is a set of interdependent jobs. It is written only if none of its data has changed
+    /// since it was read, and no other call is queued for it ahead of this call's `turn`.
     ///
     /// - Returns: The jobs of the unwritten groups, and the revision; `nil` if nothing was written.
     func send(
@@ -173,5 +174,6 @@ enum WriteScope {
 }
 
 extension EtcdSlice {
+    /// Whether flow rules have loaded extra data, so that writes must be made in groups.
     var isInFlow: Bool { model.facts?.loaded.isEmpty == false }
 }

@@ -88,11 +88,11 @@ extension EtcdLeaseStore {
 
     // MARK: Accepting
 
-    /// Accepts a restored store in steps, since no etcd transaction could hold all jobs of a large
-    /// store.
+    /// Puts a restored store into service, beginning a new epoch of its history.
     ///
-    /// The first step ends every session and blocks new ones, so nothing can be claimed until the
-    /// last step begins the epoch. After a failure, calling this again resumes the work.
+    /// No etcd transaction could hold all jobs, so this takes several steps. The first ends every
+    /// session and blocks new ones, so nothing can be claimed until the last step begins the epoch.
+    /// After a failure, calling this again resumes the work.
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         try await ready()
         cache.forgetAll()
@@ -138,7 +138,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Moves one job's cursor to `now`, closes its runs and drops its waiting starts.
+    /// Skips one job's scheduled times up to `now`, closes its runs and drops its waiting starts.
     private func accept(_ uid: UID, of epoch: UInt32, at now: Instant) async throws(StoreError) {
         for attempt in 1... {
             var slice = slice()
