@@ -7,10 +7,10 @@ internal import Vocabulary
 /// A cache of the jobs that this store instance has advanced, of sessions, and of the server's
 /// clock.
 ///
-/// The cache is never trusted. A claim decided from it counts only if each job's `turn` is
-/// unchanged and the session is alive, which the write statements enforce. It must also win every
-/// item, because refusals are not verified. Jobs rarely move between nodes, so nearly every claim
-/// takes one round trip instead of two.
+/// The cache is never trusted. A claim decided from it counts only if each job's row version
+/// (`turn`) is unchanged and the session is alive, which the write statements enforce. It must also
+/// win every item, because refusals are not verified. Jobs rarely move between nodes, so nearly
+/// every claim takes one round trip instead of two.
 struct ClaimCache {
     fileprivate struct CachedJob {
         let cursor: JobCursor
@@ -65,13 +65,14 @@ struct ClaimCache {
         for uid in slice.turns.keys { jobs[uid] = nil }
     }
 
+    /// Counts a commit that records `requests`, and returns whether to delete old records now.
     mutating func isSweepDue(requests: Int) -> Bool {
         guard requests > 0 else { return false }
         requestCount += 1
         return requestCount % Self.sweepInterval == 0
     }
 
-    /// Returns the slice needed to decide `items`, if all of it is cached.
+    /// Returns the store data needed to decide `items`, if all of it is cached.
     func slice(
         for session: SessionID,
         _ items: [ClaimItem],
@@ -82,7 +83,9 @@ struct ClaimCache {
         slice.now = now
         slice.model.sessions[session] = StoreModel.Session(view: view)
         for item in items {
-            guard item.isPlain, let known = jobs[item.job], known.isPlain else { return nil }
+            guard item.isCacheable, let known = jobs[item.job], known.isCacheable else {
+                return nil
+            }
             slice.model.jobs[item.job] = StoreModel.Job(cursor: known.cursor)
             slice.turns[item.job] = known.turn
         }
@@ -102,7 +105,7 @@ struct ClaimCache {
 
 extension ClaimCache.CachedJob {
     /// Whether a claim of the job's scheduled times depends only on the job's own row.
-    fileprivate var isPlain: Bool {
+    fileprivate var isCacheable: Bool {
         switch cursor.gate.overlap {
         case .forbid, .allow: cursor.gate.flow == nil
         case .queue, .replace: false
@@ -111,7 +114,7 @@ extension ClaimCache.CachedJob {
 }
 
 extension ClaimItem {
-    fileprivate var isPlain: Bool {
+    fileprivate var isCacheable: Bool {
         switch subject {
         case .scheduledTimes: calendars.isEmpty && catchUp == nil
         case .trigger: false

@@ -78,7 +78,7 @@ struct ConnectionSetup {
         )
     }
 
-    /// How many writes the store has counted.
+    /// Reads the store's write counter, which goes down only if data was lost.
     func writes() throws(StoreError) -> Int64 {
         try query(.once("SELECT \(PostgresLeaseStore.total("writes")) FROM meta")).first?.integer(0)
             ?? 0

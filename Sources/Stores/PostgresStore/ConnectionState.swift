@@ -4,7 +4,7 @@ internal import LockLease
 internal import Postgres
 internal import Synchronization
 
-/// The state that the lanes of one store share.
+/// The connection pool and server state shared by a store's lanes (its worker threads).
 ///
 /// Once any lane loses the server, none is used until the store has been identified again, because
 /// it may have been restored from a backup. A lane only ever works with the server that was

@@ -11,15 +11,16 @@ enum WriteCounter: Equatable {
     case liveSession(SessionID)
     /// The store's row, for calls that belong to no session.
     case store
-    /// No row, for high-volume calls whose loss the session beats would reveal anyway.
+    /// No row, for frequent calls; the session renewal counts would reveal lost data anyway.
     case nobody
 }
 
 /// Turns a ``StoreDelta`` into statements.
 ///
-/// Rows are written in the order in which all callers lock them: cursors, the rows they guard, the
-/// session, then the store's own row. If a row has changed since the decision was made, its
-/// statement writes NULL to a NOT NULL column, which aborts the whole transaction.
+/// Rows are written in the order in which all callers lock them: the jobs' rows (cursors), their
+/// runs and triggers, the session, then the store's own row. If a row has changed since the
+/// decision was made, its statement writes NULL to a NOT NULL column, which aborts the whole
+/// transaction.
 struct DeltaWriter {
     private let before: StoreModel
     private let turns: [UID: Int64]
@@ -84,7 +85,7 @@ struct DeltaWriter {
         if rows.count == 1 { add(sql.one, rows[0]) } else { add(sql.many, type, rows) }
     }
 
-    // MARK: The list
+    // MARK: The job list
 
     private static let putObject = """
         INSERT INTO object(\(ObjectRecord.postgresColumns.names()))
@@ -144,7 +145,7 @@ struct DeltaWriter {
         \(JobCursor.postgresColumns.assignments(except: ["uid"], from: "excluded"))
         """
 
-    /// Writes flows separately, because older releases also send the `job_state` type.
+    /// SQL for the chain, shard and pool settings (`flow`), which the fixed `job_state` type lacks.
     private static let putFlow = """
         UPDATE cursor SET flow=v.flow FROM unnest($1::text[], $2::bytea[]) AS v(uid, flow)
         WHERE cursor.uid=v.uid
@@ -300,7 +301,8 @@ struct DeltaWriter {
 
     // MARK: Requests and counters
 
-    /// Inserts events after the job rows, which 0.3.0 readers use to see who may still add events.
+    /// Inserts run events; this must follow the job rows, since members running 0.3.0 rely on those
+    /// to detect transactions that may still add events.
     private mutating func putEvents(at now: Instant) {
         guard !delta.events.isEmpty else { return }
         add(
@@ -360,7 +362,8 @@ struct DeltaWriter {
             if !session.view.isLive {
                 add(Self.endSession, [.integer(entry.key), .instant(session.endedAt)])
             }
-            // Renewals raise the beat concurrently, so add the difference instead of setting it.
+            // Renewals raise the heartbeat counter concurrently, so add to it instead of setting
+            // it.
             let known = before.sessions[entry.key]?.view.beat.rawValue ?? 0
             beats += session.view.beat.rawValue - known
         }

@@ -1,9 +1,9 @@
-// The threads on which flows wait for their tenant's lock.
+// Separate threads for store calls on chains, shards and pools, which wait for a tenant's lock.
 
 internal import LockLease
 internal import Synchronization
 
-/// Lanes that are created when calls of several tenants run at once.
+/// A pool of lanes (worker threads), created on demand so that tenants do not block each other.
 ///
 /// A tenant's calls share a lane, since they would wait for each other anyway. Tenants share one
 /// only beyond `limit`.

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Merges the daily partitions of releases up to 0.3.0 into one table, while all members work.
+/// Merges the daily partitions of releases up to 0.3.0 into one table, without downtime.
 ///
 /// The partitioned table is replaced by an empty plain one, which gets the indexes and all new
 /// rows. The partitions inherit from it, so every statement of every release still sees their rows.
@@ -55,7 +55,7 @@ struct HistoryTables {
 
     /// SQL that moves a batch of runs, except lost runs whose job is locked.
     ///
-    /// A late report changes a lost run under its job's lock, and must find the row where it was.
+    /// A node's late result updates a lost run under that lock, so the row must not move meanwhile.
     private static func moveRuns(from partition: String) -> String {
         let columns = StoredRun.postgresColumns.names()
         return """

@@ -26,7 +26,7 @@ enum QueryFailure: Error {
     }
 }
 
-/// A lane's access to the store's connections, which translates failures into store errors.
+/// The database client of one lane (a store's worker thread), which maps failures to store errors.
 ///
 /// Confine it to one thread: it blocks, for no longer than the deadline of each call.
 final class LaneClient {
@@ -34,7 +34,7 @@ final class LaneClient {
     private let priority: PoolPriority
     /// Held between round trips only while a transaction is open.
     private var borrowed: ConnectionPool.Entry?
-    /// The generation of `shared` in which the current call began.
+    /// The number of connection losses when the current call began; another loss fails the call.
     private(set) var generation = 0
     /// The deadline for all round trips of the current call.
     private var callDeadline = ContinuousClock.now

@@ -137,9 +137,10 @@ extension JobCursor {
         ]
     }
 
-    /// The columns that claims and finishes change, and the `turn` at which they read the row.
+    /// The columns that claims and finishes change, and the row version (`turn`) that they read.
     static let moveColumns = ColumnList("uid text, at int8, fence int8, open int8, turn int8")
 
+    /// Returns the values of ``moveColumns``.
     func move(in turn: Int64?) -> [Parameter] {
         [.text(uid), .instant(at), .integer(fence.rawValue), .integer(open), .integer(turn)]
     }
@@ -196,6 +197,7 @@ extension StoredRun {
         """
     )
 
+    /// The values of ``openColumns``.
     var opening: [Parameter] {
         let (key, name, cause) = (record.key, record.name, record.cause)
         return [
@@ -216,6 +218,7 @@ extension StoredRun {
         """
     )
 
+    /// The values of ``endColumns``.
     var ending: [Parameter] {
         [
             .text(record.id.text), .text(record.state.rawValue), .instant(record.finishedAt),

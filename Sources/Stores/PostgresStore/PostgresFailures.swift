@@ -9,7 +9,7 @@ extension PostgresError {
         guard kind == .refused else { return false }
         switch code {
         case .deadlock, .serializationFailure, .uniqueViolation: return true
-        // We raise these two on purpose: see ``DeltaWriter`` and the recheck of calendars.
+        // Our statements raise these two on purpose, to abort if the data they relied on changed.
         case .notNullViolation, .divisionByZero: return true
         default: return false
         }
@@ -67,7 +67,7 @@ extension StoreError {
             self = .incompatible(
                 """
                 \(address) does not report its WAL position: \(detail). On Amazon Aurora set \
-                rds.logical_replication to 1, and restart it
+                rds.logical_replication to 1, and restart the database
                 """
             )
         case .tooManyConnections:

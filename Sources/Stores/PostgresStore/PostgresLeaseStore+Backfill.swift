@@ -1,4 +1,4 @@
-// Backfills in PostgreSQL.
+// Backfills in PostgreSQL: runs requested for past scheduled times that never ran.
 
 package import LockLease
 internal import Postgres

@@ -1,4 +1,4 @@
-// Claims: what is locked and read before the decision.
+// Claims, by which a node wins runs: locking and loading the rows (the slice) that decide them.
 
 package import LockLease
 internal import Postgres
@@ -228,6 +228,7 @@ extension PostgresLeaseStore {
         return digests
     }
 
+    /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
         let rows = try client.read(
             "SELECT uid, at FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL",
@@ -239,7 +240,7 @@ extension PostgresLeaseStore {
 }
 
 extension Slice {
-    /// The clock and the session, if there is one, from the claimant's row.
+    /// Adds the store's clock and the claiming node's session from the result of `claimantQuery`.
     fileprivate mutating func addClaimant(_ rows: Rows) throws(StoreError) {
         now = rows.clock
         guard rows.first?.integer(2) != nil else { return }

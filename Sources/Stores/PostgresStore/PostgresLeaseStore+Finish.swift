@@ -1,4 +1,4 @@
-// Finishing runs: what is locked and read before the decision.
+// Closes runs when they finish, when their session closes, or when a dead node is taken over.
 
 package import LockLease
 internal import Postgres
@@ -59,14 +59,16 @@ extension PostgresLeaseStore {
         // Work in batches, since a session may have more open runs than one call has time for. The
         // first batch ends the session, so after an interruption the node that takes over closes
         // the rest.
-        var isOurs = false
-        while try close(session, isOurs: isOurs) == Self.closeBatchSize { isOurs = true }
+        var isLaterBatch = false
+        while try close(session, isLaterBatch: isLaterBatch) == Self.closeBatchSize {
+            isLaterBatch = true
+        }
     }
 
     private static let closeBatchSize = 500
 
     /// Ends the session, closes one batch of its runs, and returns how many it closed.
-    private func close(_ session: SessionID, isOurs: Bool) throws(StoreError) -> Int {
+    private func close(_ session: SessionID, isLaterBatch: Bool) throws(StoreError) -> Int {
         try transact(counter: .session(session)) {
             let some: [Parameter] = [.integer(session), .integer(Self.closeBatchSize)]
             let jobs = try jobsOfOldestRuns(some)
@@ -82,7 +84,7 @@ extension PostgresLeaseStore {
             // Add the session first; the other rows matter only if its runs are ours to close.
             try reads[1].add(&slice, results[1])
             // An expired session's open runs are left to the node that takes over.
-            guard slice.model.isLive(session) == true || isOurs else {
+            guard slice.model.isLive(session) == true || isLaterBatch else {
                 slice.isRepeated = slice.model.sessions[session] != nil
                 return slice
             }

@@ -1,4 +1,4 @@
-// Locking and loading the data that the flow rules need, in PostgreSQL.
+// Locking and loading for flows (jobs with chains, shards, pools or parameters) in PostgreSQL.
 
 package import LockLease
 internal import Postgres
@@ -13,7 +13,8 @@ extension PostgresLeaseStore {
             FROM unnest($2::text[]) AS tenant ORDER BY number) AS ordered
         """
 
-    /// The locks that serialize a tenant's flow calls, whose jobs are unknown until they decide.
+    /// The locks that serialize a tenant's flow calls, which cannot know in advance which jobs to
+    /// lock.
     ///
     /// Members running 0.2.0 take the first lock exclusively, for any tenant.
     func flowLocks(of tenants: Set<String>) -> [Step] {
@@ -24,6 +25,7 @@ extension PostgresLeaseStore {
         ]
     }
 
+    /// Applies a user's command to a flow, in one transaction.
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
@@ -35,8 +37,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Loads `facts` in one round trip, under ``flowLocks(of:)``; each job's `turn` detects
-    /// concurrent edits.
+    /// Adds `facts`, the data that a decision turned out to lack, to the data already read; the
+    /// caller holds ``flowLocks(of:)``.
     func load(_ facts: Set<StoreFact>, into slice: inout Slice) throws {
         let reads: [SliceRead] = [
             .ledger(facts.ledgerKeys),

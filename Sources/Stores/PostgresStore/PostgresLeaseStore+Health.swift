@@ -44,8 +44,7 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// SQL for the lowest of three connection limits, the server's being reduced by other users'
-    /// connections.
+    /// SQL for the connections available to us under the server's, role's and database's limits.
     private static let connections = """
         SELECT least(current_setting('max_connections')::int8
                 - current_setting('superuser_reserved_connections')::int8

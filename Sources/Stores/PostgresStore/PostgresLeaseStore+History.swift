@@ -1,4 +1,4 @@
-// Identifying the store, and accepting a restored history.
+// Identifying the store, and putting it back into service after a restore from a backup.
 
 package import LockLease
 internal import Postgres
@@ -37,6 +37,7 @@ extension PostgresLeaseStore {
         return identity
     }
 
+    /// Accepts the restored data by starting an epoch (a period of history) numbered above `past`.
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         try client.transaction(within: settings.sweepTimeout) {
             // Lock the tables too, to block calls that do not take the job list lock.
@@ -65,6 +66,7 @@ extension PostgresLeaseStore {
         triggers=triggers+1, kills=kills+1 RETURNING epoch
         """
 
+    /// Returns statements that end all sessions and runs, skip work up to `now`, and raise the ids.
     private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()
         let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")

@@ -1,4 +1,4 @@
-// The ledger in PostgreSQL.
+// The ledger in PostgreSQL: key-value records beside the job list, such as users and quotas.
 
 package import LockLease
 internal import Postgres

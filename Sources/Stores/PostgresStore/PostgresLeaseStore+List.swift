@@ -59,7 +59,7 @@ extension PostgresLeaseStore {
         return slice
     }
 
-    /// The store's own row as the start of a slice.
+    /// Decodes the store's metadata row into a new slice, the data on which a commit is decided.
     private func slice(_ columns: inout RowReader) -> Slice? {
         var slice = Slice(settings: settings)
         slice.now = columns.instant()

@@ -1,4 +1,4 @@
-// PostgreSQL as the target of a move.
+// Imports a cluster's data into PostgreSQL when the cluster moves here from another store.
 
 package import LockLease
 internal import Postgres
@@ -24,7 +24,7 @@ extension PostgresLeaseStore: MoveTarget {
                 "SELECT setval('session_id', $1, false), setval('trigger_id', $2, false)",
                 [.integer(counters.sessions + 1), .integer(counters.triggers + 1)]
             ),
-            // The constraint also keeps nodes of releases without moves from opening a session.
+            // The constraint also keeps nodes of older releases from opening a session mid-move.
             Self.admitSessions,
             .once(
                 "ALTER TABLE session ADD CONSTRAINT unfinished_move CHECK(id<=\(counters.sessions))"
@@ -63,6 +63,7 @@ extension PostgresLeaseStore: MoveTarget {
         return Int(try client.read("SELECT \(sum)").first?.integer(0) ?? 0)
     }
 
+    /// Completes the move: takes on the source store's id, and lets nodes open sessions.
     package func activate(_ ticket: MoveTicket) throws(StoreError) {
         let naming = Step.once("UPDATE meta SET store_id=$1", [.text(ticket.storeID)])
         try commit([Self.admitSessions, naming], ifStoreIs: ticket.text)

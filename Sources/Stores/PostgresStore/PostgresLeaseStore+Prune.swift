@@ -170,6 +170,7 @@ extension PostgresLeaseStore {
         ])
     }
 
+    /// Deletes all but the newest `kept` commits from the job list's change log.
     private func pruneBatches(keeping kept: Int) throws(StoreError) -> Int {
         let least: [Parameter] = [.integer(max(1, kept))]
         let gone = "sequence<=(SELECT floor FROM meta WHERE sequence>$1)"

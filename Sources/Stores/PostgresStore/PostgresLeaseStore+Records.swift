@@ -1,4 +1,4 @@
-// Reading the records of runs and skips.
+// Reading run records, and skips: the ranges of scheduled times that did not run.
 
 package import LockLease
 internal import Platform

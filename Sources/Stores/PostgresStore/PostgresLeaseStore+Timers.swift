@@ -1,4 +1,4 @@
-// Timers in PostgreSQL, which lock their own rows and never a job's cursor.
+// Timers (one-off starts of a job) in PostgreSQL, which lock their own rows but never the job's.
 
 package import LockLease
 internal import Postgres
@@ -53,14 +53,14 @@ extension PostgresLeaseStore {
             try model.execute(order, at: now)
         }
         switch order.action {
-        // Only an optimization: it saves the attempt that would discover that the lock is needed.
+        // Take the tenant's lock up front if the job needed it last time, which saves a retry.
         case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
         return try write(call, until: client.deadline()) { _ in try load(for: order) }
     }
 
-    /// Loads the slice for `order` in one round trip, plus one for a claim under a quota.
+    /// Loads the data for `order` in one round trip, plus one for a claim under a quota.
     private func load(for order: TimerOrder) throws -> Slice {
         let jobs = Parameter.texts([order.job])
         var reads: [SliceRead] = [

@@ -1,4 +1,4 @@
-// Triggers and kills: manual starts, triggers waiting to be claimed, and kill orders.
+// Triggers (pending runs outside the schedule, such as manual starts) and kills in PostgreSQL.
 
 package import LockLease
 internal import Postgres
@@ -68,6 +68,7 @@ extension PostgresLeaseStore {
         coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
         """
 
+    /// Returns the triggers that can be claimed now, and when the next one is due.
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
         // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
         let sql = """

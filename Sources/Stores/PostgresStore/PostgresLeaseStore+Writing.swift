@@ -12,11 +12,11 @@ struct WriteCall<Output> {
     var initial = SliceLockMode.locking
     /// The claim's items, if the call is a claim.
     var items: [ClaimItem] = []
-    /// The tenants whose flows the call involves, as far as the caller knows.
+    /// The tenants whose flows (chains, shards and pools) the call is known to need locked.
     var tenants: Set<String> = []
     /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
-    /// Applies the call to a slice's model.
+    /// Applies the call to the model of a slice, the in-memory copy of the rows that it read.
     let decide: (inout StoreModel, Instant) throws(StoreError) -> Output
 }
 
@@ -79,7 +79,7 @@ extension PostgresLeaseStore {
                     decision = try Decision(call, slice)
                 }
                 if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
-                    return try settle(decision, call, slice, lockMode)
+                    return try commitIfNeeded(decision, call, slice, lockMode)
                 }
                 // Retry, taking these tenants' flow locks before any other lock.
                 client.rollBack()
@@ -123,7 +123,7 @@ extension PostgresLeaseStore {
         }
     }
 
-    private func settle<Answer>(
+    private func commitIfNeeded<Answer>(
         _ initial: Decision<Answer>,
         _ call: WriteCall<Answer>,
         _ loaded: Slice,
@@ -172,7 +172,7 @@ extension PostgresLeaseStore {
         if let reading = results.last?.first?.integer(0) {
             cache.recordClock(Instant(unixMilliseconds: reading))
         }
-        if decision.delta.movesPulse { pulses.hint() }
+        if decision.delta.shouldNotifyMembers { pulses.hint() }
     }
 
     /// Allocates consecutive ids for `new` triggers, or an id for a session.
@@ -214,7 +214,7 @@ extension StoreDelta {
 
     fileprivate var needsNoIDs: Bool { newIDs == (0, 0) }
 
-    fileprivate var movesPulse: Bool {
+    fileprivate var shouldNotifyMembers: Bool {
         head.isChanged || counters.before.triggerPulse != counters.after.triggerPulse
             || counters.before.killPulse != counters.after.killPulse
     }

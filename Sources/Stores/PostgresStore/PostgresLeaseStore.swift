@@ -19,12 +19,13 @@ package import Vocabulary
 /// - The job list has an advisory lock. Edits take it exclusively, and calls that depend on
 ///   calendars or names take it shared.
 ///
-/// Lock order: tenants' flows, job list, cursors or timers, ledger or quotas, session, the store's
-/// row.
+/// Lock order: tenants' flows (chains, shards, pools), job list, cursors or timers, ledger or
+/// quotas, session, the store's row.
 ///
 /// The actor has its own thread, since it blocks on the server. So do renewals, notifications and
-/// each of the ``FlowLanes``. They share a small connection pool. Nothing suspends between BEGIN
-/// and COMMIT. The first call connects to the server.
+/// each lane, a further instance of this actor for calls that may block. They share a small
+/// connection pool. Nothing suspends between BEGIN and COMMIT. The first call connects to the
+/// server.
 package actor PostgresLeaseStore: LeaseStore {
     let client: LaneClient
     let settings: PostgresStoreSettings
@@ -88,7 +89,7 @@ package actor PostgresLeaseStore: LeaseStore {
     // MARK: Calls on other threads
 
     /// Runs `call` here or, if it involves flows of `tenants`, on a lane where waiting for their
-    /// locks delays no plain job.
+    /// locks delays no other job.
     nonisolated func inLane<Answer>(
         of tenants: Set<String>,
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
@@ -109,6 +110,7 @@ package actor PostgresLeaseStore: LeaseStore {
         return try await call(lane)
     }
 
+    /// A lane for periodic maintenance, so that it does not delay claims.
     package nonisolated var forUpkeep: any LeaseStore {
         upkeepLane.withLock { kept in
             let lane = kept ?? PostgresLeaseStore(beside: self)
@@ -121,6 +123,7 @@ package actor PostgresLeaseStore: LeaseStore {
         try await renewals.renew(session)
     }
 
+    /// Reads the counters that signal new edits, triggers and kill orders.
     package nonisolated func pulse() async throws(StoreError) -> StorePulse {
         try await pulses.pulse()
     }

@@ -13,9 +13,9 @@ package struct PostgresStoreSettings: Sendable {
     package var requestRetention = Duration.seconds(900)
     /// How long a call waits for the server before it gives up and closes the connection.
     ///
-    /// This is shorter than the time a node trusts its session, which is 0.6 of the term.
+    /// This is shorter than the time a node may work without renewing its session.
     package var callTimeout = Duration.seconds(4)
-    /// How long pruning and accepting a history may take.
+    /// The timeout for bulk work: pruning, and putting a restored store back into service.
     package var sweepTimeout = Duration.seconds(60)
     /// How long to try one host, unless the URL says `connect_timeout`.
     package var connectTimeout = Duration.seconds(3)

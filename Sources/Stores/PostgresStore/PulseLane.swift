@@ -8,8 +8,8 @@ internal import Vocabulary
 /// Waits for changes in the store, and notifies other processes of this one's changes.
 ///
 /// `NOTIFY` is sent from here after the commit, not inside it: the server serializes the commits of
-/// transactions that notify, and claims must not wait in that queue. Hints in quick succession are
-/// coalesced. A lost hint only costs the time until the next poll.
+/// transactions that notify, and claims must not wait in that queue. Notifications (hints) in quick
+/// succession are coalesced. A lost hint only costs the time until the next poll.
 actor PulseLane {
     private struct Waiter {
         let number: Int
@@ -42,6 +42,7 @@ actor PulseLane {
 
     // MARK: Waiting
 
+    /// Reads the pulse: the counters that signal new edits, triggers and kill orders.
     func pulse() throws(StoreError) -> StorePulse {
         let sql = """
             SELECT head_epoch, sequence, digest, \(PostgresLeaseStore.total("triggers")),

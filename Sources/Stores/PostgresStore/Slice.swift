@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// How a slice is protected from concurrent changes until the difference is written.
 enum SliceLockMode {
-    /// Optimistic: the write rechecks each job's `turn`, and the call is decided again if one
+    /// Optimistic: the write rechecks each job's row version, and the call is decided again if one
     /// changed.
     ///
     /// This is cheap and nearly always succeeds.
@@ -61,7 +61,7 @@ enum SliceQuery {
         "coalesce($\(number), floor(extract(epoch FROM clock_timestamp()) * 1000)::int8)"
     }
 
-    /// SQL for job cursors, which must be read before the rows that they guard.
+    /// SQL for the jobs' own rows (cursors), which must be read before their runs and triggers.
     static func cursors(where condition: String, _ lockMode: SliceLockMode) -> String {
         let columns = JobCursor.postgresColumns.names()
         let optimistic = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"

@@ -1,4 +1,4 @@
-// Statements that know where their rows belong in a slice.
+// SQL reads that fill a slice: the in-memory part of the store on which one call is decided.
 
 internal import LockLease
 internal import Postgres

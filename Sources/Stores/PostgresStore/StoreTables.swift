@@ -74,7 +74,7 @@ struct StoreTables {
         return space.map { Int64(Int32(truncatingIfNeeded: $0)) }
     }
 
-    /// The newest migration that was done; 0: none.
+    /// The number of the latest applied migration, or 0 if there is none.
     private func version() throws(StoreError) -> Int {
         guard try hasTable("migration") else { return 0 }
         let newest = try server.query(

@@ -1,4 +1,4 @@
-// The statements that read and write timers.
+// SQL for timers, the one-off starts of a job; the column `mark` is the hash of a timer's key.
 
 internal import LockLease
 internal import Postgres
@@ -9,6 +9,7 @@ internal import Vocabulary
 enum TimerStatements {
     private static let select = "SELECT job, key, body FROM timer"
     private static let isWaiting = "job=$1 AND state=\(TimerState.waiting.code)"
+    /// SQL for whether a timer is in the hash buckets (lanes) in which the node claims first.
     private static let isInLanes = "($2 >> (mark % \(TimerLanes.count))::int4) & 1=1"
     /// SQL for the transaction's start time, shared by its statements so no timer falls between
     /// two.
@@ -73,7 +74,7 @@ enum TimerStatements {
         }
     }
 
-    /// The statements that read the data for ``TimerFacts/ahead``.
+    /// The statements that find the next waiting timers, so the node knows when to claim again.
     static func probes(of claim: TimerClaim, _ job: UID, clock: Parameter) -> [Step] {
         let sql = """
             SELECT at, mark FROM timer WHERE \(isWaiting) AND at>\(start)+$4

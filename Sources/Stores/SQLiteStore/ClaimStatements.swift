@@ -7,14 +7,14 @@ internal import Vocabulary
 /// The statements that every claim runs, held directly because looking one up by its text would
 /// cost as much as running it.
 struct ClaimStatements {
-    private let cursor: Statement
-    private let move: Statement
-    private let open: Statement
+    private let selectJob: Statement
+    private let updateJob: Statement
+    private let insertRun: Statement
 
     init(_ connection: Connection) throws(SQLiteError) {
-        cursor = try connection.prepare("SELECT \(JobCursor.columns) FROM cursor WHERE uid=?")
-        move = try connection.prepare("UPDATE cursor SET at=?, fence=?, open=? WHERE uid=?")
-        open = try connection.prepare(
+        selectJob = try connection.prepare("SELECT \(JobCursor.columns) FROM cursor WHERE uid=?")
+        updateJob = try connection.prepare("UPDATE cursor SET at=?, fence=?, open=? WHERE uid=?")
+        insertRun = try connection.prepare(
             """
             INSERT INTO run(id, uid, instant, shard, shards, attempt, tenant, name, cause, detail,
             by_hand, retries, losses, fence, epoch, sequence, node, session, state, claimed_at)
@@ -28,11 +28,12 @@ struct ClaimStatements {
     /// The outer `nil` means that there is no such job, and the inner `nil` that its row is
     /// invalid.
     func cursor(of job: UID) throws(SQLiteError) -> JobCursor?? {
-        try cursor.first({ $0.put(job.text) }, row: { JobCursor(row: $0) })
+        try selectJob.first({ $0.put(job.text) }, row: { JobCursor(row: $0) })
     }
 
+    /// Saves the job's position in its schedule, its fencing token and its number of open runs.
     func move(_ job: JobCursor) throws(SQLiteError) {
-        try move.run { values in
+        try updateJob.run { values in
             values.put(job.at.unixMilliseconds)
             values.put(job.fence.rawValue)
             values.put(job.open)
@@ -40,9 +41,10 @@ struct ClaimStatements {
         }
     }
 
+    /// Inserts the record of a newly claimed run.
     func open(_ run: StoredRun) throws(SQLiteError) {
         let (record, lineage) = (run.record, run.lineage)
-        try open.run { values in
+        try insertRun.run { values in
             values.put(record.id.text)
             values.put(record.key.job.text)
             values.put(record.key.scheduledTime.unixMilliseconds)

@@ -1,4 +1,4 @@
-// Backfills in the embedded store.
+// Backfills in the embedded store: runs requested for past scheduled times that never ran.
 
 package import LockLease
 internal import SQLite

@@ -1,4 +1,4 @@
-// Claims: loading the data that the rules decide on.
+// Claims, by which a node wins the right to start runs, in the embedded store.
 
 package import LockLease
 internal import SQLite
@@ -15,8 +15,7 @@ extension SQLiteLeaseStore {
             guard model.isLive(session) == true else { return }
             try file.load(items, into: &model)
             try file.loadQuotas(into: &model)
-            // A won item no longer matches the store's state, so only a mismatch can mean a
-            // retry.
+            // If every item is still claimable, no earlier attempt of this request has won any.
             guard items.contains(where: { !model.isStillClaimable($0) }) else { return }
             if let kept = try file.outcomes(of: id, by: session, items, model) {
                 model.requests[id] = .claim(kept)
@@ -26,6 +25,7 @@ extension SQLiteLeaseStore {
         }
     }
 
+    /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
         try read { file throws(StoreError) in
             var cursors: [UID: Instant] = [:]

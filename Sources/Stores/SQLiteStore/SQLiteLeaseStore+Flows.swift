@@ -1,10 +1,11 @@
-// Loading the data that the flow rules need, in the embedded store.
+// Flows (jobs with chains, shards, pools or parameters) in the embedded store.
 
 package import LockLease
 internal import SQLite
 internal import Vocabulary
 
 extension SQLiteLeaseStore {
+    /// Applies a user's command to a flow, in one transaction.
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
@@ -14,6 +15,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
+    /// Loads `facts`, the data that a decision turned out to lack, so that it can be retried.
     func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws(StoreError) {
         for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
         for job in facts.jobs(besides: model) { try load(job: job, into: &model) }

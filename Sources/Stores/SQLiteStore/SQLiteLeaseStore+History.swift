@@ -1,4 +1,4 @@
-// Identifying the store, and accepting a restored history.
+// Identifying the store, and putting it back into service after a restore from a backup.
 
 package import LockLease
 internal import SQLite
@@ -16,6 +16,8 @@ extension SQLiteLeaseStore {
         )
     }
 
+    /// Accepts the restored data: starts an epoch (a period of history) numbered above `past`, and
+    /// ends all sessions and runs.
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let file = try file()
         let now = settings.clock()
@@ -36,7 +38,7 @@ extension SQLiteLeaseStore {
             let acceptance = HistoryAcceptance(ofEpoch: epoch, at: now)
             try file.putLedger(HistoryAcceptance.key, acceptance.bytes)
             try file.dropTriggers(at: now)
-            try file.moveCursors(to: now)
+            try file.advanceSchedules(to: now)
             file.bumpTriggerPulse()
             file.bumpKillPulse()
         }
@@ -87,7 +89,7 @@ extension StoreFile {
         try run("DELETE FROM pending")
     }
 
-    fileprivate func moveCursors(to now: Instant) throws(StoreError) {
+    fileprivate func advanceSchedules(to now: Instant) throws(StoreError) {
         try run("UPDATE cursor SET open=0 WHERE open>0")
         let behind = try rows(
             "SELECT uid, at FROM cursor WHERE deleted_at IS NULL AND at<?",

@@ -1,4 +1,4 @@
-// The ledger in the embedded store.
+// The ledger in SQLite: key-value records beside the job list, such as users, quotas and totals.
 
 package import LockLease
 internal import SQLite
@@ -38,7 +38,7 @@ extension StoreFile {
         try run("INSERT OR REPLACE INTO ledger VALUES(?, ?)", [.text(key), .blob(value)])
     }
 
-    /// Reads the quotas of the slice's tenants, and how much of them is used.
+    /// Reads the quotas of the tenants in `model`, and how much of them is used.
     func loadQuotas(into model: inout StoreModel) throws(StoreError) {
         for tenant in model.tenants {
             guard let quota = try ledger(RunQuota.key(tenant)) else { continue }

@@ -1,4 +1,4 @@
-// Reading and pruning the records of runs and skips.
+// Reading and pruning run records, and skips: the ranges of scheduled times that did not run.
 
 package import LockLease
 internal import SQLite
@@ -214,7 +214,7 @@ extension StoreFile {
         var count = try run("DELETE FROM skip WHERE at<?", [.instant(now - retention.skips)])
         for session in sessions {
             let id: [SQLValue] = [.integer(session.rawValue)]
-            // Beats count as writes, so carry them over to the store's total.
+            // Renewals (`beat`) count as writes, so carry them over to the store's total.
             try run(
                 "UPDATE meta SET writes=writes+coalesce((SELECT beat FROM session WHERE id=?), 0)",
                 id

@@ -61,6 +61,7 @@ extension SQLiteLeaseStore {
         }
     }
 
+    /// The file that a runner locks to show that it still supervises the session's runs.
     package func holdFile(of session: SessionID) -> String? {
         locks.holdFile(of: session)
     }
@@ -87,6 +88,7 @@ extension SQLiteLeaseStore {
         }
     }
 
+    /// Ends `session` if its renewal counter is still `observed`, and returns whether it did.
     package func expire(
         _ session: SessionID,
         observed: Beat

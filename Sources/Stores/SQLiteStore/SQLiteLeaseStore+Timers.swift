@@ -1,4 +1,4 @@
-// Timers in the embedded store.
+// Timers (one-off starts of a job) in SQLite; the column `mark` is the hash of a timer's key.
 
 package import LockLease
 internal import SQLite
@@ -44,6 +44,7 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     private static let inOrder = "INDEXED BY timer_place WHERE job=? AND state=?"
+    /// SQL for whether a timer is in the hash buckets (lanes) in which the node claims first.
     private static let isInLanes = "(? >> (mark % \(TimerLanes.count))) & 1"
 
     fileprivate func load(
@@ -62,7 +63,7 @@ extension StoreFile {
             try load(session: claim.session, into: &model)
             try loadQuotas(into: &model)
             found = try due(for: claim, of: order.job, at: now)
-            model.timerFacts.ahead = try ahead(of: claim, order.job, at: now)
+            model.timerFacts.ahead = try upcomingTimers(of: claim, order.job, at: now)
             model.timerFacts.number = try meta().writes
         }
         for timer in found { model.add(timer) }
@@ -107,7 +108,7 @@ extension StoreFile {
         )
     }
 
-    private func ahead(
+    private func upcomingTimers(
         of claim: TimerClaim,
         _ job: UID,
         at now: Instant

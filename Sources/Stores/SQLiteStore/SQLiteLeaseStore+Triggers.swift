@@ -1,4 +1,4 @@
-// Triggers: manual starts, and triggers waiting to be claimed.
+// Triggers (pending runs outside the schedule, such as manual starts) and kill orders in SQLite.
 
 package import LockLease
 internal import SQLite
@@ -23,6 +23,7 @@ extension SQLiteLeaseStore {
         }
     }
 
+    /// Returns the triggers that can be claimed now, and when the next one is due.
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
         // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
         let sql = """

@@ -27,9 +27,9 @@ package actor SQLiteLeaseStore: LeaseStore {
     private let upkeep: UpkeepLane
     private let loop: EventLoop
 
-    /// Opens the store at `path`, or makes one.
+    /// Opens the store at `path`, or creates one.
     ///
-    /// - Throws: ``StoreError/incompatible(_:)`` for a file that is no store or of a newer release,
+    /// - Throws: ``StoreError/incompatible(_:)`` for a file that is not a store or is too new,
     ///   and for a network file system; ``StoreError/corrupt(_:)`` for a damaged one.
     package init(
         path: String,
@@ -91,6 +91,7 @@ package actor SQLiteLeaseStore: LeaseStore {
         }
     }
 
+    /// Reads the counters that signal new edits, triggers and kill orders.
     package func pulse() throws(StoreError) -> StorePulse {
         let meta = try file().meta()
         return StorePulse(head: meta.head, triggers: meta.triggers, kills: meta.kills)

@@ -12,8 +12,8 @@ package struct SQLiteStoreSettings: Sendable {
     package var tolerance = Duration.milliseconds(500)
     /// How long a call waits for the write lock before it throws `unavailable`.
     ///
-    /// It must be shorter than the time a node trusts its session (0.6 of the term), or a held lock
-    /// would make nodes lose their sessions.
+    /// It must be shorter than the time a node may work without renewing its session, or a held
+    /// lock would make nodes lose their sessions.
     package var lockTimeout = Duration.seconds(3)
     /// How long a request's outcome is kept in case the request is retried.
     package var requestRetention = Duration.seconds(900)
@@ -22,7 +22,7 @@ package struct SQLiteStoreSettings: Sendable {
     /// The largest file that is checked for corruption while opening; larger ones are checked
     /// later.
     ///
-    /// A restarting node must be back before its trust in its session ends.
+    /// A longer check could keep a restarting node from renewing its session in time.
     package var checkedBytes: Int64 = 64 << 20
     /// The maximum file size in 4 KiB pages, or `nil` for no limit but the disk.
     package var pageLimit: Int?

@@ -8,11 +8,11 @@ internal import Vocabulary
 ///
 /// Each session's process holds `<store>.sessions/<id>.lock` for the life of the session. Being
 /// able to lock that file proves, within milliseconds and without a clock, that the process is
-/// gone. A stopped process (SIGSTOP) keeps its lock; the session's term covers that case.
+/// gone. A stopped process (SIGSTOP) keeps its lock; its session times out instead.
 ///
 /// `<id>.hold` is locked by the runner that supervises the session's runs after that process is
-/// gone. While it is locked, and during its ``HoldDeadline``, the session is not known to be dead,
-/// just as on other stores.
+/// gone. While it is locked, and until its ``HoldDeadline`` (when workers' leases end), the session
+/// is not known to be dead, just as on other stores.
 struct SessionLocks: ~Copyable {
     private let folder: String
     private var held: [SessionID: FileLock] = [:]

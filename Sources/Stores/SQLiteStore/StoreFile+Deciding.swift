@@ -163,6 +163,7 @@ extension StoreFile {
         recordChange()
     }
 
+    /// Inserts the record of a new run.
     private func open(_ run: StoredRun) throws(StoreError) {
         try withClaimStatements { try $0.open(run) }
         recordChange()
@@ -170,7 +171,7 @@ extension StoreFile {
 
     /// Writes a run that has ended in another cluster.
     private func restore(_ saved: StoredRun) throws(StoreError) {
-        // A backup has no lineage, but only `by_hand` separates two runs with one key in `run_key`.
+        // Backups omit the manual flag, so set it where the unique index would otherwise clash.
         let twin = try first(
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values

@@ -1,4 +1,4 @@
-// Loading the data that the rules need into a call's slice.
+// Loads rows into the in-memory model on which one store call is decided.
 
 internal import LockLease
 internal import SQLite

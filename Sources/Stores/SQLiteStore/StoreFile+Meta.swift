@@ -4,17 +4,17 @@ internal import LockLease
 internal import SQLite
 internal import Vocabulary
 
-/// The store's own row.
+/// The store's single row of metadata and counters.
 struct StoreMeta {
     var storeID: String
-    /// The epoch of the next commit.
+    /// The current period of history, whose number rises when a restored store is accepted.
     var epoch: UInt32
     var head: Position
-    /// The write count: this row's plus all session beats, so most claims need not update the row.
+    /// The total number of writes, including those counted in the sessions' rows.
     var writes: Int64
     var triggers: Int64
     var kills: Int64
-    /// The newest batch that pruning removed.
+    /// The newest commit that pruning removed from the change log.
     var prunedThrough: Revision
     /// The highest fencing token of any job that pruning removed.
     var fenceFloor: FencingToken

@@ -1,4 +1,4 @@
-// The embedded store as the source of a move.
+// Exports the embedded store when a cluster moves to another store, and then retires it.
 
 package import LockLease
 internal import SQLite
@@ -33,6 +33,7 @@ extension StoreFile: MoveSource {
         --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
         """
 
+    /// Returns the ticket (id) of the move that retired this store, or `nil` if none has.
     func retirement() throws(StoreError) -> MoveTicket? {
         let table = try first("SELECT 1 FROM sqlite_master WHERE name='retired'") { $0.integer(0) }
         guard table != nil else { return nil }

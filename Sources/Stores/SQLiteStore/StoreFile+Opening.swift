@@ -8,7 +8,8 @@ internal import Vocabulary
 extension StoreFile {
     /// Opens and checks the store at `path`, creating it if there is no file yet.
     ///
-    /// A file that is not a Rota store is left untouched. A retired store opens only for a move.
+    /// A file that is not a Rota store is left untouched. A store that the cluster has moved away
+    /// from opens only with `isForMove`.
     static func open(
         path: String,
         settings: SQLiteStoreSettings,

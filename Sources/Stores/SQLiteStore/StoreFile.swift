@@ -5,7 +5,7 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// A connection to the store's file that writes only when it is its turn.
+/// A connection to the store's file that writes only while it holds a fair file lock.
 ///
 /// SQLite's own busy handler polls, and with several saturated writers one of them gets everything
 /// (sqlite-users, 2019-08-15). So every writer first takes a `flock` on `<file>.wlock`, whose
@@ -89,11 +89,11 @@ final class StoreFile {
         }
     }
 
-    /// Makes the current transaction increment ``StorePulse/triggers``.
+    /// Makes the current transaction increment the counter that signals new triggers.
     func bumpTriggerPulse() { hasMovedTriggers = true }
-    /// Makes the current transaction increment ``StorePulse/kills``.
+    /// Makes the current transaction increment the counter that signals new kill orders.
     func bumpKillPulse() { hasMovedKills = true }
-    /// Records that a session's beat counts the current transaction; at most one beat may do so.
+    /// Records that this transaction raised one session's heartbeat counter (its beat).
     func recordBeat() { hasRaisedBeat = true }
 
     private func acquireWriteLock() throws(StoreError) {
@@ -107,7 +107,7 @@ final class StoreFile {
         )
     }
 
-    /// Counts the current transaction unless a beat does, which saves most claims one synced page.
+    /// Updates the store's counters; a raised beat already counts as a write, which saves a page.
     private func countWrite() throws(StoreError) {
         let steps = [!hasRaisedBeat, hasMovedTriggers, hasMovedKills]
         guard steps.contains(true) else { return }

@@ -12,7 +12,7 @@ enum StoreSchema {
     /// The scripts that migrate a file to each version from the previous one, in order.
     static let migrations: [(version: Int64, script: String)] = [(2, killIndex), (3, beatsCount)]
 
-    /// An empty migration that locks out older releases, which do not count beats as writes.
+    /// An empty migration that locks out older releases, which do not count heartbeats as writes.
     private static let beatsCount = ""
 
     /// An index of kill orders, which every renewal queries and most open runs do not have.
@@ -43,7 +43,7 @@ enum StoreSchema {
         \(timers)
         """
 
-    /// The table of timers, keyed by hash, and their counts per job and state.
+    /// The table of timers, keyed by hash (`mark`), and their counts per job and state.
     private static let timers = """
         CREATE TABLE IF NOT EXISTS timer(
             mark INTEGER NOT NULL, job TEXT NOT NULL, key TEXT NOT NULL,

@@ -1,4 +1,4 @@
-// Opens the two stores of a move.
+// Opens the source and target stores for moving a cluster from SQLite to PostgreSQL or etcd.
 
 internal import EtcdStore
 package import LockLease

@@ -4,7 +4,7 @@ package import LockLease
 package import Platform
 internal import Vocabulary
 
-/// The store that a member's settings name, checked against the history seen so far.
+/// The store that a member's settings name, with a check that it has not been rolled back.
 package enum SharedStore {
     /// Opens the store, tolerating one that is unavailable but not one that can never work.
     ///
@@ -31,7 +31,7 @@ package enum SharedStore {
         } catch {
             switch error {
             case .unavailable, .unknown, .full: log.warning("store.away", ["error": "\(error)"])
-            // Keep running, so that this member can continue once an operator accepts the history.
+            // Keep running, so that this member can continue once an operator accepts the rollback.
             case .historyRegressed: log.error("store.refused", ["error": "\(error)"])
             case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
                 .anotherStore, .tooLarge, .corrupt, .incompatible, .ledgerChanged:

@@ -4,7 +4,6 @@ internal import CCurl
 
 /// The target of a `Location` header.
 package struct Redirect: Equatable, Sendable {
-    /// The absolute URL of the target.
     package let url: String
     /// Whether the scheme, host and port match the request's.
     package let isSameOrigin: Bool

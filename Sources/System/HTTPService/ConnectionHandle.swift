@@ -4,7 +4,7 @@ internal import CMicroHTTPD
 internal import Glibc
 internal import Vocabulary
 
-/// One connection, valid until the daemon reports the request as completed.
+/// One connection, valid until the daemon (libmicrohttpd) reports the request as completed.
 // Guarded by the phase of the exchange or feed that holds it, under that one's lock.
 @safe struct ConnectionHandle: @unchecked Sendable {
     private let pointer: OpaquePointer

@@ -3,7 +3,7 @@
 internal import Glibc
 internal import Synchronization
 
-/// The open connections by descriptor, used only on the daemon's thread.
+/// The open connections by descriptor, used only on the thread of the daemon (libmicrohttpd).
 ///
 /// A connection is waiting while the client has yet to send a request or read a ready response.
 /// Near the limit, each new connection evicts the one that has waited longest.

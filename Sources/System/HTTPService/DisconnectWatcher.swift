@@ -1,9 +1,9 @@
-// Detects clients that disconnect from a suspended connection, which the daemon cannot do.
+// Detects clients that disconnect from a suspended connection, which libmicrohttpd cannot do.
 
 internal import Glibc
 internal import Synchronization
 
-/// A thread that polls the sockets of all feeds with `poll(2)`, started for the first feed.
+/// A thread, started on demand, that polls the sockets of all streamed responses.
 final class DisconnectWatcher: Sendable {
     typealias Number = UInt64
     typealias Callback = @Sendable () -> Void

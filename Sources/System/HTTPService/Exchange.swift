@@ -3,7 +3,7 @@
 internal import CMicroHTTPD
 internal import Synchronization
 
-/// The state of one request, shared by the daemon's callbacks, the handler's task and shutdown.
+/// The state of one request, shared by the daemon (libmicrohttpd), the handler's task and shutdown.
 final class Exchange: Sendable {
     private enum Phase {
         case reading
@@ -13,6 +13,7 @@ final class Exchange: Sendable {
         case handling
         case responded(HTTPResponse)
         case sending
+        /// A streamed body (a feed) is being sent.
         case feeding(Feed, watch: DisconnectWatcher.Number)
         /// The exchange has ended, and later events are ignored.
         case over

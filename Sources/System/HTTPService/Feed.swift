@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// Pulls chunks from a stream one at a time.
 ///
-/// While the stream has no data, the connection is suspended. The daemon does not poll it, so a
-/// `DisconnectWatcher` reports when the client disconnects.
+/// While the stream has no data, the connection is suspended. The daemon (libmicrohttpd) does not
+/// poll it, so a `DisconnectWatcher` reports when the client disconnects.
 final class Feed: Sendable {
     enum ReadResult {
         case bytes(Int)

@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// An HTTP server that runs until ``stop()``.
 ///
-/// A connection uses no thread or CPU time while its handler runs or its feed is idle. With a
+/// A connection uses no thread or CPU time while its handler runs or its stream is idle. With a
 /// ``CertificateSource`` the server speaks only HTTPS, and without one plain HTTP.
 @safe
 package final class HTTPServer: Sendable {
@@ -45,7 +45,8 @@ package final class HTTPServer: Sendable {
         stop()
     }
 
-    /// Stops accepting connections, ends every feed, and waits for requests in progress.
+    /// Stops accepting connections, ends every streamed response, and waits for requests in
+    /// progress.
     ///
     /// Blocks for at most `stopGrace`, then cuts off what is left. Call it from a thread that may
     /// block, so that handlers still have a thread to finish on. Later calls do nothing.

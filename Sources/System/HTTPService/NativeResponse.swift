@@ -2,7 +2,7 @@
 
 internal import CMicroHTTPD
 
-/// A response in the daemon's form, released when the value is destroyed.
+/// A response for the daemon (libmicrohttpd), released when the value is destroyed.
 ///
 /// The daemon keeps its own reference to what is queued.
 @safe

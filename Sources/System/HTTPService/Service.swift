@@ -34,7 +34,7 @@ final class Service: Sendable {
 
     var isStopping: Bool { stopping.load(ordering: .acquiring) }
 
-    /// - Returns: `nil` when the server has stopped.
+    /// Registers a new request, or returns `nil` if the server has stopped.
     func open(_ head: HTTPRequest, on connection: ConnectionHandle) -> Exchange? {
         let exchange = Exchange(head, on: connection, of: self)
         return state.withLock { state in
@@ -53,7 +53,7 @@ final class Service: Sendable {
         if isKnown { inFlight.leave() }
     }
 
-    /// Ends every feed, and waits at most `stopGrace` for the other requests.
+    /// Ends every streamed response, and waits at most `stopGrace` for the other requests.
     ///
     /// Afterwards no connection is suspended, and none will be.
     func close() {

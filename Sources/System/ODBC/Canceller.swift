@@ -17,7 +17,6 @@ package final class Canceller: Sendable {
         handle = unsafe Mutex(Handle(pointer: statement))
     }
 
-    /// Whether cancellation was ever requested.
     var wasCancelled: Bool { isCancelled.load(ordering: .acquiring) }
 
     /// Asks the driver to cancel the statement, which is harmless if it is idle.

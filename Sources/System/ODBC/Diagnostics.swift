@@ -17,6 +17,7 @@ struct Diagnostics {
 
     let handle: SQLHANDLE?
     let kind: HandleKind
+    /// Whether the driver takes UTF-8 rather than UTF-16.
     let isNarrow: Bool
     /// A string to redact from every message.
     let secret: String?

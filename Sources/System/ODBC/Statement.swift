@@ -12,7 +12,6 @@ package struct Column: Equatable, Sendable {
 /// One value of a row.
 package enum Cell: Equatable, Sendable {
     case null
-    /// A text value; `isTruncated` means that it was truncated.
     case text(String, isTruncated: Bool)
     case bytes([UInt8], isTruncated: Bool)
 }

@@ -15,7 +15,7 @@ package struct CgroupRoot: Equatable, Sendable {
     }
 
     package let path: String
-    /// The group that this process was started in.
+    /// The cgroup that this process was started in.
     private let own: String
     /// The group that this process is in now.
     private let home: String

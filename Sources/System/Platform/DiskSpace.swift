@@ -3,7 +3,7 @@
 internal import CLinux
 internal import Glibc
 
-/// Keeps task output from using the last of a disk, which the replica, journal and store need.
+/// Keeps task output from using the last of a disk, which Rota's own data files need.
 package enum DiskSpace {
     /// The maximum reserve that output may not use; a small disk reserves a quarter of its size.
     package static let reserve: Int64 = 64 << 20

@@ -33,7 +33,6 @@ package final class DraftFile {
         unsafe unlink(draft)
     }
 
-    /// Adds `bytes` at the end.
     package func append(_ bytes: [UInt8]) throws(SystemError) {
         guard Descriptor.write(bytes, to: descriptor) else { throw .last(while: "write \(draft)") }
     }

@@ -1,4 +1,4 @@
-// One thread, one epoll set, one queue of jobs: where a peer's actors run.
+// One thread, one epoll set, one queue of jobs: an executor for actors.
 
 internal import CLinux
 internal import Glibc

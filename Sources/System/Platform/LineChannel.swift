@@ -8,7 +8,6 @@ internal import Vocabulary
 ///
 /// Nothing is lost while it is open: data that the peer is not ready for is buffered in memory.
 package final class LineChannel: Sendable {
-    /// An event received on the channel.
     package enum Event: Sendable {
         /// A line, without its newline.
         case line([UInt8])

@@ -67,7 +67,6 @@ package final class LineJournal {
         descriptor = next
     }
 
-    /// Drops every line.
     package func clear() {
         if ftruncate(descriptor, 0) == 0 { size = 0 }
     }

@@ -5,7 +5,8 @@ internal import Glibc
 /// The processes at one moment, indexed for queries about process trees.
 ///
 /// `/proc` is read at the first query, so an unused snapshot costs nothing. Use a snapshot for one
-/// loop iteration only, since it goes stale.
+/// loop iteration only, since it goes stale. The reaper is the process that adopts orphans, a
+/// leader is a task's main process, and a stray is a process that may be a task's orphan.
 ///
 /// - Complexity: The first query reads `/proc`, at about 10 µs per process on the machine. Later
 ///   ones are dictionary lookups.

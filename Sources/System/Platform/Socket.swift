@@ -5,7 +5,6 @@ internal import Glibc
 
 /// One socket, closed when the last reference goes; unwatch it before that.
 package final class Socket: Sendable {
-    /// The result of a read.
     package enum ReadResult: Equatable, Sendable {
         case bytes([UInt8])
         /// No data is available yet.
@@ -56,12 +55,10 @@ package final class Socket: Sendable {
         return socket
     }
 
-    /// Where this socket is bound.
     package var localAddress: SocketAddress? {
         unsafe address { unsafe getsockname($0, $1, $2) }
     }
 
-    /// The address of the connected peer.
     package var remoteAddress: SocketAddress? {
         unsafe address { unsafe getpeername($0, $1, $2) }
     }

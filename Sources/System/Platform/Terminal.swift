@@ -91,7 +91,6 @@ package enum Terminal {
         _exit(code)
     }
 
-    /// Ends the process.
     package static func exit(_ code: Int32) -> Never {
         Glibc.exit(code)
     }

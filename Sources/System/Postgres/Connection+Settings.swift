@@ -1,4 +1,4 @@
-// Settings that hold for our statements, and never for those of another client of a pooler.
+// Applies session settings so that they never leak to other clients of a pooler like PgBouncer.
 
 internal import CPostgres
 

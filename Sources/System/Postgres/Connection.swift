@@ -117,6 +117,7 @@ package final class Connection {
 
     // MARK: For the other files of this class
 
+    /// Returns the libpq handle, or throws an error about `work` if the connection is closed.
     func open(for work: Work) throws(PostgresError) -> OpaquePointer {
         guard let handle = unsafe handle else {
             throw PostgresError(kind: .lost, message: "the connection is closed", work: work)

@@ -34,7 +34,6 @@ package final class Rows {
         return results
     }
 
-    /// The first row, if there is any.
     package var first: Row? { count > 0 ? Row(rows: self, index: 0) : nil }
 
     /// Passes a value's bytes to `read`, if it is not NULL and its type is `type` or `other`.

@@ -104,10 +104,9 @@ package final class Connection {
     /// The key of the row last inserted.
     package var lastInsertedRow: Int64 { unsafe sqlite3_last_insert_rowid(handle) }
 
-    /// Whether a transaction is open.
     package var isInTransaction: Bool { unsafe sqlite3_get_autocommit(handle) == 0 }
 
-    /// Leaves checkpoints to whoever holds the store's lock, also when the connection closes.
+    /// Turns off automatic checkpoints, including the one on closing; the caller must run them.
     package func disableCheckpoints() throws(SQLiteError) {
         try execute("PRAGMA wal_autocheckpoint=0")
         unsafe csqlite_no_checkpoint_on_close(handle)

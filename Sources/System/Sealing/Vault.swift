@@ -4,6 +4,7 @@
 package struct Vault: Sendable {
     private let keys: [SecretKey]
 
+    /// Creates a vault that encrypts with `used`; the `others` only decrypt.
     package init(_ used: SecretKey, others: [SecretKey] = []) {
         keys = ([used] + others).map { Hashing.derive($0, purpose: "rota vault") }
     }

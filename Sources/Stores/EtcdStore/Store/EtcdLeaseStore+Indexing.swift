@@ -1,4 +1,4 @@
-// Maintenance of the run index, which is updated separately from claims and finishes.
+// Updates the index that lists runs by tenant, node and failure, separately from writing runs.
 
 internal import LockLease
 internal import Vocabulary
@@ -7,7 +7,7 @@ extension EtcdLeaseStore {
     /// One update builds this many pages at most, so that it ends before its revision is compacted.
     private static let pagesPerUpdate = 100
 
-    /// One node's work on the index, which ends as soon as another node writes the state.
+    /// An index update in progress, which aborts if another node writes the index's state.
     private struct IndexUpdate {
         var state: RunIndexState
         /// The revision at which the state was last written.
@@ -50,6 +50,7 @@ extension EtcdLeaseStore {
         try await write([], in: &update)
     }
 
+    /// Indexes the next pages of existing runs, resuming where the last update stopped.
     private func build(_ update: inout IndexUpdate) async throws(StoreError) {
         let revision = update.state.revision
         var pagesLeft = Self.pagesPerUpdate

@@ -1,4 +1,4 @@
-// The ledger in etcd.
+// The ledger in etcd: key-value records beside the job list, such as users, quotas and totals.
 
 package import LockLease
 internal import Vocabulary
@@ -36,7 +36,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Adds `writes` to `model`, if a call has made it differ from `slice`.
+    /// Applies `writes` to `model`, unless the call changed nothing in `slice`, the data it read.
     func post(
         _ writes: [LedgerWrite],
         _ slice: inout EtcdSlice,

@@ -5,10 +5,10 @@ internal import Sealing
 package import Vocabulary
 
 extension EtcdLeaseStore {
-    /// The most jobs whose cursors a commit compares; a larger commit compares only the head.
+    /// The most jobs that a commit checks for concurrent changes to their cursors (run state).
     ///
-    /// Cursors matter to a commit only for the pulse, which is then always advanced, and for the
-    /// fencing token of a job that is deleted and recreated in one commit.
+    /// A larger commit checks only the job list's head and the jobs that it renames or recreates.
+    /// It may thus miss a new trigger, so it always raises the counter that signals triggers.
     private static let comparedJobs = 90
 
     package func commit(
@@ -34,7 +34,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// The batch that an earlier attempt has written.
+    /// Returns the changes that an earlier attempt of request `id` already committed.
     private func committed(
         _ kept: RequestOutcomeValue,
         _ id: RequestID,
@@ -212,8 +212,8 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// Whether a commit renames a job, or deletes it and reuses its name, so that fencing tokens
-    /// continue from the job's own.
+    /// Whether a commit renames a job, or deletes it and reuses its name, in which case its fencing
+    /// token must be carried over.
     fileprivate func isRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
         guard let name = storedJobs[uid]?.gate?.name else { return false }
         return delta.cursors.put.contains {
@@ -221,8 +221,9 @@ extension EtcdSlice {
         }
     }
 
-    /// Returns a commit's writes for its jobs: their gates, the cursors of new jobs, the skips of
-    /// restored ones, and the removal of deleted jobs' waiting starts.
+    /// Returns a commit's writes for its jobs: their gates (settings that claims check), the
+    /// cursors of new jobs, the skips of restored ones, and the removal of deleted jobs' waiting
+    /// starts.
     func gateWrites(_ delta: StoreDelta) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {

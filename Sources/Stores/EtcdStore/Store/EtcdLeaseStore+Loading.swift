@@ -1,4 +1,4 @@
-// Reading the jobs that a call is about.
+// Loads jobs, runs and triggers into a slice: the in-memory part of the store that a call needs.
 
 internal import LockLease
 internal import Vocabulary
@@ -21,7 +21,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads the gates and cursors of `jobs`, and returns the revision at which they were read.
+    /// Loads the settings and run state of `jobs`, and returns the revision that was read.
     @discardableResult
     func load(
         jobs: [UID],
@@ -120,7 +120,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads the counters that triggers and pulses are numbered by.
+    /// Adds the store's counters of triggers and kills to `slice`.
     func add(counters response: RangeResponse, in slice: inout EtcdSlice) throws(StoreError) {
         try decoding("the counters") { try slice.add(counters: response) }
     }

@@ -1,4 +1,4 @@
-// etcd as the target of a move.
+// Imports a cluster's data into etcd when the cluster moves here from another store.
 
 package import LockLease
 internal import Vocabulary
@@ -73,10 +73,11 @@ extension EtcdLeaseStore: MoveTarget {
             case .requests: keys.requests
             }
         let count = Int(try await read([.all(under: prefix, .countOnly)]).responses[0].count)
-        // Each job has two keys: a gate and a cursor.
+        // Each job has two keys: one for its settings and one for its run state.
         return kind == .jobs ? count / 2 : count
     }
 
+    /// Completes the move: takes on the source store's id, and lets nodes open sessions.
     package func activate(_ ticket: MoveTicket) async throws(StoreError) {
         try await updateRunIndex()
         let naming = KeyOperation.put(keys.identity, IdentityValue(id: ticket.storeID).bytes)

@@ -184,6 +184,7 @@ extension EtcdLeaseStore {
         return try await send(transaction).isSuccess
     }
 
+    /// Returns the operations that delete an index entry and any key that it refers to.
     private func removals(
         of entry: KeyEntry,
         under index: EtcdKey,
@@ -200,6 +201,7 @@ extension EtcdLeaseStore {
 
     // MARK: Commits
 
+    /// Deletes all but the newest `kept` commits from the job list's change log.
     private func pruneBatches(keeping kept: Int) async throws(StoreError) -> Int {
         var rounds = 0
         while true {

@@ -1,13 +1,13 @@
-// Pulses (change counters) in etcd, which advance with a commit but never make it fail.
+// Pulses in etcd: counters that members watch to learn of new triggers and kill orders.
 
 package import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// A pulse is its number in ``StoreKeys/counters`` plus the version of a dedicated key.
+/// A pulse is the sum of a number in ``StoreKeys/counters`` and the version of a fallback key.
 ///
-/// Members running 0.2.0 read only the number. Their flow commits also rely on every other flow
-/// commit writing the counters, so a commit that cannot raise the number still touches that key.
+/// A commit that loses the race for the number writes the fallback key instead of failing. It still
+/// touches the counters, by which 0.2.0 members detect conflicts; they read only the number.
 extension EtcdLeaseStore {
     package func pulse() async throws(StoreError) -> StorePulse {
         try await ready()
@@ -94,7 +94,7 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// How much of a transaction's width ``pulseWrite(to:)`` takes below its own level.
+    /// How many of a transaction's allowed operations to reserve for ``pulseWrite(to:)``.
     static let pulseWidth = 4
 
     func movesPulses(_ after: StoreModel) -> Bool { raising(counters, as: after) != counters }

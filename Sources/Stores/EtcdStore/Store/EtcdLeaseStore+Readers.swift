@@ -4,8 +4,8 @@ internal import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// The ledger keys with the event positions of the notifier and the statistics, which any
-    /// member reads before compacting.
+    /// The keys that record how far the notifier (stored as `courier`) and the run statistics have
+    /// read the event feed.
     private static let notifierKey = "local/courier"
     private static let totalsKey = "local/totals"
 

@@ -1,4 +1,4 @@
-// Reading the records of runs and skips.
+// Reading run records, and skips: the ranges of scheduled times that did not run.
 
 package import LockLease
 package import Vocabulary
@@ -121,7 +121,7 @@ extension EtcdLeaseStore {
         return responses[0].count > responses[1].count
     }
 
-    /// The number of a job's closed runs that are always read one by one.
+    /// How many of a job's closed runs a search scans before it tries an index or stops early.
     static let shortHistory = 150
 
     /// Whether runs scheduled at `time` or later can follow `page` in a job's index of closed runs.

@@ -4,7 +4,7 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Records per transaction; each may need a condition, which counts against the width limit.
+    /// Records per transaction; each may need a condition, of which etcd allows only 128.
     private static let restoreBatchSize = 64
 
     package func restore(past: [RunEvent]) async throws(StoreError) {

@@ -8,16 +8,17 @@ struct RunChanges {
     /// The number of changes above which scanning all records is no slower.
     static let limit = 200_000
 
-    /// The revision of the index.
+    /// The etcd revision up to which the index is current.
     let base: Int64
     /// The revision of the newest change that was read.
     var seen: Int64
+    /// The etcd revision up to which changes are collected.
     var revision: Int64
-    /// The records that were written and removed again; an interrupted update may list them.
+    /// The records written and then deleted, which an interrupted update may have indexed.
     var shortLived: [RunRecord] = []
     /// The written records as they are at ``revision``.
     var written: [RunID: RunRecord] = [:]
-    /// The written and removed records that existed before.
+    /// The runs that were since overwritten or deleted, whose index entries may be outdated.
     var replaced: Set<RunID> = []
 }
 

@@ -1,4 +1,4 @@
-// Sessions in etcd: each has one key, which exists while it is alive and whose version is the beat.
+// Node sessions in etcd: a live one has a key whose version counts its renewals (its beat).
 
 package import LockLease
 package import Vocabulary
@@ -159,6 +159,6 @@ extension EtcdLeaseStore {
 }
 
 extension KeyEntry {
-    /// The beat of the live session that this key holds.
+    /// How often the live session stored at this key has been renewed.
     var beat: Beat { Beat(version - 1) }
 }

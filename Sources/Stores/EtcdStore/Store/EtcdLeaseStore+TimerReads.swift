@@ -1,4 +1,4 @@
-// Reading timers in etcd.
+// Reading timers, the one-off starts of a job at a given time, from etcd.
 
 package import LockLease
 package import Vocabulary

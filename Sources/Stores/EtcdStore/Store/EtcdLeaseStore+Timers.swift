@@ -1,4 +1,4 @@
-// Timer operations in etcd, each written only if the data it was based on is unchanged.
+// Changing timers (one-off starts of a job) in etcd, with a retry after each write conflict.
 
 package import LockLease
 internal import Vocabulary
@@ -62,7 +62,7 @@ extension EtcdLeaseStore {
                     if try await write(slice, model, .whole, if: conditions, with: steps, in: &turn)
                         == []
                     {
-                        if outcome.removed > 0 { try await forget(ifEmpty: order.job) }
+                        if outcome.removed > 0 { try await unlistJob(ifEmpty: order.job) }
                         return outcome
                     }
                 } catch {
@@ -75,7 +75,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads the slice for `order` in two round trips, and returns it with the timer ids it read.
+    /// Loads the data for `order` in two round trips, and returns it with the timer ids it read.
     private func load(
         for order: TimerOrder,
         limit: Int,
@@ -162,6 +162,7 @@ extension EtcdLeaseStore {
         return conditions + [.exists(keys.liveSession(claim.session))] + slice.quotaConditions
     }
 
+    /// Returns the etcd writes that turn the job's timers in `before` into those in `after`.
     func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {
         let changes = StoreDelta(from: before, to: after).timers
         var steps: [KeyOperation] =
@@ -179,7 +180,7 @@ extension EtcdLeaseStore {
             ? [] : [.nested(EtcdTransaction(success: EtcdTransaction.grouped(steps, width: 48)))]
     }
 
-    private func forget(ifEmpty job: UID) async throws(StoreError) {
+    private func unlistJob(ifEmpty job: UID) async throws(StoreError) {
         let isEmpty = KeyCondition.isEmpty(.all(under: keys.timerQueue(of: job)))
         _ = try await send(
             EtcdTransaction(conditions: [isEmpty], success: [.delete(keys.timerJob(job))])
@@ -198,7 +199,8 @@ private struct TimerSelection {
         end = isTruncated ? page.last?.at : nil
     }
 
-    /// Takes the oldest due timers; after a lost race, only those in the claim's lanes, if any.
+    /// Takes the oldest due timers; after a lost race, prefers the claim's lanes, the hash buckets
+    /// of timers in which this node goes first.
     mutating func take(
         _ limit: Int,
         for claim: TimerClaim,

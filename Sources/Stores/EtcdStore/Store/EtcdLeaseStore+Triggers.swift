@@ -1,4 +1,4 @@
-// Triggers and kills: manual starts, triggers waiting to be claimed, and kill orders.
+// Triggers (pending runs outside the schedule, such as manual starts) and kill orders in etcd.
 
 package import LockLease
 package import Vocabulary
@@ -110,8 +110,9 @@ extension EtcdLeaseStore {
         }
     }
 
-    // MARK: What waits
+    // MARK: Waiting triggers
 
+    /// Returns the triggers that can be claimed now, and when the next one is due.
     package func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook {
         try await ready()
         let now = gateway.clock

@@ -11,8 +11,8 @@ package import Vocabulary
 /// This type makes no decisions. A call reads the slice of the store that it needs, lets
 /// ``StoreModel`` decide, and writes the difference on the condition that the data read is
 /// unchanged (`docs/decisions/0030-etcd-layout.md`). On a conflict it reads and decides again. Each
-/// write is one etcd transaction, with a nested one per job or ``JobGroup`` so that they fail
-/// independently.
+/// write is one etcd transaction, with a nested one per job or group of dependent jobs, so that
+/// they fail independently.
 ///
 /// Nothing here blocks, so the actor has no dedicated thread, which would cost a single claim a
 /// sixth of its speed. Renewals have their own thread and connections. Nothing is sent before the
@@ -57,7 +57,7 @@ package actor EtcdLeaseStore: LeaseStore {
 
     // MARK: Reading
 
-    /// Some ranges as they were at one revision.
+    /// The results of several range reads, all from one etcd revision.
     struct ReadResult {
         var responses: [RangeResponse]
         let revision: Int64
@@ -231,14 +231,19 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 }
 
-/// Tracks whether etcd has been unavailable since it was last identified; shared with renewals.
+/// Blocks calls after an outage until the store's identity is reread, as it may have been replaced.
 final class StoreReachability: Sendable {
     private let outageReason = Mutex<String?>(nil)
 
     /// Throws if the store must be identified again before it is used.
     func check() throws(StoreError) {
         if let why = outageReason.withLock({ $0 }) {
-            throw .unavailable("etcd was unavailable and has not been verified again yet: \(why)")
+            throw .unavailable(
+                """
+                etcd was unavailable and has not been verified again by reading the store's ID: \
+                \(why)
+                """
+            )
         }
     }
 

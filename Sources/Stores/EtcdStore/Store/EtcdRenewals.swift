@@ -1,4 +1,4 @@
-// Renewals on a thread and connections of their own.
+// Renews node sessions (heartbeats) in etcd, on a dedicated thread with its own connections.
 
 internal import LockLease
 internal import Platform
@@ -32,7 +32,7 @@ actor EtcdRenewals {
 
     /// Renews `session` in one request that conflicts with no other call.
     ///
-    /// Rewriting the session's key raises its version, which is the beat.
+    /// Rewriting the session's key raises its version, which is the renewal counter (`beat`).
     func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try reachability.check()
         let key = keys.liveSession(session)

@@ -3,9 +3,9 @@
 internal import LockLease
 internal import Vocabulary
 
-/// A slice of the store as it was at one revision, as far as it was read.
+/// An in-memory copy of the part of the store that one call has read.
 struct EtcdSlice {
-    /// A job with the revisions of its two keys, which are 0 for a missing key.
+    /// A job's settings (`gate`) and run state (`cursor`), with their revisions, or 0 if missing.
     struct StoredJob: Equatable {
         var gate: GateValue?
         var gateRevision: Int64 = 0
@@ -23,9 +23,9 @@ struct EtcdSlice {
     var counters = CounterValue()
     /// The modification revisions of individually read keys, with 0 for a missing key.
     var revisions: [EtcdKey: Int64] = [:]
-    /// The conditions on the ledger that must still hold at commit.
+    /// The conditions on ledger records (key-value data) that must still hold at commit.
     var ledgerConditions: [KeyCondition] = []
-    /// The commits waiting for their turn, read together with the first fact of a flow.
+    /// The calls that are queued for contested jobs; read only for jobs in chains, pools and such.
     var reservations: [Reservation] = []
 
     init(storeID: String, settings: EtcdSettings, keys: StoreKeys) {
@@ -47,6 +47,7 @@ struct EtcdSlice {
         .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)
     }
 
+    /// Whether the job has triggers waiting to be claimed.
     func hasWaiting(_ uid: UID) -> Bool { (storedJobs[uid]?.cursor?.waiting ?? 0) > 0 }
 }
 

@@ -1,4 +1,4 @@
-// Packing the writes of flows into one etcd transaction.
+// Packs the writes to groups of interdependent jobs, such as chains, into one etcd transaction.
 
 internal import LockLease
 internal import Vocabulary
@@ -51,7 +51,7 @@ extension EtcdTransaction {
     /// The number of conditions in each nested transaction of ``assertions(_:width:_:)``.
     private static let assertionSize = 8
 
-    /// Appends one step for each of `writes`, in order, at the end of the transaction.
+    /// Appends one nested transaction (a step) for each of `writes`, in order.
     ///
     /// A group with a conflict is skipped, and its step reports that. But if it is the only group,
     /// or too large for its own step to check, the conflict fails the whole transaction.

@@ -56,11 +56,11 @@ struct JobCache {
         if jobs[uid]?.stored.cursorRevision == stored.cursorRevision {
             jobs[uid]?.stored = stored
         } else {
-            begin(stored, of: uid)
+            startGeneration(stored, of: uid)
         }
     }
 
-    private mutating func begin(_ stored: EtcdSlice.StoredJob, of uid: UID) {
+    private mutating func startGeneration(_ stored: EtcdSlice.StoredJob, of uid: UID) {
         if jobs.count >= Self.limit { jobs = [:] }
         lastGeneration += 1
         jobs[uid] = CachedJob(stored: stored, generation: lastGeneration)
@@ -89,7 +89,7 @@ struct JobCache {
         var stored = write.after
         stored.cursorRevision = revision
         if jobs[write.job] == nil {
-            begin(stored, of: write.job)
+            startGeneration(stored, of: write.job)
         } else {
             jobs[write.job]?.stored = stored
         }

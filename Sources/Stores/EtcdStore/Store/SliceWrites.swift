@@ -1,4 +1,4 @@
-// Translates a call's changes to its slice into etcd writes.
+// Translates the changes that a call made to its in-memory copy of the store into etcd writes.
 
 internal import LockLease
 internal import Vocabulary
@@ -16,7 +16,7 @@ struct JobWrite {
     /// The job's run events, which the last of `operations` writes.
     var events: [RunEvent] = []
 
-    /// Returns the write as a nested transaction that fits within the remaining `width`.
+    /// Returns the write as a nested transaction within `width`, the operations etcd still allows.
     func nested(width: Int) -> KeyOperation {
         .nested(
             EtcdTransaction(
@@ -85,8 +85,8 @@ extension EtcdSlice {
         let (id, record) = (run.key, run.value.record)
         write.operations.append(.put(keys.run(id), run.value.bytes))
         guard record.state.isOpen else {
-            // It may not have been open: a mark is created closed, and a late report changes a
-            // closed run.
+            // The run may not have been open: a manually marked run is created closed, and a node's
+            // late result updates a run that was closed as lost.
             if model.runs[id]?.record.state.isOpen == true { cursor.open.remove(id) }
             write.closed.append(id)
             write.operations.append(.delete(keys.open(id, by: record.session)))

@@ -23,12 +23,12 @@ struct StoreKeys: Sendable {
     var identity: EtcdKey { key("m/store") }
     var head: EtcdKey { key("m/head") }
     var counters: EtcdKey { key("m/counters") }
-    /// A key whose version, like that of `killPulse`, counts the increments that ``counters``
-    /// missed.
+    /// A key written to signal new triggers when the update of ``counters`` loses a race;
+    /// `killPulse` does the same for kills.
     var triggerPulse: EtcdKey { key("m/pulse/triggers") }
     var killPulse: EtcdKey { key("m/pulse/kills") }
     var sessionCount: EtcdKey { key("m/sessions") }
-    /// A key that exists only while a restored history is being accepted.
+    /// A key that blocks new sessions while a restored or moved store is being put into service.
     var accepting: EtcdKey { key("m/accepting") }
     /// A key that never exists.
     ///
@@ -42,11 +42,11 @@ struct StoreKeys: Sendable {
     /// The key whose version counts the allocated blocks of trigger ids.
     var triggerBlocks: EtcdKey { key("c/triggers") }
 
-    /// Calls that wait for their turn at some jobs.
+    /// The queue entries of calls that keep losing write conflicts on the same jobs.
     var reservations: EtcdKey { key("u/") }
     func reservation(_ nonce: UInt64) -> EtcdKey { key("u/", hex(nonce)) }
 
-    // MARK: The list
+    // MARK: The job list and its change log
 
     var objects: EtcdKey { key("o/") }
     var batches: EtcdKey { key("b/") }
@@ -57,7 +57,7 @@ struct StoreKeys: Sendable {
 
     func batch(_ sequence: UInt64) -> EtcdKey { key("b/", hex(sequence)) }
 
-    // MARK: The ledger
+    // MARK: The ledger (key-value records, such as users and quotas)
 
     func ledger(_ name: String) -> EtcdKey { key("l/", name) }
 
@@ -67,7 +67,7 @@ struct StoreKeys: Sendable {
 
     // MARK: Jobs
 
-    /// Two keys per job: its cursor and its gate.
+    /// Two keys per job: its cursor (run state) and its gate (the settings that claims check).
     var jobs: EtcdKey { key("j/") }
     func job(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/") }
     func cursor(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/c") }
@@ -96,7 +96,7 @@ struct StoreKeys: Sendable {
 
     // MARK: Runs
 
-    /// All records, newest first: etcd pages upwards only, so the ids are complemented.
+    /// All records, newest first: etcd pages upwards only, so the ids' bits are inverted.
     var runs: EtcdKey { key("r/") }
     func run(_ id: RunID) -> EtcdKey { EtcdKey(key("r/").bytes + complement(id)) }
 
@@ -236,7 +236,7 @@ struct StoreKeys: Sendable {
         return (UID(String(decoding: rest[..<slash], as: UTF8.self)), rest[(slash + 1)...])
     }
 
-    /// The id that ``run(_:)`` and ``closed(_:of:)`` have complemented.
+    /// Decodes a run id from the bit-inverted form that it has in keys.
     func runID(_ complemented: ArraySlice<UInt8>) throws(UnreadableValue) -> RunID {
         guard complemented.last == 0xFF else { throw UnreadableValue() }
         return RunID(String(decoding: complemented.dropLast().map { ~$0 }, as: UTF8.self))

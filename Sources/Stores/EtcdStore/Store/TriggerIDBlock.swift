@@ -12,7 +12,7 @@ struct TriggerIDBlock {
     /// The start of the upper half of an epoch's ids; members running 0.2.0 use the lower half.
     private static let offset = StoreHistory.firstNumber(ofEpoch: 1) / 2
 
-    /// The id before the next one.
+    /// The most recently allocated id, or the one just before the block.
     private(set) var last: Int64 = 0
     private var end: Int64 = 0
 

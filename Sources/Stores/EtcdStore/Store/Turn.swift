@@ -4,7 +4,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// A call's place in the queue for some jobs, which later calls then leave alone.
+/// A call's place in the queue for writing some jobs, which makes later calls wait for it.
 ///
 /// Reservations only provide fairness. Transaction conditions keep writes safe even if a caller
 /// ignores reservations.
@@ -30,7 +30,7 @@ struct Reservation: Equatable {
     static func bytes(for group: JobGroup) -> [UInt8] {
         var writer = ByteWriter()
         writer.put(each: Array(group.jobs.sorted().prefix(limit))) { $0.put($1.text) }
-        // Keep the last keys, because those of pools and quotas sort after those of steps.
+        // Keep the last keys, since the widely shared ones of pools and quotas sort last.
         writer.put(each: Array(group.ledgerKeys.sorted().suffix(limit))) { $0.put($1) }
         return writer.bytes
     }
@@ -42,7 +42,7 @@ struct Turn {
     let label: () -> String
     fileprivate var rounds = 0
     fileprivate var reservation: EtcdKey?
-    /// The flow jobs and ledger keys that the last round did not manage to write.
+    /// The jobs and ledger (key-value) records that the last attempt failed to write.
     fileprivate var contested = JobGroup()
     fileprivate var hasYielded = false
 
@@ -124,8 +124,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Deletes all reservations, since no call would clear a dead process's on jobs that no longer
-    /// run.
+    /// Deletes all reservations, to clear those that dead processes left on idle jobs.
     func deleteReservations() async throws(StoreError) {
         _ = try await sendPreparation([.deleteAll(.all(under: keys.reservations))])
     }

@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Vocabulary
 
-/// The value of the job key that only edits write, one of a job's two keys.
+/// A job's gate: the settings that claims are checked against, which only edits write.
 ///
 /// It is separate from the cursor so that edits and claims of a job do not block each other, and so
 /// that one commit can change any number of jobs: it compares the job list's head, not every job.
@@ -15,10 +15,11 @@ struct GateValue: Equatable {
     var deletedAt: Instant?
 }
 
-/// The value of the job key that is rewritten by every change to the job's runs and triggers.
+/// A job's cursor: its run state, which every change to its runs and triggers rewrites.
 ///
 /// Comparing this key's revision therefore detects any such change.
 struct CursorValue: Equatable {
+    /// The time up to which every scheduled time has been claimed or skipped.
     var at: Instant
     var fence: FencingToken
     var open = OpenRuns()

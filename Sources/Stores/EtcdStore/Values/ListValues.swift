@@ -58,7 +58,7 @@ extension HeadValue {
     }
 }
 
-/// Counters that are compared and written only by the calls that change them.
+/// The last trigger id, and the pulses: counters that signal new triggers and kill orders.
 struct CounterValue: Equatable {
     var triggers: Int64 = 0
     var triggerPulse: Int64 = 0
@@ -115,7 +115,7 @@ struct SessionValue: Equatable {
     var term: Duration
     /// The nonce of the call that opened the session, which lets a retry recognize it.
     var nonce: UInt64
-    /// For an ended session: the last beat, the end time, and the nonce of the call that ended it.
+    /// For an ended session: its renewal count (`beat`), end time, and the ending call's nonce.
     var end: End?
 
     struct End: Equatable {

@@ -5,12 +5,12 @@ internal import Vocabulary
 
 /// The outcome of one request, in bytes.
 enum RequestOutcomeValue: Equatable {
-    /// The planned outcome of each item; its runs show whether a win was actually committed.
+    /// A claim's intended outcome per item; a win counts only if its run records exist.
     case claim([RememberedOutcome])
     case commit(UInt64)
     case trigger(Trigger)
     case backfill([BackfillVerdict])
-    /// The ``PackedBytes`` of the store that the cluster has moved from.
+    /// An outcome copied from the cluster's previous store, still encoded as ``PackedBytes``.
     case moved([UInt8])
 
     var bytes: [UInt8] {

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A recurring operation of a member.
+/// A recurring operation of a node or master.
 package enum Activity: Hashable, Comparable, Sendable {
     case loop(String)
     /// A store call, named after its method in the store's contract.
