@@ -1,6 +1,5 @@
 // The JSON form of a log line, and page sizes for reading logs.
 
-internal import Documents
 package import Vocabulary
 
 extension LogPage {

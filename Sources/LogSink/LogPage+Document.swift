@@ -1,6 +1,5 @@
 // A page of a log on the wire between members.
 
-internal import Documents
 package import Vocabulary
 
 /// The JSON form of a page, compatible with members of release 0.1.0.

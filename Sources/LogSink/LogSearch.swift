@@ -1,6 +1,5 @@
 // Substring search in a log.
 
-internal import Documents
 internal import Platform
 package import Vocabulary
 

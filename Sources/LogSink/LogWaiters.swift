@@ -1,6 +1,5 @@
 // Readers that wait for a log to grow, without a thread each.
 
-internal import Platform
 package import Vocabulary
 
 /// The readers waiting for each log; confined to the actor of a back end.

@@ -1,7 +1,5 @@
 // Detection and masking of secrets in a task's output.
 
-internal import Vocabulary
-
 /// A set of secrets, compiled so that one pass over any number of bytes finds them all.
 ///
 /// It is the automaton of Aho and Corasick, "Efficient string matching" (1975): the cost per byte

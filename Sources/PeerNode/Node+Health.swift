@@ -3,7 +3,6 @@
 internal import JobList
 internal import CronEval
 internal import Gossip
-internal import LockLease
 internal import Membership
 internal import Platform
 internal import Scheduler

@@ -4,9 +4,6 @@ internal import Gossip
 internal import JobList
 internal import LockLease
 internal import LogSink
-internal import MemberAPI
-internal import Membership
-internal import Messages
 internal import Operations
 internal import Platform
 internal import Runner

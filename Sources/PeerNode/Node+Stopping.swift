@@ -1,7 +1,6 @@
 // A node's graceful shutdown.
 
 internal import Notifier
-internal import MemberAPI
 internal import Membership
 internal import Platform
 internal import Synchronization

@@ -6,16 +6,13 @@ internal import Notifier
 internal import Gossip
 internal import JobList
 internal import LockLease
-internal import LogSink
 internal import MemberAPI
-internal import Messages
 internal import Operations
 internal import Membership
 package import Platform
 internal import Runner
 internal import Scheduler
 internal import Vocabulary
-internal import Workers
 
 /// One `rota-node`, from startup to shutdown.
 package struct Node: Sendable {

@@ -9,7 +9,6 @@ internal import Membership
 internal import Platform
 internal import Runner
 internal import Scheduler
-internal import Sealing
 internal import Vocabulary
 
 /// `rota-node` from its command line to its exit code.

@@ -3,7 +3,6 @@
 internal import Compat
 internal import CronEval
 internal import Gossip
-internal import HTTPClient
 internal import JobList
 internal import LockLease
 internal import LogSink

@@ -10,8 +10,6 @@ internal import LogSink
 internal import MemberAPI
 internal import Membership
 internal import Platform
-internal import Scheduler
-internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 internal import Operations

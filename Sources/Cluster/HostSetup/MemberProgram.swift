@@ -4,7 +4,6 @@ package import CommandTable
 internal import Glibc
 internal import Membership
 internal import Platform
-internal import Vocabulary
 
 /// One of the two daemons' programs.
 package enum MemberProgram: String, CaseIterable, Sendable {

@@ -1,6 +1,5 @@
 // Streams the job list's changes to watchers in order; a watch can resume on any node.
 
-internal import LockLease
 package import Manifests
 internal import Platform
 internal import Synchronization

@@ -1,6 +1,5 @@
 // A watcher's position in the history of the job list.
 
-internal import LockLease
 internal import Manifests
 internal import Platform
 internal import Synchronization

@@ -3,7 +3,6 @@
 package import Gossip
 internal import LockLease
 internal import SQLite
-internal import Sealing
 internal import Synchronization
 package import Vocabulary
 

@@ -1,6 +1,5 @@
 // Installs a snapshot by building a new file next to the replica's and swapping it in.
 
-internal import LockLease
 internal import Platform
 internal import SQLite
 package import Vocabulary

@@ -1,7 +1,6 @@
 // Reads from the replica: single objects, pages of objects, and pages of history.
 
 package import Gossip
-internal import LockLease
 internal import SQLite
 internal import Sealing
 package import Vocabulary

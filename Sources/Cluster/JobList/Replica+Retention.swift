@@ -1,6 +1,5 @@
 // Retention and compaction of the replica's log and tombstones.
 
-internal import LockLease
 internal import SQLite
 package import Vocabulary
 

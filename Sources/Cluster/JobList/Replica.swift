@@ -1,6 +1,5 @@
 // The local on-disk replica of the job list, which follows the store commit by commit.
 
-internal import LockLease
 package import Platform
 internal import SQLite
 internal import Synchronization

@@ -1,7 +1,6 @@
 // A new replica file, loaded from a snapshot in key order next to the current one.
 
 internal import Gossip
-internal import LockLease
 internal import Platform
 internal import SQLite
 internal import Vocabulary

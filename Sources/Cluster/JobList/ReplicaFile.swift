@@ -1,6 +1,5 @@
 // The replica's SQLite file: its opening, and how a damaged one is set aside.
 
-internal import LockLease
 internal import Platform
 internal import SQLite
 internal import Vocabulary

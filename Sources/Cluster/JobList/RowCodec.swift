@@ -1,6 +1,5 @@
 // The binary encoding of a replica row, used in snapshot chunks and audit digests.
 
-internal import LockLease
 internal import SQLite
 internal import Sealing
 internal import Vocabulary

@@ -1,6 +1,5 @@
 // The pure logic that decides what a replica requests from the store next.
 
-internal import LockLease
 package import Vocabulary
 
 /// The state of one catch-up, which picks each step from the replica's and store's positions.

@@ -2,7 +2,6 @@
 
 internal import Documents
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 extension RunOrder {

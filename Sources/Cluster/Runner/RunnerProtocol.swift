@@ -1,7 +1,6 @@
 // The protocol between a node and its runner: one JSON document per line.
 
 internal import Documents
-internal import LockLease
 package import LogSink
 package import Messages
 package import Vocabulary

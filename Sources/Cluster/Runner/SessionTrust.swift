@@ -1,6 +1,5 @@
 // The session whose runs a runner may continue, and for how long.
 
-internal import LockLease
 package import Vocabulary
 
 /// How long a node's session, its renewable proof of life in the store, is certain to stay valid.

@@ -1,7 +1,5 @@
 // Tracks claim latency, which determines how long the next node in the ranking waits.
 
-internal import Vocabulary
-
 /// The round-trip times of recent claims, the store writes by which a node wins a run.
 struct ClaimLatency: Sendable {
     private static let limit = 200

@@ -1,6 +1,5 @@
 // Keeps the slower claims of chains, shards and pools from delaying others or taking all run slots.
 
-internal import LockLease
 package import Vocabulary
 
 /// The state of the lanes: per-tenant queues to the store for claims of chains, shards and pools.

@@ -1,7 +1,5 @@
 // The scheduler's settings and their constraints.
 
-internal import Vocabulary
-
 /// Settings of ``SchedulerMachine``; the defaults suit a cluster on one network.
 package struct SchedulerSettings: Equatable, Sendable {
     /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 10 s.

@@ -2,7 +2,6 @@
 
 package import API
 package import CronEval
-internal import Manifests
 package import Vocabulary
 
 /// Keeps the jobs that start first in a time range, out of any number that are added.

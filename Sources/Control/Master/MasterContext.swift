@@ -5,11 +5,8 @@ internal import Compat
 internal import SignIn
 internal import CronEval
 internal import Gossip
-internal import HTTPService
 internal import JobList
 internal import LockLease
-internal import LogSink
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations

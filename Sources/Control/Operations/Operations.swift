@@ -4,7 +4,6 @@ package import CronEval
 package import Gossip
 package import JobList
 package import LockLease
-internal import Manifests
 package import Sealing
 package import Vocabulary
 

@@ -3,8 +3,6 @@
 package import CommandTable
 internal import Documents
 internal import HTTPClient
-internal import HTTPService
-internal import Manifests
 internal import Membership
 internal import Operations
 internal import Platform

@@ -5,7 +5,6 @@ package import JobList
 package import LockLease
 package import Operations
 package import Vocabulary
-internal import API
 internal import Manifests
 
 /// Finds the blockers of many jobs, caching the result for each job, pool and tenant.

@@ -2,7 +2,6 @@
 
 package import API
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 /// Explains what happened, or will happen, at one scheduled time of one job.

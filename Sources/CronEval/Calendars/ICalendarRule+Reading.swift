@@ -1,7 +1,5 @@
 // Reads recurrence rules such as FREQ=MONTHLY;BYDAY=-1FR.
 
-internal import Vocabulary
-
 extension ICalendarRule {
     enum ParseResult {
         /// A parsed rule, with notes about its line.

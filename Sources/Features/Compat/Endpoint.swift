@@ -4,7 +4,6 @@ internal import Synchronization
 internal import Documents
 internal import HTTPService
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations

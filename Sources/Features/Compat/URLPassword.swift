@@ -1,6 +1,5 @@
 // Extracts a password from a client's URL, so that it never appears in a job.
 
-internal import HTTPService
 internal import Imports
 internal import Manifests
 internal import Vocabulary

@@ -2,7 +2,6 @@
 
 package import CronEval
 internal import Fields
-internal import Manifests
 package import Vocabulary
 
 /// The options of a crontab import.

@@ -1,7 +1,6 @@
 // Validates imported jobs locally, as a master would.
 
 package import CronEval
-internal import Fields
 internal import Manifests
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // The store's rules on plain values: used by every back end, and as a fake in tests.
 
-internal import Sealing
 package import Vocabulary
 
 /// A store without disk, threads or clocks, holding all data or only what one call needs (a slice).

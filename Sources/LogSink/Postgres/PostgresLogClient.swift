@@ -1,7 +1,6 @@
 // One thread's access to the server that keeps logs.
 
 internal import Postgres
-internal import Vocabulary
 
 /// Borrows a connection for each call.
 ///

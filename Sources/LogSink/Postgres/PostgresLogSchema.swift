@@ -1,7 +1,6 @@
 // The tables of the central log store, and their creation and migration.
 
 internal import Postgres
-internal import Vocabulary
 
 /// Creates or migrates the log tables for this release, or reports why that is impossible.
 struct PostgresLogSchema {

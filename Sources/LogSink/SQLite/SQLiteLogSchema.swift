@@ -1,7 +1,6 @@
 // The tables of the embedded log store, and their creation and migration.
 
 internal import SQLite
-internal import Vocabulary
 
 /// The tables and their schema version, which is recorded in the file.
 enum SQLiteLogSchema {

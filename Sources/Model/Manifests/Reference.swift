@@ -1,6 +1,5 @@
 // References from one object's spec to other objects.
 
-internal import Fields
 internal import Messages
 package import Vocabulary
 

@@ -4,11 +4,9 @@ internal import API
 internal import Membership
 internal import JobList
 internal import CronEval
-internal import Documents
 internal import HTTPService
 internal import LogSink
 internal import MemberAPI
-internal import Platform
 internal import Runner
 internal import Vocabulary
 

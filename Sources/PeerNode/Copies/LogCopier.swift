@@ -2,7 +2,6 @@
 
 internal import Documents
 internal import HTTPClient
-internal import HTTPService
 internal import LockLease
 internal import LogSink
 internal import MemberAPI

@@ -1,7 +1,6 @@
 // Copies of other nodes' logs, in a file of their own.
 
 internal import LogSink
-internal import Platform
 internal import Vocabulary
 
 /// Stores the log copies that neighbours send.

@@ -1,9 +1,7 @@
 // Detection of jobs and deliveries that a runner of release 0.2.0 cannot parse.
 
 internal import Gossip
-internal import Manifests
 internal import Messages
-internal import Runner
 internal import Vocabulary
 
 extension JobSpec {

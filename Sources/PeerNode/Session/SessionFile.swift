@@ -1,7 +1,6 @@
 // The saved session that a node's next process can resume.
 
 internal import Documents
-internal import LockLease
 internal import Platform
 internal import Runner
 internal import Vocabulary

@@ -1,6 +1,5 @@
 // Separate threads for store calls on chains, shards and pools, which wait for a tenant's lock.
 
-internal import LockLease
 internal import Synchronization
 
 /// A pool of lanes (worker threads), created on demand so that tenants do not block each other.

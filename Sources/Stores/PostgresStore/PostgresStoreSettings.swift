@@ -1,6 +1,5 @@
 // The settings of the PostgreSQL store that an operator or a test can change.
 
-internal import LockLease
 package import Vocabulary
 
 /// Settings of the PostgreSQL store.

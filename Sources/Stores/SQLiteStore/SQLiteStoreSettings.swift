@@ -1,6 +1,5 @@
 // The settings of the embedded store that an operator or a test can change.
 
-internal import LockLease
 internal import Platform
 package import Vocabulary
 

@@ -1,7 +1,5 @@
 // The tables of the embedded store.
 
-internal import LockLease
-
 /// The tables of the embedded store and how a file of ours is recognised.
 enum StoreSchema {
     /// `Rota` in ASCII, in the header's application id.

@@ -1,7 +1,6 @@
 // Imports the jobs of another scheduler: reports on each field, then applies the jobs.
 
 internal import API
-internal import ClusterAccess
 internal import Manifests
 internal import Platform
 internal import CommandTable

@@ -2,7 +2,6 @@
 
 internal import API
 internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 /// Warns when a job selects nodes that do not exist, which suggests a typo.

@@ -6,7 +6,6 @@ internal import CronEval
 internal import Crontab
 internal import Imports
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 /// The command `job import crontab`.

@@ -2,7 +2,6 @@
 
 internal import Crontab
 internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 extension CrontabPlan {

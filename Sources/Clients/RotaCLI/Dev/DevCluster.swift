@@ -1,8 +1,6 @@
 // Sets up the files and example jobs of the `rota dev` cluster.
 
 internal import API
-internal import CommandTable
-internal import Fields
 internal import Manifests
 internal import Platform
 internal import Vocabulary

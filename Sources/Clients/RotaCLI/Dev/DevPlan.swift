@@ -1,7 +1,6 @@
 // The layout of the development cluster.
 
 package import ClusterAccess
-internal import Vocabulary
 
 /// The files, ports and command lines of the cluster of `rota dev`, computed without I/O.
 package struct DevPlan: Sendable {

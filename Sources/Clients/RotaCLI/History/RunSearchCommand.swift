@@ -2,7 +2,6 @@
 
 internal import API
 internal import CommandTable
-internal import Fields
 internal import Vocabulary
 
 /// The command `run search`.

@@ -2,7 +2,6 @@
 
 internal import API
 internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 /// Orders jobs for deletion, because a master refuses to delete a job that another depends on.

@@ -2,7 +2,6 @@
 
 internal import API
 internal import CommandTable
-internal import Vocabulary
 
 /// The command `job rename`.
 struct JobRenaming: CommandHandler {

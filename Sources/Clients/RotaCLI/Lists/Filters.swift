@@ -1,7 +1,6 @@
 // Expands repeated filters into a union of queries: `--job a --job b` matches either job.
 
 internal import API
-internal import Vocabulary
 
 extension Array where Element: Payload {
     /// Returns a copy of each query for each of `values` at `path`, or `self` if there are none.

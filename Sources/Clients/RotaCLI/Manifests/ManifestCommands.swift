@@ -5,7 +5,6 @@ internal import ClusterAccess
 internal import CommandTable
 internal import Fields
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 /// The commands `apply` and `diff`.

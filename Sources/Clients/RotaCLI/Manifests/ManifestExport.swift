@@ -1,7 +1,6 @@
 // Exports a tenant as manifests.
 
 internal import API
-internal import ClusterAccess
 internal import CommandTable
 internal import Fields
 internal import Manifests

@@ -2,7 +2,6 @@
 
 internal import CommandTable
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 /// Reads manifests, and records every skipped file so that it can be reported.

@@ -2,7 +2,6 @@
 
 internal import API
 internal import CommandTable
-internal import Manifests
 internal import Messages
 internal import Vocabulary
 

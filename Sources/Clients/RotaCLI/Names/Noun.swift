@@ -1,7 +1,6 @@
 // The kinds of things that a command's words can name.
 
 internal import API
-internal import ClusterAccess
 package import CommandTable
 package import Manifests
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Derives option help, choices and ranges from the field tables.
 
 internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 extension Document {

@@ -1,7 +1,6 @@
 // Polling with a deadline and a limit on consecutive failures.
 
 internal import API
-internal import Vocabulary
 
 /// A budget of consecutive connection failures, which applies once a master has responded.
 struct RetryBudget {

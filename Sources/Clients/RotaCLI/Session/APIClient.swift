@@ -3,7 +3,6 @@
 internal import API
 internal import ClusterAccess
 internal import Fields
-internal import Platform
 internal import Synchronization
 internal import Vocabulary
 

@@ -2,7 +2,6 @@
 
 internal import HTTPClient
 internal import Synchronization
-internal import Vocabulary
 
 /// Reaches masters over HTTP.
 package final class HTTPTransport: APITransport {

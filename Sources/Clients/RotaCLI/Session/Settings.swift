@@ -2,7 +2,6 @@
 
 package import ClusterAccess
 package import CommandTable
-internal import CronEval
 internal import Platform
 package import Vocabulary
 

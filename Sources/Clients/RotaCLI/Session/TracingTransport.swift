@@ -1,6 +1,5 @@
 // Logs each request and its outcome for `--verbose`.
 
-internal import Platform
 internal import Vocabulary
 
 /// Writes a line to standard error before each request, and one after it.

@@ -1,7 +1,5 @@
 // The general topics of `rota help`.
 
-internal import Vocabulary
-
 /// What `rota help` explains besides commands.
 package enum HelpTopic: String, CaseIterable {
     case exitCodes = "exit-codes"

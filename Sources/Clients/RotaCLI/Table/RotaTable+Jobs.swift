@@ -1,7 +1,6 @@
 // The commands about jobs and runs.
 
 internal import CommandTable
-internal import Vocabulary
 
 extension RotaTable {
     static let jobs = [

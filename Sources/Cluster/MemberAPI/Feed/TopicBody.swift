@@ -1,7 +1,6 @@
 // Streams changes to the job list, runs and nodes over one connection.
 
 internal import API
-internal import Documents
 internal import HTTPService
 internal import JobList
 internal import LockLease

@@ -3,7 +3,6 @@
 internal import Gossip
 internal import LockLease
 internal import LogSink
-internal import Manifests
 internal import Membership
 internal import Platform
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Time-limited log reads for responses about many runs, which one slow node must not delay.
 
 package import API
-internal import Fields
 package import LogSink
 package import Vocabulary
 internal import Platform

@@ -1,7 +1,6 @@
 // The parameters of a log search.
 
 internal import API
-internal import HTTPService
 internal import Vocabulary
 package import LogSink
 

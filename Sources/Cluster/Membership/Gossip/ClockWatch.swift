@@ -1,7 +1,5 @@
 // Decides when clock skew is logged, and when it stops a node from claiming runs.
 
-internal import Vocabulary
-
 /// Detects when this member's clock has drifted from the others.
 ///
 /// Beyond ``limit`` the skew is reported, once until it recovers. Beyond ``bound`` the node stops

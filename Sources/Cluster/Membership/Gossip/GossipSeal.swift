@@ -1,7 +1,6 @@
 // Packet encryption: reading or writing a packet requires one of the cluster's keys.
 
 internal import Sealing
-internal import Vocabulary
 
 /// Encrypts and decrypts packets.
 ///

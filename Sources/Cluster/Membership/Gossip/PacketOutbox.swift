@@ -2,7 +2,6 @@
 
 internal import Gossip
 internal import Platform
-internal import Vocabulary
 
 /// The packets of one event, in order.
 struct PacketOutbox {

@@ -1,7 +1,6 @@
 // The plaintext handshake that opens a stream, and the keys derived from it.
 
 internal import Sealing
-internal import Vocabulary
 
 /// The first 48 bytes that each side sends, client first.
 ///

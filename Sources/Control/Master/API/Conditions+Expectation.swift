@@ -1,6 +1,5 @@
 // Converts If-Match and If-None-Match into the preconditions of a change.
 
-internal import LockLease
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

@@ -2,7 +2,6 @@
 
 internal import API
 internal import JobList
-internal import Membership
 internal import Gossip
 internal import LockLease
 internal import MemberAPI

@@ -2,7 +2,6 @@
 
 internal import API
 internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Operations

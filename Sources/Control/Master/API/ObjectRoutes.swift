@@ -1,11 +1,9 @@
 // Objects that only manifests make and change: list, show, delete.
 
 internal import API
-internal import HTTPService
 internal import JobList
 internal import Manifests
 internal import MemberAPI
-internal import Membership
 internal import Operations
 internal import Sealing
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Routes for triggers: pending starts that wait for a run to end, for their time, or for a node.
 
 internal import API
-internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Operations

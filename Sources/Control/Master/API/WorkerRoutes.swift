@@ -7,7 +7,6 @@ internal import Gossip
 internal import HTTPClient
 internal import JobIndex
 internal import MemberAPI
-internal import Membership
 internal import Operations
 internal import Vocabulary
 

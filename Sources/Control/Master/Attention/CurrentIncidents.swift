@@ -2,10 +2,8 @@
 
 internal import API
 internal import Notifier
-internal import JobIndex
 internal import JobList
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Messages

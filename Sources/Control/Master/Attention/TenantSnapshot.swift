@@ -6,7 +6,6 @@ internal import JobIndex
 internal import JobList
 internal import Manifests
 internal import MemberAPI
-internal import Membership
 internal import Messages
 internal import Operations
 internal import Platform

@@ -1,7 +1,6 @@
 // Routes for backfills, which run a job for past scheduled times.
 
 internal import API
-internal import HTTPService
 internal import JobList
 internal import LockLease
 internal import MemberAPI

@@ -1,7 +1,6 @@
 // Routes that add, replace, patch and delete jobs.
 
 internal import API
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Giving a job another name.
 
 internal import API
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Routes for a job's version history.
 
 internal import API
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

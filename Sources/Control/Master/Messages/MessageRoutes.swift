@@ -4,7 +4,6 @@ internal import API
 internal import Documents
 internal import HTTPService
 internal import MemberAPI
-internal import Membership
 internal import Messages
 internal import Operations
 internal import Sealing

@@ -5,7 +5,6 @@ internal import Notifier
 internal import Fields
 internal import JobIndex
 internal import MemberAPI
-internal import Membership
 internal import Messages
 internal import Operations
 internal import Vocabulary

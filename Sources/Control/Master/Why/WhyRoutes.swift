@@ -4,7 +4,6 @@ internal import API
 internal import Notifier
 internal import Verdicts
 internal import Manifests
-internal import Membership
 internal import CronEval
 internal import Gossip
 internal import LockLease

@@ -1,6 +1,5 @@
 // The stored state of applications: their executors, and which hosts are drained.
 
-internal import Documents
 package import JobList
 internal import LockLease
 internal import Sealing

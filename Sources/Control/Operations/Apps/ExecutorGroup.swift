@@ -1,6 +1,5 @@
 // Groups of XXL-JOB's executors that a script has saved.
 
-internal import Documents
 package import Fields
 internal import Gossip
 internal import LockLease

@@ -2,7 +2,6 @@
 
 package import CronEval
 package import JobList
-internal import LockLease
 internal import Manifests
 package import Vocabulary
 

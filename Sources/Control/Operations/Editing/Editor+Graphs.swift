@@ -1,9 +1,7 @@
 // Edits of jobs that are linked to others, by `after` or by a pool.
 
 internal import Documents
-internal import Fields
 internal import Gossip
-internal import JobList
 internal import LockLease
 package import Manifests
 package import Vocabulary

@@ -2,7 +2,6 @@
 
 internal import CronEval
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 extension Editor {

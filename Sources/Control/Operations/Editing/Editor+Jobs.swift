@@ -1,7 +1,6 @@
 // The checks that apply to every edit of a job, through any interface.
 
 internal import Documents
-internal import Fields
 internal import Gossip
 internal import LockLease
 internal import Manifests

@@ -1,6 +1,5 @@
 // Finding the jobs that `after` links, without holding their tasks.
 
-internal import LockLease
 internal import Manifests
 internal import Vocabulary
 

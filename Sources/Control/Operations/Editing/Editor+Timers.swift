@@ -2,7 +2,6 @@
 
 internal import Documents
 internal import Fields
-internal import Gossip
 package import LockLease
 package import Manifests
 package import Vocabulary

@@ -6,7 +6,6 @@ internal import Documents
 internal import Fields
 internal import LockLease
 internal import Manifests
-internal import Messages
 internal import Vocabulary
 
 /// Computes the change that each manifest causes.

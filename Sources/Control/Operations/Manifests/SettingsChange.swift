@@ -1,6 +1,5 @@
 // The change that a manifest of kind `tenant` causes.
 
-internal import LockLease
 internal import Manifests
 internal import Vocabulary
 

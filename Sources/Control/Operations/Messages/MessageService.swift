@@ -5,7 +5,6 @@ internal import Documents
 internal import Fields
 internal import JobList
 internal import LockLease
-internal import Manifests
 package import Messages
 package import Vocabulary
 

@@ -4,7 +4,6 @@ package import Platform
 package import Vocabulary
 internal import API
 internal import Documents
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages

@@ -1,6 +1,5 @@
 // Operations that create, replace, patch and delete calendars.
 
-internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary

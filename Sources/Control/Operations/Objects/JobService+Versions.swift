@@ -2,7 +2,6 @@
 
 package import API
 internal import Fields
-internal import LockLease
 internal import Manifests
 package import Vocabulary
 

@@ -1,6 +1,5 @@
 // Pausing and resuming jobs.
 
-internal import Gossip
 internal import LockLease
 internal import Manifests
 package import Vocabulary

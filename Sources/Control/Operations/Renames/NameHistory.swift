@@ -2,7 +2,6 @@
 
 internal import API
 internal import Fields
-internal import Manifests
 package import Vocabulary
 
 /// A job's names over time, as far back as its versions are retained.

@@ -1,9 +1,7 @@
 // Backfills, which run a job for past scheduled times.
 
-internal import CronEval
 internal import Gossip
 package import LockLease
-internal import Manifests
 package import Vocabulary
 
 /// The result of a backfill request.

@@ -2,7 +2,6 @@
 
 internal import Documents
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 /// Deletes a tenant's entries of every ``LedgerKind`` in small commits, then completes its removal.

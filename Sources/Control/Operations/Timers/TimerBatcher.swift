@@ -1,6 +1,5 @@
 // Batches timer changes from many callers into few commits.
 
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Platform

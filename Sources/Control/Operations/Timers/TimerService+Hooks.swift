@@ -1,7 +1,6 @@
 // Webhook requests, which are authenticated by their signatures.
 
 package import LockLease
-internal import Manifests
 package import Vocabulary
 
 extension TimerService {

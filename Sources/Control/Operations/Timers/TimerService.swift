@@ -4,7 +4,6 @@ package import API
 internal import Gossip
 internal import JobList
 package import LockLease
-internal import Manifests
 internal import Sealing
 package import Vocabulary
 

@@ -2,7 +2,6 @@
 
 internal import API
 internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 /// When and why a job was paused, which decides what a maintenance window must catch up.

@@ -1,10 +1,8 @@
 // Planning, listing and cancelling maintenance windows.
 
 package import API
-internal import Fields
 internal import JobList
 internal import LockLease
-internal import Manifests
 internal import Messages
 package import Vocabulary
 

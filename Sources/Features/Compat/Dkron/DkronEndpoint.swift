@@ -5,12 +5,10 @@ internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import Imports
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations
-internal import Platform
 internal import Vocabulary
 
 /// Presents the tenant's shell and HTTP jobs as Dkron jobs, and accepts jobs in Dkron's format.

@@ -2,7 +2,6 @@
 
 internal import HTTPService
 internal import Imports
-internal import MemberAPI
 internal import Operations
 internal import Sealing
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Masks a channel's secrets in requests and responses.
 
 internal import Sealing
-internal import Vocabulary
 
 extension Channel {
     private static let mask = "***"

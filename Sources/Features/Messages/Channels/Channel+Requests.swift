@@ -1,6 +1,5 @@
 // Selects the request for each channel type, and builds the requests for chat services.
 
-internal import Fields
 internal import Sealing
 package import Vocabulary
 

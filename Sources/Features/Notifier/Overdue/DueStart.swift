@@ -3,7 +3,6 @@
 package import Gossip
 package import Verdicts
 package import Vocabulary
-internal import LockLease
 internal import Messages
 
 /// A past-due scheduled time or waiting start, with all that could justify its delay; no I/O.

@@ -1,7 +1,6 @@
 // Validation of a task against the other fields of its job.
 
 internal import Fields
-internal import Messages
 internal import Vocabulary
 
 extension JobSpec {

@@ -1,7 +1,6 @@
 // The fields that commands, containers and Pods share.
 
 internal import Fields
-internal import Messages
 internal import Vocabulary
 
 // Callers pass the key path, because one made here would not equal the one that other code uses.

@@ -1,7 +1,6 @@
 // Warnings about shell commands that may not behave as their author expects.
 
 package import Vocabulary
-internal import Fields
 
 extension JobSpec {
     /// Warnings that the shell may hide a failure, shown only on saving since that is often

@@ -1,6 +1,5 @@
 // Selection of the etcd member to use: the one that last responded, until it fails.
 
-internal import LockLease
 internal import Vocabulary
 
 /// The members of one etcd cluster and their health; it uses no clock or random numbers.

@@ -1,7 +1,6 @@
 // etcd watches, for detecting changes and for reading the history of keys.
 
 internal import HTTPClient
-internal import LockLease
 internal import Synchronization
 internal import Vocabulary
 

@@ -1,7 +1,6 @@
 // Requests to etcd: endpoint selection, timeouts, authentication and response validation.
 
 internal import HTTPClient
-internal import LockLease
 internal import Platform
 internal import Sealing
 internal import Synchronization

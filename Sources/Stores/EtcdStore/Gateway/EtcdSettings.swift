@@ -2,7 +2,6 @@
 
 internal import HTTPClient
 internal import LockLease
-internal import Platform
 package import Vocabulary
 
 /// Settings of the etcd store.

@@ -1,7 +1,5 @@
 // etcd's responses, parsed from the gateway's JSON.
 
-internal import LockLease
-
 /// The header of every etcd response.
 struct EtcdResponseHeader: Equatable, Sendable {
     var cluster: UInt64 = 0

@@ -1,7 +1,6 @@
 // A parser that reads the gateway's JSON directly into typed results, without building a value
 // tree.
 
-internal import LockLease
 internal import Vocabulary
 
 /// A parse error in a response that does not have etcd's format.

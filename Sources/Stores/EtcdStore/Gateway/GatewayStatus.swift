@@ -1,8 +1,5 @@
 // etcd's maintenance calls: its status and size, and compaction.
 
-internal import LockLease
-internal import Vocabulary
-
 /// The state of one member.
 struct GatewayStatus: Equatable, Sendable {
     var version = ""

@@ -1,7 +1,5 @@
 // The conditions and operations of an etcd transaction, as plain values.
 
-internal import LockLease
-
 /// A key of etcd's flat space; keys sort by their bytes.
 struct EtcdKey: Hashable, Comparable, Sendable {
     let bytes: [UInt8]

@@ -1,6 +1,5 @@
 // Requests to etcd's JSON gateway, written as bytes without a tree of values in between.
 
-internal import LockLease
 internal import Vocabulary
 
 /// Writes the JSON of gateway requests.

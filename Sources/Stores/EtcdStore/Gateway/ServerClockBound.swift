@@ -1,6 +1,5 @@
 // A bound on the local clock from the `Date` header of responses, since etcd exposes no clock.
 
-internal import LockLease
 internal import Vocabulary
 
 /// An upper bound of the gateway's wall clock, derived from the last response.

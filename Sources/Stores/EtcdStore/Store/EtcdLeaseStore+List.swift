@@ -1,7 +1,6 @@
 // The job list in etcd: commits, their history, and the current state.
 
 package import LockLease
-internal import Sealing
 package import Vocabulary
 
 extension EtcdLeaseStore {

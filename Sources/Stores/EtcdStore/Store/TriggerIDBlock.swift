@@ -1,7 +1,6 @@
 // Allocates trigger ids in etcd without a counter that all commits would contend on.
 
 internal import LockLease
-internal import Vocabulary
 
 /// The block of trigger ids that this process allocates from.
 ///

@@ -1,7 +1,5 @@
 // How tests of real clusters make one activity fail or hang.
 
-internal import Vocabulary
-
 /// The failure of an ``Activity`` that a test has asked for.
 ///
 /// `ROTA_TEST_FAULTS` names a folder. A file `NAME.fail` or `NAME.hang` in it takes effect until it

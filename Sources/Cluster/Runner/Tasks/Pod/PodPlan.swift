@@ -3,7 +3,6 @@
 internal import Documents
 internal import Fields
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 /// The names by which Rota marks its Pods.

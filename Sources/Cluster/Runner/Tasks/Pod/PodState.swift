@@ -2,7 +2,6 @@
 
 internal import Documents
 internal import Fields
-internal import Manifests
 package import Vocabulary
 
 /// A Pod as Kubernetes returned it, and what that means for its run.

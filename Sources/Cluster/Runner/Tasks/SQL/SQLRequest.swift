@@ -1,7 +1,6 @@
 // The request from the runner to the process that executes a statement.
 
 internal import Documents
-internal import LockLease
 internal import Platform
 internal import Vocabulary
 
