@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// The state of reading one command line from left to right.
 struct CommandLineReader {
-    /// Why parsing ended early: `at` a request for help or the version, or on an error.
+    /// Why parsing ended early: `--help` or `--version` (the case `at`), or an error.
     private enum Stop: Error {
         case at(Request)
         case invalid(UsageError.Problem)

@@ -98,7 +98,9 @@ package enum RotaProgram {
     private static func warnOfUnusedOptions(_ session: Session) {
         let general = (GlobalOption.all + [RotaTable.confirmed]).map(\.name)
         for name in session.invocation.unreadOptions where !general.contains(name) {
-            session.printNote("note: --\(name) has had no effect here")
+            session.printNote(
+                "note: --\(name) was ignored, because it does not apply to this use of the command"
+            )
         }
     }
 

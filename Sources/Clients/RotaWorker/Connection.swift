@@ -1,4 +1,4 @@
-// How a worker reaches its nodes.
+// The HTTP client with which a worker (an application that executes runs) calls Rota's nodes.
 
 internal import Foundation
 internal import HTTPClient

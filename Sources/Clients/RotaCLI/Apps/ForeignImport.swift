@@ -13,7 +13,7 @@ struct ForeignImport: CommandHandler {
     static let acceptOption = Option.repeated(
         "accept",
         "CHANGE",
-        "Accept this kind of change instead of pausing the job",
+        "Do not pause imported jobs whose behaviour changes in this way",
         from: .choices(Difference.allCases.map(\.rawValue) + ["all"])
     )
 

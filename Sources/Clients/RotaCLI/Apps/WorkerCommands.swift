@@ -45,7 +45,10 @@ struct WorkerCommands: CommandHandler {
         var facts = FactSheet(Self.columns, of: found.content)
         facts.add("slots", found.slots?.description)
         if found.isAppPaused {
-            facts.add("paused", "with its app; to resume: rota worker resume \(found.app)")
+            facts.add(
+                "paused",
+                "because its app is paused; to resume: rota worker resume \(found.app)"
+            )
         }
         facts.add("seen", found.lastSeen.map(times.inFull))
         for run in found.runs ?? [] { facts.add("run", run.text) }

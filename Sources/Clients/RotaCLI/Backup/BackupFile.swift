@@ -60,7 +60,7 @@ struct BackupWriter {
 
 /// Reads a verified backup, keeping one page in memory at a time.
 struct BackupReader {
-    /// The first page, which names the backup.
+    /// The first page, with the backup's id and creation time.
     private(set) var head = Encoded<BackupHead>(reading: .null)
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.
@@ -86,7 +86,7 @@ struct BackupReader {
     func page(at offset: Int) throws(Failure) -> Encoded<BackupContents> {
         file.offset = offset
         guard let page = Wire.value(try line()) else {
-            throw damaged("It changed while it was read.")
+            throw damaged("The file changed while it was being read.")
         }
         return Encoded(reading: page)
     }
@@ -152,7 +152,11 @@ struct BackupReader {
     }
 
     private func damaged(_ why: String) -> Failure {
-        Failure("\(path) is damaged", why: why, next: "another copy of it, or an older backup")
+        Failure(
+            "\(path) is damaged",
+            why: why,
+            next: "restore from another copy of the file, or from an older backup"
+        )
     }
 
     private static func reading<Result>(_ work: () throws -> Result) throws(Failure) -> Result {

@@ -45,7 +45,7 @@ struct ClusterBackup: CommandHandler {
             }
             guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
-                    "The master's response is not a backup page",
+                    "The backup stopped, because the master did not return the next page of data",
                     next: "rota context show"
                 )
             }

@@ -39,7 +39,8 @@ struct CalendarImport: CommandHandler {
             ?? SpecTree()
         if !classifier.categoryCounts.isEmpty {
             session.printNote(
-                "note: these days are \(classifier.categoryCounts.joined(separator: ", "))"
+                "note: the file's events fall into these categories: "
+                    + classifier.categoryCounts.joined(separator: ", ")
             )
             session.printNote(
                 "      use --exclude-matching to exclude only events that contain a given text"

@@ -34,7 +34,7 @@ extension CalendarSpec: CommandCustomizingSpec {
             examples: [
                 Example(
                     "rota calendar show cn-workdays --year 2026",
-                    "Check a year before you rely on it."
+                    "Review which days of 2026 the calendar includes."
                 ),
                 Example(
                     "rota calendar show cn-workdays -o json",
@@ -60,7 +60,7 @@ extension CalendarSpec: CommandCustomizingSpec {
             .text(
                 "as",
                 "WHAT",
-                "Whether the calendar includes or excludes the days",
+                "Whether the calendar includes or excludes the days of the file's events",
                 from: .choices(["include", "exclude"])
             ),
             .flag("workweek", "Include Monday to Friday, except for excluded days"),

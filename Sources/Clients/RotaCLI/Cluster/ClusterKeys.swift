@@ -73,7 +73,8 @@ struct ClusterKeys: CommandHandler {
             session.printNote("Every member has it. Next: rota cluster key use \(id)")
         } else {
             session.printNote(
-                "Not yet on \(lacking.joined(separator: ", ")). Next: rota cluster key list"
+                "The new key has not yet reached \(lacking.joined(separator: ", ")). Next: "
+                    + "rota cluster key list"
             )
         }
     }

@@ -27,7 +27,8 @@ struct Invitations: CommandHandler {
             session.printNote("Run this as root on each new host, before \(end). Keep it secret.")
         } else {
             session.printNote(
-                "Run this on the other machine, with a token from rota-master token create."
+                "Run the command below on the client machine, with a token from rota-master "
+                    + "token create."
             )
         }
         session.print(invitation.command.sanitized + "\n")

@@ -65,7 +65,9 @@ struct Nodes: CommandHandler {
 
     func remove() async throws(Failure) {
         try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
-        if session.canPrompt { session.printNote("Closing its runs and rotating the keys …") }
+        if session.canPrompt {
+            session.printNote("Closing the member's runs and rotating the cluster's keys …")
+        }
         let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).response
         let lost = node.lostRuns
         let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
@@ -76,7 +78,7 @@ struct Nodes: CommandHandler {
         )
         if lost > 0 {
             session.printNote(
-                "The processes of those runs may still be running: stop them on the node's host."
+                "The processes of the lost runs may still be running: stop them on the node's host."
             )
         }
         for other in node.sameHostMembers.map(\.text) {

@@ -5,7 +5,7 @@ internal import Crontab
 internal import Manifests
 internal import Vocabulary
 
-/// The requests of an import.
+/// The API requests that validate, add and prune the jobs of a crontab import.
 struct CrontabRequests: CommandHandler {
     /// The limits for one request; masters accept 10,000 manifests and a few MiB.
     private static let batchCount = 1_000

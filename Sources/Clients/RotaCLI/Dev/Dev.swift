@@ -15,7 +15,7 @@ struct Dev: Sendable {
     private static let nodes = Option.number(
         "nodes",
         "N",
-        "The minimum number of nodes (1)",
+        "How many nodes to start (default: 1); nodes from earlier sessions also start",
         in: 1...DevPlan.nodeLimit
     )
     private static let data = Option.text(
@@ -27,7 +27,7 @@ struct Dev: Sendable {
     private static let port = Option.number(
         "port",
         "PORT",
-        "The first port to try (\(DevPlan.firstPort))",
+        "The port at which the search for free ports begins (default: \(DevPlan.firstPort))",
         in: 1_024...65_000
     )
 
@@ -139,7 +139,7 @@ struct Dev: Sendable {
                 printEvent("alert", DevAlert.line(of: Wire.value(request.body) ?? .null))
                 return HTTPResponse(status: 204)
             }
-        } catch { throw Failure("No port is free for alerts: \(error)") }
+        } catch { throw Failure("rota dev cannot open a local port to receive alerts: \(error)") }
     }
 
     /// Prints a labelled event while the cluster runs.
@@ -167,7 +167,7 @@ struct Dev: Sendable {
             "Alerts": "a webhook channel with the url file:\(plan.alertsFile) prints here",
             "Data": plan.folder,
         ])
-        facts.add("Note", other.map { "without that option, commands still go to \($0)" })
+        facts.add("Note", other.map { "without --context, commands still go to \($0)" })
         let last = plan.nodes.dropFirst().last.flatMap { node in
             processes[node.name]?.integer.map { "kill -9 \($0), which is \(node.name)" }
         }

@@ -32,7 +32,9 @@ struct Backfills: CommandHandler {
             ifEmpty: "There are no backfills.",
             columns: columns(times.relative)
         )
-        if page.more.hasMore { session.printNote("There are older ones; --limit lists more.") }
+        if page.more.hasMore {
+            session.printNote("Older backfills are not shown; raise --limit to list more.")
+        }
     }
 
     func show() async throws(Failure) -> ExitCode {

@@ -11,7 +11,11 @@ struct Chains: CommandHandler {
         looking: .back,
         "The scheduled time to show, such as yesterday 03:00"
     )
-    static let reason = Option.text("reason", "TEXT", "The reason, which is stored with the run")
+    static let reason = Option.text(
+        "reason",
+        "TEXT",
+        "The reason for your decision, which is stored with the run"
+    )
 
     let session: Session
 

@@ -10,13 +10,15 @@ struct Repairs: CommandHandler {
         "again",
         "Rerun even if the run succeeded, along with its downstream jobs"
     )
-    static let plan = Option.flag("plan", "Only show what would run")
+    static let plan = Option.flag("plan", "Only show which jobs would run again, without retrying")
     static let outcome = Argument(
         "STATE",
         "The outcome to record",
         from: .choices(MarkRequest.End.exposedCases.map(\.word))
     )
-    static let job = Noun.job.option("Mark another job in the run's chain, one that has no run")
+    static let job = Noun.job.option(
+        "Mark this job instead; it must be in the run's chain and have no run of its own"
+    )
     static let result = Option.repeated("set", "NAME=VALUE", "A result to pass to downstream jobs")
     static let force = Option.flag(
         "force",

@@ -10,7 +10,7 @@ struct JobStats: CommandHandler {
     static let days = Option.number(
         "days",
         "N",
-        "The number of days to show, ending today (30)",
+        "The number of days to show, ending today (default: 30)",
         in: 1...Limits.daysOfTotals
     )
 

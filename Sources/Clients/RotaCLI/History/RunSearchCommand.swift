@@ -52,7 +52,7 @@ struct RunSearchCommand: CommandHandler {
             all.next = page.next == all.next ? nil : page.next
         } while all.next != nil && all.items.count < limit
         if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
-        let rest = all.next == nil ? "" : " For older ones, raise --limit."
+        let rest = all.next == nil ? "" : " To search older runs, raise --limit."
         session.printNote("\(progressText(of: all)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {
             session.warn(

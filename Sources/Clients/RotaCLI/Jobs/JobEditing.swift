@@ -59,8 +59,8 @@ struct JobEditing: CommandHandler {
         if given.has(SpecDocument.once.option), job.status.next == nil {
             session.warn(
                 """
-                That time is in the past, so the job will not start. To run it now: rota job run \
-                \(name)
+                The time in --at is in the past, so the job will not start. To run it now: rota \
+                job run \(name)
                 """
             )
         }

@@ -25,7 +25,7 @@ struct PauseCommands: CommandHandler {
     static let planned = Option.flag("planned", "Cancel planned pauses that have not started yet")
     static let continuing = Option.flag(
         "continue",
-        "Continue the chains that the pause interrupted"
+        "Also continue the chains of dependent jobs that stopped at the paused job"
     )
     .excluding(planned.name)
 
@@ -75,8 +75,9 @@ struct PauseCommands: CommandHandler {
             "rota job resume \(job.head.name)" + (pause.start == nil ? "" : " --planned")
             + (pause.reason.map { " --reason \($0.shellQuoted)" } ?? "")
         let text =
-            "The times were read in \(own), but \(Self.noun.title(job.head.name)) runs in \(zone). "
-            + "If you meant that zone: \(undo), then pause with --zone \(zone)"
+            "The pause's times were read in \(own), but \(Self.noun.title(job.head.name)) "
+            + "runs in \(zone). If you meant that zone: \(undo), "
+            + "then pause with --zone \(zone)"
         session.warn(text.sanitized)
     }
 
@@ -206,7 +207,10 @@ struct PauseCommands: CommandHandler {
                 }
                 hasPrinted = true
             }
-            try await deadline.pause(.milliseconds(500), while: "its chain is busy")
+            try await deadline.pause(
+                .milliseconds(500),
+                while: "the job's serial chain is still running for another scheduled time"
+            )
         }
     }
 

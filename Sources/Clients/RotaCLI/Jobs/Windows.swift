@@ -22,7 +22,10 @@ struct Windows: CommandHandler {
         "no-alerts",
         "Also silence alerts for matching jobs and nodes"
     )
-    private static let giveUp = Option.flag("give-up", "Stop catching up the remaining jobs")
+    private static let giveUp = Option.flag(
+        "give-up",
+        "End the window without catching up the remaining missed runs"
+    )
     private static let plan = Option.flag("plan", "Only show which jobs and runs would be affected")
 
     static let commands: [Command] = [
@@ -122,7 +125,11 @@ struct Windows: CommandHandler {
             isCatchingUp ? "has ended and is catching up" : "deleted",
             change
         )
-        if isCatchingUp { session.printNote("To stop that: rota window rm \(window.id) --give-up") }
+        if isCatchingUp {
+            session.printNote(
+                "To stop catching up missed runs: rota window rm \(window.id) --give-up"
+            )
+        }
     }
 
     private func find() async throws(Failure) -> Encoded<WindowView> {

@@ -86,7 +86,7 @@ final class LogWriter: Sendable {
         let shown = state.withLock { $0.shown }
         if count > hits {
             return "(\(count) lines match across all streams; of the first \(hits), \(shown) "
-                + "\(shown == 1 ? "is" : "are") on this stream)"
+                + "\(shown == 1 ? "is" : "are") on the selected stream)"
         }
         let name = selectedStream == .err ? "standard error" : "standard output"
         let others =

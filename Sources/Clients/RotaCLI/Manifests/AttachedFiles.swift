@@ -82,7 +82,10 @@ struct AttachedFiles {
             throw refusal("Write the path of a file in the manifest's folder or below it.")
         }
         guard !steps.contains(where: { $0.utf8.first == UInt8(ascii: ".") }) else {
-            throw refusal("Hidden files often hold secrets. Rename it without the leading dot.")
+            throw refusal(
+                "Hidden files are refused, as they often hold secrets. Rename the file "
+                    + "without the leading dot."
+            )
         }
         let top = (TaskFile.segments(of: folder) + steps).first { !$0.isEmpty }
         if let top, Self.systemFolders.contains(top) {

@@ -87,8 +87,8 @@ struct ManifestCommands: CommandHandler {
         // Release 0.1.0 ignores unknown parameters, and would prune the jobs of all sets.
         guard plan.content.applySet == query.marking.applySet else {
             throw Failure(
-                "This master does not support apply sets",
-                next: "update it, or leave out --set"
+                "The master's release is too old to support --set",
+                next: "update the master, or leave out --set"
             )
         }
         return plan

@@ -31,7 +31,11 @@ struct ManifestExport {
             }
         }
         if let applySet = export.applySet, export.manifests.isEmpty, named.isEmpty {
-            throw Failure(.notFound, "Nothing is in the set \(applySet)", next: "rota export")
+            throw Failure(
+                .notFound,
+                "Nothing to export: no object was applied with --set \(applySet)",
+                next: "rota export"
+            )
         }
         if named.isEmpty {
             session.printNote(
@@ -121,7 +125,10 @@ struct ManifestExport {
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.placeholder {
             session.printWarnings(
-                ["ping.uuid is hidden from readers; fill it in before you apply this elsewhere"],
+                [
+                    "ping.uuid is hidden from users with the reader role; fill it in before "
+                        + "you apply this manifest elsewhere"
+                ],
                 about: manifest.title
             )
         }

@@ -127,7 +127,9 @@ struct ManifestFiles {
         for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
                 "\(path.sanitized) is a manifest, but is also attached to a job",
-                why: "A file cannot be both. Attach a copy whose name ends in .txt."
+                why:
+                    "An attached file could be applied as a manifest by accident. Attach a "
+                    + "copy whose name ends in .txt."
             )
             refusals.append((path, failure))
         }
@@ -145,7 +147,8 @@ struct ManifestFiles {
         let pruneWarning =
             session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
         session.printNote(
-            "Attached to jobs, and not read as manifests\(pruneWarning): \(Self.list(unread))"
+            "These files are attached to jobs, and were not read as "
+                + "manifests\(pruneWarning): \(Self.list(unread))"
         )
     }
 
@@ -168,7 +171,9 @@ struct ManifestFiles {
         guard let names = files.names(in: path) else {
             throw Failure(
                 "The folder \(path.sanitized) cannot be read",
-                why: "Any manifests in it would be treated as missing.",
+                why:
+                    "The folder is not skipped, because any manifests in it would count as "
+                    + "removed.",
                 next: "ls -ld \(path.sanitized)"
             )
         }
@@ -208,11 +213,17 @@ struct ManifestFiles {
         let isPruning = session.invocation.flag("prune")
         if isPruning, !alike.isEmpty {
             session.printNote(
-                "Not read, so --prune will delete the jobs they define: \(Self.list(alike))"
+                "Not read for lack of a manifest extension, so --prune will "
+                    + "delete the jobs they define: \(Self.list(alike))"
             )
         }
         let others = isPruning ? skipped.filter { !alike.contains($0) } : skipped
-        if !others.isEmpty { session.printNote("Not read: \(Self.list(others))") }
+        if !others.isEmpty {
+            session.printNote(
+                "Not read, because the names do not end in .yaml, .yml or .json: "
+                    + Self.list(others)
+            )
+        }
     }
 
     private static func list(_ paths: [String]) -> String {

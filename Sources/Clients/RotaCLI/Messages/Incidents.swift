@@ -40,7 +40,7 @@ struct Incidents: CommandHandler {
             all.filter { $0.listedAs.map(ids.contains) != true },
             as: \.title,
             ifEmpty: since == nil
-                ? "No incident is open." : "No open incident has begun since then.",
+                ? "No incident is open." : "No open incident began after the time in --since.",
             columns: columns
         )
     }
@@ -97,7 +97,10 @@ struct Incidents: CommandHandler {
     private func facts(of incident: IncidentView) -> FactSheet {
         var facts = FactSheet(columns(times.inFull), of: incident)
         facts.add("silenced until", (incident.silence?.until).map(times.inFull))
-        facts.add("unstable", incident.isUnstable ? "it keeps resolving and reopening" : nil)
+        facts.add(
+            "unstable",
+            incident.isUnstable ? "the incident keeps resolving and reopening" : nil
+        )
         facts.add("healthy since", incident.healthySince.map(times.inFull))
         facts.add(
             "paused",

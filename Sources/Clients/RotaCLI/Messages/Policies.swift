@@ -6,7 +6,9 @@ internal import Messages
 internal import Vocabulary
 
 extension PolicySpec: CommandCustomizingSpec {
-    private static let start = TimeOption.since("How far back to simulate (7d)")
+    private static let start = TimeOption.since(
+        "Simulate alerts for the runs since this time (default: 7d)"
+    )
 
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "Alert policies: who is notified of which incidents"
@@ -37,7 +39,8 @@ extension PolicySpec: CommandCustomizingSpec {
         )
         let runs = simulation.runs.counted("run")
         session.printNote(
-            "Based on the failed and lost runs among \(runs), assuming no acknowledgements."
+            "The simulation used the failed and lost runs among \(runs), assuming no "
+                + "acknowledgements."
         )
         if simulation.uncoveredCount > 0 {
             let more = simulation.uncoveredCount > simulation.uncoveredJobs.count ? ", …" : ""

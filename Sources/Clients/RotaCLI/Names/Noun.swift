@@ -1,4 +1,4 @@
-// The kinds of things that a command's words can name.
+// The kinds of resources that command arguments can name.
 
 internal import API
 package import CommandTable
@@ -176,6 +176,6 @@ package enum Noun: Hashable, Sendable {
 }
 
 extension NameArgument {
-    /// The kind that the word names; `nil` for fields and times, which are only completed.
+    /// The kind of resource that the argument names; `nil` if it is a field name or a time.
     var noun: Noun? { Noun(.names(of: kind)) }
 }

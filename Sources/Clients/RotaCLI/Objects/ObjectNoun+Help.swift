@@ -6,7 +6,10 @@ internal import Manifests
 internal import Vocabulary
 
 extension ObjectNoun {
-    static let fromSaved = Option.flag("from-saved", "Resume editing the saved draft")
+    static let fromSaved = Option.flag(
+        "from-saved",
+        "Resume editing the draft that was kept when an earlier edit failed"
+    )
 
     /// The identifier by which shell completion looks up this kind's field names, as in `job key`.
     var keysKind: String { "\(word) key" }

@@ -18,7 +18,7 @@ extension SecretSpec: CommandCustomizingSpec {
             .field(Self.self, \.description),
         ]
         noun.missingSecretWarning = { name, _ in
-            "it has no value in this cluster; run rota secret set \(name)"
+            "the secret has no value in this cluster; run rota secret set \(name)"
         }
         noun.ownVerbs = [Verb(addCommand(noun), Action(add)), Verb(setCommand(noun), Action(set))]
     }
@@ -74,7 +74,8 @@ extension SecretSpec: CommandCustomizingSpec {
             // Reading a value here would consume the standard input of a calling script's loop.
             if !session.world.terminal.isTerminal(.input) {
                 session.warn(
-                    "The value was not changed; to read it from standard input, give only the name."
+                    "The secret's value was not changed; to read a new one from standard "
+                        + "input, give only the secret's name."
                 )
             }
             return
@@ -100,7 +101,8 @@ extension SecretSpec: CommandCustomizingSpec {
             !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
         else {
             throw .usage(
-                "pass the value on standard input, since other users can see a command line",
+                "pass the secret's value on standard input, since other users can see a "
+                    + "command line",
                 next: noun.exampleOf(.set)
             )
         }
@@ -140,7 +142,7 @@ extension SecretSpec: CommandCustomizingSpec {
             bytes.count >= Terminal.lineBytes || bytes.dropLast().contains(UInt8(ascii: "\n"))
         {
             throw Failure(
-                "A value typed in a terminal must be one short line; nothing was stored",
+                "A secret typed in a terminal must be one short line; nothing was stored",
                 next: fromFile
             )
         }
@@ -151,7 +153,7 @@ extension SecretSpec: CommandCustomizingSpec {
             throw Failure("The value \(validationError); nothing was stored")
         }
         guard !text.isEmpty else {
-            throw Failure("The value is empty; nothing was stored", next: fromFile)
+            throw Failure("The secret's value is empty; nothing was stored", next: fromFile)
         }
         return text
     }
@@ -171,7 +173,7 @@ extension Session {
         if try await ifFound({ try await api.objects(of: .secret, limit: 1) }) == nil {
             throw Failure(
                 "This master does not support secrets",
-                next: "update it, or write file:PATH"
+                next: "update the master, or write file:PATH instead of secret:NAME"
             )
         }
     }

@@ -24,10 +24,11 @@ struct Tokens: CommandHandler {
     )
     static let lifetime = Option.duration(
         "ttl",
-        "How long the token is valid; by default as long as your own"
+        "How long the token is valid; by default as long as your own token or session"
     )
     static let app = Noun.app.option(
-        "The app of a worker token; with other roles, limits access to the jobs APP/…"
+        "The app whose runs a worker token may take; with other roles, limits the token to "
+            + "jobs named APP/…"
     )
     static let isForCluster = Option.flag(
         "cluster",
@@ -82,7 +83,9 @@ struct Tokens: CommandHandler {
         body.tenant = given.has(Self.isForCluster) ? "*" : nil
         let token = try await api.change(Endpoints.createToken(body: body)).response
         if body.lifetime == nil, let end = token.expires {
-            session.printNote("The new token expires with your own, at \(times.absolute(end)).")
+            session.printNote(
+                "The new token expires when your own token does, at \(times.absolute(end))."
+            )
         }
         session.print(
             alone: token.text ?? "",

@@ -96,7 +96,8 @@ struct Users: CommandHandler {
         guard !ended.isEmpty else { return }
         session.printNote(
             """
-            Revoked, because a user with fewer permissions may have set them up: \(ended.sanitized).
+            This user gained permissions, so these were revoked in case someone less privileged \
+            set them up: \(ended.sanitized).
             """
         )
         if let link = user.link, format.isForPeople {
@@ -153,7 +154,8 @@ struct Users: CommandHandler {
         return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
-    private static let linkHint = "Send this link; it works once, and expires in three days:"
+    private static let linkHint =
+        "Send this link to the user, to set a password; it works once, and expires in three days:"
 
     private var name: String {
         given.argument("USER") ?? ""

@@ -6,11 +6,15 @@ internal import Vocabulary
 
 /// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
 struct BackfillCommand: CommandHandler {
-    static let start = TimeOption("from", looking: .back, "The first scheduled time, or a day")
+    static let start = TimeOption(
+        "from",
+        looking: .back,
+        "The start of the period to backfill, as a time or a day"
+    )
     static let end = TimeOption(
         "to",
         looking: .back,
-        "The last scheduled time, or a day (meaning 00:00); now if not given"
+        "The end of the period to backfill, as a time or a day (meaning 00:00); now if not given"
     )
     static let parallel = Option.flag(
         "parallel",
@@ -73,7 +77,8 @@ struct BackfillCommand: CommandHandler {
             } catch {
                 if let submitted {
                     session.printNote(
-                        "\(submitted.starts.counted("run")) had already been requested"
+                        "\(submitted.starts.counted("run")) had already been requested when "
+                            + "the backfill failed"
                     )
                     session.printDocument(submitted.value, as: ["job/\(name)"])
                 }
@@ -122,7 +127,9 @@ struct BackfillCommand: CommandHandler {
         }
         if !plan.preconditions.isEmpty {
             let jobs = plan.preconditions.joined(separator: ", ").sanitized
-            text += "  each runs only if its precondition was met: \(jobs)\n"
+            text +=
+                "  each scheduled time runs only if its precondition on these jobs was met: "
+                + "\(jobs)\n"
         }
         if let isSerial = plan.isSerial {
             let order =
@@ -132,7 +139,8 @@ struct BackfillCommand: CommandHandler {
         if !plan.pausedFollowers.isEmpty {
             let jobs = plan.pausedFollowers.joined(separator: ", ").sanitized
             text +=
-                "  paused: each chain stops at \(jobs), and the next scheduled time starts anyway\n"
+                "  paused downstream jobs: each chain stops at \(jobs), and the next "
+                + "scheduled time starts anyway\n"
         }
         if plan.pause != nil { text += "  paused: nothing starts until the job is resumed\n" }
         return text

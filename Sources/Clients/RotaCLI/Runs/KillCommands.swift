@@ -157,7 +157,8 @@ struct KillCommands: CommandHandler {
             guard left > 0, cancelled.count < total ?? 0 else {
                 if left > 0 {
                     session.printNote(
-                        "job/\(name): \(left) more arrived meanwhile and are still waiting"
+                        "job/\(name): \(left) more starts arrived during the cancellation "
+                            + "and are still waiting"
                     )
                 }
                 return response.changed { $0.items = cancelled }

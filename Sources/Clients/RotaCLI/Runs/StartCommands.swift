@@ -169,7 +169,8 @@ struct StartCommands: CommandHandler {
             let isShard = run.origin.cause?.isShard == true
             if given.has(Self.follow), isShard {
                 session.printNote(
-                    "that was one shard; to see the others: rota run list --job \(name) --parts"
+                    "this log covers only one of the job's shards; to see the others: rota "
+                        + "run list --job \(name) --parts"
                 )
             }
             let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
@@ -226,13 +227,13 @@ struct StartCommands: CommandHandler {
                 }
             case .start(let start) where start.waits != lastReason:
                 lastReason = start.waits
-                session.printNote("it is waiting \(start.waits.sanitized)")
+                session.printNote("the start is waiting \(start.waits.sanitized)")
             case .start, .unknown: break
             }
             if polls == 1 { session.printNote("waiting for the run to start") }
             try await poller.pause(
                 Self.pollInterval,
-                while: "no node has started it: rota why \(job)"
+                while: "no node has started the run: rota why \(job)"
             )
         }
     }

@@ -1,4 +1,4 @@
-// The outcome of a start (a request to run a job) that the command waited for.
+// Prints the outcome of a start (a request to run a job) for `--wait` and `--follow`.
 
 internal import API
 internal import Vocabulary

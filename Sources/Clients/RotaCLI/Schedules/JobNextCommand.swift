@@ -10,8 +10,16 @@ internal import Vocabulary
 
 /// The command `job next`.
 struct JobNextCommand: CommandHandler {
-    static let start = TimeOption("from", looking: .forward, "Start from this time instead of now")
-    static let end = TimeOption("to", looking: .forward, "Stop at this time")
+    static let start = TimeOption(
+        "from",
+        looking: .forward,
+        "List scheduled times from this time on, instead of from now"
+    )
+    static let end = TimeOption(
+        "to",
+        looking: .forward,
+        "List scheduled times only up to this time"
+    )
     static let expressionOption = Option.text(
         "expr",
         short: "e",
@@ -35,7 +43,7 @@ struct JobNextCommand: CommandHandler {
     static let jobName = Noun.job.argument("The job's name", count: .optional)
     static let jitterOption = Option.duration(
         "jitter",
-        "Delay every run by a fixed per-job offset, less than this"
+        "Delay every run by a fixed per-job offset, shorter than this duration"
     )
     static let firstDayOption = Option.text(
         "first-day",
@@ -176,7 +184,7 @@ struct JobNextCommand: CommandHandler {
         let from = try session.time(Self.start, in: zone)
         let to = try session.time(Self.end, in: zone, from: from)
         var found: [Instant] = []
-        // A bound that is a date includes its first instant.
+        // Start just before `--from`, so that a run due exactly then is included.
         var last = from.map { $0 - .milliseconds(1) } ?? session.world.clock.now
         while found.count < given.number(Self.count) ?? 10, let next = schedule.next(after: last) {
             if let to, next > to { break }
@@ -246,7 +254,7 @@ struct JobNextCommand: CommandHandler {
         }
         if let pause = job.status.pause {
             let end = pause.until.map { "until \(times.absolute($0))" } ?? "until it is resumed"
-            session.warn("The job is paused, and skips these times \(end).")
+            session.warn("The job is paused, and skips the listed times \(end).")
         }
         if let cooldown = spec.flow.cooldown.map(DurationText.format) {
             session.printNote("Each start waits until \(cooldown) after the last run's end.")

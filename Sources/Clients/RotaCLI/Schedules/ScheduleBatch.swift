@@ -77,7 +77,9 @@ struct ScheduleBatch {
         let query = try ScheduleBatchQuery(line, isFirst: lineCount == 1)
         ignoredFields.formUnion(query.ignoredFields)
         if query.after != nil, query.before != nil {
-            throw ValidationError("give after or before, not both")
+            throw ValidationError(
+                "a query may have the field after or the field before, but not both"
+            )
         }
         guard let start = parseTime(query.after ?? query.before, ifAbsent: now),
             let anchor = parseTime(query.anchor, ifAbsent: .epoch)

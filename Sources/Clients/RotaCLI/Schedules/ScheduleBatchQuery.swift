@@ -41,7 +41,7 @@ struct ScheduleBatchQuery {
         var line = line
         if isFirst {
             if line.starts(with: [0xFF, 0xFE]) || line.starts(with: [0xFE, 0xFF]) {
-                throw ValidationError("this is UTF-16; save it as UTF-8")
+                throw ValidationError("the input is UTF-16; save it as UTF-8")
             }
             if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.dropFirst(3) }
         }
@@ -57,7 +57,9 @@ struct ScheduleBatchQuery {
             guard let text = value.string else { throw Self.wrongType(name) }
             return text
         }
-        guard let expr = try text("expr") else { throw ValidationError("expr is missing") }
+        guard let expr = try text("expr") else {
+            throw ValidationError("the field expr is missing")
+        }
         self.expr = expr
         tz = try text("tz")
         after = try text("after")

@@ -44,7 +44,8 @@ struct Upcoming: CommandHandler {
         }
         if !isComplete {
             session.printNote(
-                "Not all jobs have been scanned yet, so others may start before these."
+                "Not all jobs have been scanned yet, so other jobs may start before the "
+                    + "listed ones."
             )
         }
         guard !starts.isEmpty else {

@@ -197,7 +197,7 @@ package final class APIClient: Sendable {
                         .unreachable,
                         "The connection to \(url.withoutCredentials) was lost before it responded",
                         why: "\(reason). The change may or may not have been applied.",
-                        next: "check whether it was applied before you retry"
+                        next: "check whether the change was applied before you retry"
                     )
                 }
                 if case .cut = error { wasInterrupted = true }
@@ -219,7 +219,7 @@ package final class APIClient: Sendable {
         guard wasInterrupted else { throw unreachable(reasons) }
         throw Failure(
             .unreachable,
-            "The response was cut off",
+            "The master's response was cut off",
             why: reasons.joined(separator: "; ").sanitized,
             next: "run the command again"
         )

@@ -62,7 +62,7 @@ package struct Failure: Error, Equatable, Sendable {
     package let errors: [InvalidField]
     /// Whether the command line itself is at fault.
     package private(set) var isUsage = false
-    /// The tenant that a refused change would have made.
+    /// The tenant that the rejected request would have created.
     private(set) var newTenant: String?
 
     /// The master's error response as received; `nil` if the failure has another origin.
@@ -76,7 +76,8 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     private static let shownErrorLimit = 5
-    private static let updateMasterHint = "update the master; its release does not support this"
+    private static let updateMasterHint =
+        "update the master; its release does not support this command or option"
 
     package init(
         _ code: ExitCode,

@@ -73,7 +73,7 @@ extension Session {
                 )
             }
             if jobs.count > Self.previewLimit {
-                printNote("  For the other jobs, once saved: rota job list")
+                printNote("  To see when the other jobs start, once they are saved: rota job list")
             }
         }
         let notes = jobs.flatMap { job in job.preview.notes.map { (text: $0, title: job.title) } }

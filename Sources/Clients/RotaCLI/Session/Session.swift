@@ -209,7 +209,7 @@ extension World {
             $0.isLetter
         }
         guard answer == "y" || answer == "yes" else {
-            throw Failure(.refused, "Nothing was done")
+            throw Failure(.refused, "Nothing was done, because you did not confirm")
         }
     }
 }

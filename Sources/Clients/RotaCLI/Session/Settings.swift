@@ -134,7 +134,7 @@ package struct Settings: Sendable {
         else {
             throw Failure(
                 "\(path.sanitized) is not a PEM file containing only certificates",
-                next: "the file /etc/rota/authority.pem of any member"
+                next: "use a copy of /etc/rota/authority.pem from any node or master"
             )
         }
         return text

@@ -28,7 +28,12 @@ extension RotaTable {
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
             arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
-            examples: [Example("rota cluster restore rota.backup", "No member needs a restart.")]
+            examples: [
+                Example(
+                    "rota cluster restore rota.backup",
+                    "Restore while the new cluster is running."
+                )
+            ]
         ),
     ]
 }

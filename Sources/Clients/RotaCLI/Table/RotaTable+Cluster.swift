@@ -38,7 +38,7 @@ extension RotaTable {
                     "The new host's role; node by default",
                     from: .choices(InvitedRole.allCases.map(\.word))
                 ),
-                .duration("ttl", "How long the invitation is valid, at most 24h (15m)"),
+                .duration("ttl", "How long the invitation is valid, at most 24h (default: 15m)"),
             ],
             examples: [
                 Example("rota cluster invite", "Run the printed command on the new host."),
@@ -75,7 +75,10 @@ extension RotaTable {
             ],
             examples: [
                 Example("rota cluster key add", "Step 1 of 3 in a key rotation."),
-                Example("rota cluster key add --forget n3", "When n3 was stolen."),
+                Example(
+                    "rota cluster key add --forget n3",
+                    "Create a key that the stolen node n3 never gets."
+                ),
             ]
         ),
         Command(

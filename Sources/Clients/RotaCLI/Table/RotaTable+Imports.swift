@@ -46,7 +46,8 @@ extension RotaTable {
                 .repeated(
                     "app",
                     "[GROUP=]APP",
-                    "The app for one executor group, or for all groups",
+                    "The Rota app that runs the jobs of one XXL-JOB executor group, or of "
+                        + "all groups",
                     from: Noun.app.source
                 )
             ]
@@ -55,7 +56,7 @@ extension RotaTable {
 
     private static let withoutImage = Option.flag(
         "without-image",
-        "The same as --accept image"
+        "Accept that jobs run on the host without their image; the same as --accept image"
     )
 
     private static func importCommand(

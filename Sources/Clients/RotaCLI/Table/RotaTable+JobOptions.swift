@@ -47,7 +47,8 @@ extension RotaTable {
         .number(
             "nice",
             "N",
-            "From \(niceness.lowerBound) to \(niceness.upperBound); higher means lower priority",
+            "The command's nice value, from \(niceness.lowerBound) to "
+                + "\(niceness.upperBound); higher means lower priority",
             in: niceness
         ).requiringHostCommand,
         .repeated(
@@ -69,11 +70,16 @@ extension RotaTable {
     private static let httpOptions: [Option] = [
         .text("http", "URL", "Send an HTTP request to this URL instead of running a command")
             .excludingCommand,
-        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).requiringHTTP,
+        .text("method", "METHOD", "The HTTP method; \(HTTPTask.ifNotGiven(\.method))")
+            .requiringHTTP,
         .repeated("header", "KEY=VALUE", "A header of the request").requiringHTTP,
         .text("body", "TEXT", "The body of the request").requiringHTTP,
-        .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given")
-            .requiringHTTP,
+        .repeated(
+            "expect",
+            "STATUS",
+            "An HTTP status that counts as success, as in 204; 200-299 if not given"
+        )
+        .requiringHTTP,
     ]
 
     private static let sqlOptions: [Option] = [
@@ -81,9 +87,13 @@ extension RotaTable {
             .excludingCommand.excluding("http"),
         .text("connection", "TEXT", "An ODBC connection string or data source name").requiringSQL,
         .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").requiringSQL,
-        .repeated("parameter", "TEXT", "A value for the next ? of the statement").requiringSQL,
-        .flag("once", "Apply the statement exactly once, using a guard row in the database")
+        .repeated("parameter", "TEXT", "A value for the next ? placeholder in the SQL statement")
             .requiringSQL,
+        .flag(
+            "once",
+            "Apply the statement exactly once, by recording each run in the same database"
+        )
+        .requiringSQL,
         .repeated("secret", "NAME=PLACE", "Give the job a secret: DB=secret:db, or DB=file:PATH"),
     ]
 
@@ -129,7 +139,10 @@ extension RotaTable {
             "What to do with runs that are due while the store is unavailable",
             from: .choices(JobSpec.allowedValues(of: \.storeLoss))
         ),
-        .duration("start-deadline", "A start later than this counts as missed"),
+        .duration(
+            "start-deadline",
+            "Count a run as missed if it cannot start within this long of its scheduled time"
+        ),
         .duration("catch-up", "Do not catch up missed runs older than this"),
         onTag, onNode,
         .text(
@@ -138,12 +151,12 @@ extension RotaTable {
             "How to choose the node for a run: \(JobSpec.listedValues(of: \.route))"
         ),
         .text("description", "TEXT", "What the job is for"),
-        .repeated("after", "JOB", "Run when this job has succeeded", from: Noun.job.source),
+        .repeated("after", "JOB", "Run the new job after JOB has succeeded", from: Noun.job.source),
         .text("shards", "N", "Split each run into N shards; the value nodes means one per node"),
         .text(
             "pool",
             "NAME",
-            "Count the job's runs against this pool",
+            "The pool whose limits the job shares with other jobs",
             from: Noun.object(.pool).source
         ),
         .text("owner", "TEXT", "Whom to ask about the job"),

@@ -8,7 +8,7 @@ extension RotaTable {
             "job history",
             "List a job's versions: who changed what, and when",
             arguments: [jobName],
-            examples: [Example("rota job history etl/orders", "The last 50 are kept.")]
+            examples: [Example("rota job history etl/orders", "List up to the last 50 versions.")]
         ),
         Command(
             "job stats",
@@ -16,7 +16,12 @@ extension RotaTable {
             details: "The charts have one column per day, in UTC.",
             arguments: [jobName],
             options: [JobStats.days],
-            examples: [Example("rota job stats etl/orders --days 90", "Has it become slower?")]
+            examples: [
+                Example(
+                    "rota job stats etl/orders --days 90",
+                    "See whether the job has become slower."
+                )
+            ]
         ),
         Command(
             "job rename",
@@ -43,7 +48,10 @@ extension RotaTable {
             options: jobSelectors + waitOptions + [StartCommands.parameter, StartCommands.graph],
             examples: [
                 Example("rota job run hello --follow", "Run a job and watch its output."),
-                Example("rota job run backup --wait --timeout 1h", "For scripts."),
+                Example(
+                    "rota job run backup --wait --timeout 1h",
+                    "Wait up to an hour for the result, as in a script."
+                ),
             ]
         ),
         Command(
@@ -94,7 +102,10 @@ extension RotaTable {
                     JobNextCommand.end.option, JobNextCommand.batchFile,
                 ],
             examples: [
-                Example("rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3", "Offline."),
+                Example(
+                    "rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3",
+                    "Show three scheduled times, without a cluster."
+                ),
                 Example("rota job next etl/orders", "Use the schedule of an existing job."),
                 Example(
                     "rota job next --batch questions.jsonl",
@@ -114,7 +125,10 @@ extension RotaTable {
             options: [.text("tz", "ZONE", "The time zone of the expression")]
                 + JobNextCommand.ruleOptions,
             examples: [
-                Example("rota job explain '30 2 * * *' --tz Europe/Berlin", "Offline."),
+                Example(
+                    "rota job explain '30 2 * * *' --tz Europe/Berlin",
+                    "Explain an expression, without a cluster."
+                ),
                 Example("rota job explain etl/orders", "Use the schedule of an existing job."),
             ]
         ),
@@ -127,12 +141,15 @@ extension RotaTable {
             options: jobSelectors + [PauseCommands.reason] + PauseCommands.term.options,
             examples: [
                 Example("rota job pause etl/orders --reason 'schema change'"),
-                Example("rota job pause '*' --reason maintenance", "All jobs."),
+                Example("rota job pause '*' --reason maintenance", "Pause all jobs."),
                 Example(
                     "rota job pause --filter state:failed --until 06:00",
                     "Pause failed jobs overnight."
                 ),
-                Example("rota job pause 'db/*' --from 22:00 --for 2h", "Planned."),
+                Example(
+                    "rota job pause 'db/*' --from 22:00 --for 2h",
+                    "Plan a two-hour pause that starts at 22:00."
+                ),
             ]
         ),
         Command(
@@ -184,7 +201,8 @@ extension RotaTable {
             .text(
                 "user",
                 "NAME",
-                "The user to run the jobs as; by default you, or for root the node's task-user"
+                "The user to run the jobs as; by default you, or the node's task-user if "
+                    + "you are root"
             ),
             .flag("user-field", "Each line has a user before the command, as in /etc/crontab"),
             .text(
@@ -253,7 +271,10 @@ extension RotaTable {
             ],
             examples: [
                 Example("rota run logs etl/orders -f", "Follow the newest run of a job."),
-                Example("rota run logs 01JD8ZQ4V0000000000000000A -n 20", "The end of a log."),
+                Example(
+                    "rota run logs 01JD8ZQ4V0000000000000000A -n 20",
+                    "Show the last 20 lines of a log."
+                ),
                 Example(
                     "rota run logs etl/orders --grep ERROR",
                     "Show only the lines that contain ERROR."
@@ -284,7 +305,12 @@ extension RotaTable {
             details: "Compares version, node, parameters and results, and shows the lines that the "
                 + "other log lacks. Lines that differ only in numbers or times count as equal.",
             arguments: [runID, RunDiffCommand.other],
-            examples: [Example("rota run diff etl/orders", "Why has it failed this time?")]
+            examples: [
+                Example(
+                    "rota run diff etl/orders",
+                    "See what changed since the job last succeeded."
+                )
+            ]
         ),
         killCommand("run kill"),
         Command(

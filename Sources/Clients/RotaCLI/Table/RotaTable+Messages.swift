@@ -9,7 +9,10 @@ extension RotaTable {
         "A recipient: an address, a phone number or a chat"
     )
     static let language = Option.text("language", "CODE", "The language of messages: en or zh")
-    static let timeout = Option.duration("timeout", "Wait no longer than this (90s)")
+    static let timeout = Option.duration(
+        "timeout",
+        "How long to wait for the message to be sent (default: 90s)"
+    )
 
     static let messages: [Command] =
         [
@@ -80,7 +83,10 @@ extension RotaTable {
                 options: Silences.term.options + [Silences.reason],
                 examples: [
                     Example("rota silence add 'etl/*' --for 2h"),
-                    Example("rota silence add 'db/*' --from 22:00 --until 23:30", "Planned."),
+                    Example(
+                        "rota silence add 'db/*' --from 22:00 --until 23:30",
+                        "Plan a silence that starts at 22:00."
+                    ),
                 ]
             ),
             Command(
@@ -94,7 +100,7 @@ extension RotaTable {
                 "watchdog",
                 "Ping an external monitor for as long as jobs can run",
                 arguments: [Argument("URL", "The monitor's ping URL")],
-                options: [.duration("every", "The interval between pings (1m)")],
+                options: [.duration("every", "The interval between pings (default: 1m)")],
                 examples: [Example("rota watchdog https://watcher.example/ping/rota")]
             ),
         ]

@@ -35,7 +35,7 @@ extension RotaTable {
                 ],
                 examples: [
                     Example("rota audit list --subject etl/orders", "See who changed a job."),
-                    Example("rota audit list -f -o jsonl", "For a log collector."),
+                    Example("rota audit list -f -o jsonl", "Stream new entries as JSON lines."),
                 ]
             ),
         ]
@@ -60,7 +60,7 @@ extension RotaTable {
         .list(
             "tenant",
             "List tenants with their quotas",
-            examples: [Example("rota tenant list", "Who uses how much?")]
+            examples: [Example("rota tenant list", "Compare each tenant's usage with its quotas.")]
         ),
         Command(
             "tenant show",
@@ -89,7 +89,10 @@ extension RotaTable {
                 ),
             ],
             examples: [
-                Example("rota tenant set shop jobs=100 running=50", "Two quotas."),
+                Example(
+                    "rota tenant set shop jobs=100 running=50",
+                    "Allow 100 jobs, and 50 runs at once."
+                ),
                 Example(
                     "rota tenant set shop time_zone=Asia/Shanghai",
                     "Set the default time zone for new jobs."
@@ -170,7 +173,7 @@ extension RotaTable {
             examples: [
                 Example(
                     "rota user rm ada --yes",
-                    "The user's tokens keep working, and are listed."
+                    "Remove the user and list their tokens, which keep working."
                 ),
                 Example("rota user rm ada --revoke-tokens", "Also revoke the user's tokens."),
             ]
@@ -204,7 +207,12 @@ extension RotaTable {
             options: [
                 Tokens.nameOption, Tokens.role, Tokens.lifetime, Tokens.app, Tokens.isForCluster,
             ],
-            examples: [Example("rota token \(verb) ci --role editor --ttl 90d", "For a pipeline.")]
+            examples: [
+                Example(
+                    "rota token \(verb) ci --role editor --ttl 90d",
+                    "Create a 90-day token for a CI pipeline."
+                )
+            ]
         )
     }
 }

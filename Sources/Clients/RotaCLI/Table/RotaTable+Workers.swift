@@ -22,7 +22,9 @@ extension RotaTable {
             "worker pause",
             "Pause all jobs of an app",
             arguments: [app],
-            examples: [Example("rota worker pause billing", "Runs in progress continue.")]
+            examples: [
+                Example("rota worker pause billing", "Pause the app; runs in progress continue.")
+            ]
         ),
         Command(
             "worker resume",

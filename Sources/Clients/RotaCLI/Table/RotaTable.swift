@@ -121,7 +121,7 @@ package enum RotaTable {
         Command(
             "next",
             "Show what starts next, and on which node",
-            arguments: [Noun.job.argument("Only this job", count: .optional)],
+            arguments: [Noun.job.argument("Show only this job's next starts", count: .optional)],
             options: [
                 limit, Upcoming.matching, Upcoming.labelled, Upcoming.onNode, Upcoming.end.option,
                 Upcoming.isEach,
@@ -190,13 +190,18 @@ package enum RotaTable {
     private static let prunedKinds = Option.repeated(
         "prune-kind",
         "KIND",
-        "Prune objects of this kind",
+        "Delete objects of this kind that have no manifest",
         from: .choices(ManifestKind.allCases.map(\.rawValue))
     )
 
     private static let applySetOptions: [Option] = [
-        .text("set", "NAME", "Put the objects into this set, and prune only within it"),
-        .flag("take-over", "Take over objects that belong to another set"),
+        .text(
+            "set",
+            "NAME",
+            "Record the objects as members of this named set; --prune then deletes only "
+                + "within the set"
+        ),
+        .flag("take-over", "Take over objects that were applied with a different --set"),
     ]
 
     private static let manifests = [
@@ -259,7 +264,7 @@ package enum RotaTable {
                     "Write YAML files to this folder, each small enough for one apply",
                     from: .files
                 ),
-                .text("set", "NAME", "Export only the objects in this set"),
+                .text("set", "NAME", "Export only the objects that were applied with this --set"),
             ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
         ),
@@ -269,20 +274,20 @@ package enum RotaTable {
         .list(
             "context",
             "List saved cluster connections",
-            examples: [Example("rota context list", "The current one has a star.")]
+            examples: [Example("rota context list", "A star marks the current context.")]
         ),
         Command(
             "context use",
             "Switch to another context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
-            examples: [Example("rota context use acme", "For all later commands.")]
+            examples: [Example("rota context use acme", "Send all later commands to acme.")]
         ),
         Command(
             "context add",
             "Save a cluster connection as a context",
             details: "The masters are given by --url and the token by --token-file, which is read "
                 + "once and kept in a file that only you can read.",
-            arguments: [Argument("NAME", "A name of your choice")],
+            arguments: [Argument("NAME", "A name for the new context")],
             options: [Contexts.invitation],
             examples: [
                 Example(
@@ -308,7 +313,9 @@ package enum RotaTable {
                     from: Noun.context.source
                 )
             ],
-            examples: [Example("rota context show", "Masters, tenant and file.")]
+            examples: [
+                Example("rota context show", "Show the current masters, tenant and context file.")
+            ]
         ),
         Command(
             "completion",

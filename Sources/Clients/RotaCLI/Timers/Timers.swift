@@ -45,7 +45,7 @@ struct Timers: CommandHandler {
         body.at = try session.time(Self.time)
         body.delay = given.duration(Self.delay)
         guard (body.at == nil) != (body.delay == nil) else {
-            throw .usage("Give either --in, as in --in 30m, or --at")
+            throw .usage("Set the timer's due time with either --in, as in --in 30m, or --at")
         }
         if let text = given.text(Self.payload) {
             guard JSON.portable(text) != nil else {
@@ -161,7 +161,7 @@ struct Timers: CommandHandler {
         let name = given.value(Self.job)
         let chosen = given.values(Self.keys)
         guard chosen.isEmpty == given.has(option) else {
-            throw .usage("Give either keys, or --state")
+            throw .usage("Select timers either by their keys or with --state")
         }
         if let word = given.text(option) {
             return try await change(operation, all: word, of: name)

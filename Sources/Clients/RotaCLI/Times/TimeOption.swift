@@ -34,9 +34,16 @@ struct PeriodOptions: Sendable {
     init(defaultValue: String? = nil, allowsLaterStart: Bool = false) {
         start =
             allowsLaterStart
-            ? TimeOption("from", looking: .forward, "Start at a later time, such as 22:00") : nil
-        length = .duration("for", "The duration" + (defaultValue.map { " (\($0))" } ?? ""))
-        end = TimeOption("until", looking: .forward, "The end time, such as 06:00")
+            ? TimeOption(
+                "from",
+                looking: .forward,
+                "When the period starts, such as 22:00; now by default"
+            ) : nil
+        length = .duration(
+            "for",
+            "How long the period lasts" + (defaultValue.map { " (default: \($0))" } ?? "")
+        )
+        end = TimeOption("until", looking: .forward, "When the period ends, such as 06:00")
     }
 
     var options: [Option] {
