@@ -20,7 +20,7 @@ package enum AuthorityCommand {
         examples: [
             Example(
                 "rota-master authority generate new",
-                "To enable HTTPS, or after a master was compromised"
+                "Create the files in the folder new, to enable HTTPS or replace a compromised key"
             )
         ]
     )

@@ -2,7 +2,7 @@
 
 internal import Membership
 
-/// The secrets that `init` creates, and that a master sends to an invited host.
+/// The secrets that `rota-master init` creates, and that a master sends to an invited host.
 struct ClusterSecrets: Sendable {
     /// The cluster's encryption keys.
     var ring: KeyRing

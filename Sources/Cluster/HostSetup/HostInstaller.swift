@@ -5,7 +5,7 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Carries out a ``HostPlan``.
+/// Sets up this host with the name, address, ports and folders in a ``HostPlan``.
 struct HostInstaller {
     static let options: [Option] =
         MemberOptions.storeOptions.filter { $0 != MemberOptions.configOption } + [
@@ -15,7 +15,12 @@ struct HostInstaller {
                 "ADDRESS",
                 "The IP address at which other hosts reach this one (detected)"
             ),
-            .number("port", "PORT", "The first of the host's four ports (8470)", in: 1...65_532),
+            .number(
+                "port",
+                "PORT",
+                "The first of four consecutive ports for HTTPS and gossip (8470)",
+                in: 1...65_532
+            ),
             .folderPath(
                 "config-folder",
                 "The folder for settings and keys (/etc/rota; without root ~/.config/rota)"

@@ -22,7 +22,10 @@ package enum InitCommand {
             """,
         options: HostInstaller.options,
         examples: [
-            Example("rota-master init", "As root, after the packages were installed"),
+            Example(
+                "rota-master init",
+                "Create a cluster; run this as root after installing the packages"
+            ),
             Example(
                 "rota-master init --store postgres://rota@db1/rota",
                 "The first host of a fleet"

@@ -33,7 +33,9 @@ package enum JoinCommand {
             examples: [
                 Example(
                     "\(program.name) join -",
-                    "As root; other users of the host never see the invitation"
+                    """
+                    As root, read the invitation from standard input, so other users cannot see it
+                    """
                 )
             ]
         )
@@ -143,7 +145,7 @@ package enum JoinCommand {
         guard found.id == id else {
             throw MemberError(
                 """
-                the store that this host reaches at that address is not the cluster's store. \
+                from this host, the store URL leads to a database that is not the cluster's store. \
                 \(advice)
                 """
             )

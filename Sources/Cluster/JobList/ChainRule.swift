@@ -46,13 +46,21 @@ enum ChainRule {
     private static func validationError(in batch: ChangeBatch) -> String? {
         let revision = batch.position.revision
         guard revision > batch.previous.revision, revision.sequence <= UInt64(Int64.max) else {
-            return "\(revision) does not come after \(batch.previous.revision)"
+            return """
+                invalid commit: revision \(revision) does not come after \
+                \(batch.previous.revision)
+                """
         }
-        guard !batch.records.isEmpty else { return "\(revision) changes nothing" }
+        guard !batch.records.isEmpty else {
+            return "the commit at revision \(revision) is invalid: it changes nothing"
+        }
         for record in batch.records {
             guard record.revision == revision else {
                 return
-                    "\(record.key) has revision \(record.revision), but its batch has \(revision)"
+                    """
+                    the record of \(record.key) is corrupt: it has revision \(record.revision), \
+                    but the commit that contains it has \(revision)
+                    """
             }
             if let why = validationError(in: record) { return why }
         }
@@ -62,7 +70,10 @@ enum ChainRule {
             records: batch.records
         )
         guard expected == batch.position.digest else {
-            return "the digest of \(revision) is \(batch.position.digest), not \(expected)"
+            return """
+                corrupt commit: the digest of \(revision) is \(batch.position.digest), not \
+                \(expected)
+                """
         }
         return nil
     }
@@ -70,10 +81,13 @@ enum ChainRule {
     /// Why `record` cannot be a committed state, or `nil`.
     static func validationError(in record: ObjectRecord) -> String? {
         guard !record.isDeleted || record.body.isEmpty else {
-            return "\(record.key) is deleted and has a body"
+            return "the record of \(record.key) is corrupt: it is marked deleted but has a body"
         }
         guard ChainDigest.digest(ofBody: record.body) == record.digest else {
-            return "the body of \(record.key) does not match its digest \(record.digest)"
+            return """
+                corrupt record: the body of \(record.key) does not match its digest \
+                \(record.digest)
+                """
         }
         return nil
     }

@@ -47,10 +47,15 @@ package struct InstallProgress: Equatable, Sendable {
         let start = base ?? chunk.position
         guard chunk.position.revision >= start.revision else {
             throw .refused(
-                "a chunk at \(chunk.position) is older than the first chunk, at \(start)"
+                """
+                inconsistent job list snapshot: a chunk at \(chunk.position) is older than the \
+                first chunk, at \(start)
+                """
             )
         }
-        guard chunk.isLast || key != nil else { throw .refused("a chunk without rows") }
+        guard chunk.isLast || key != nil else {
+            throw .refused("the job list snapshot has a chunk without rows before its end")
+        }
         base = start
         goal = max(goal, chunk.position.revision)
         tombstoneHorizon = max(tombstoneHorizon, chunk.tombstoneCutoff)
@@ -108,7 +113,7 @@ extension SnapshotChunk {
         var records: [ObjectRecord] = []
         try forEachRow { row, key throws(ReplicaError) in
             guard let digest = Digest(bytes: Array(rows[row.digest])) else {
-                throw .refused("\(key) has no digest")
+                throw .refused("corrupt job list snapshot: \(key) has no digest")
             }
             records.append(
                 ObjectRecord(
@@ -133,29 +138,46 @@ extension SnapshotChunk {
         _ body: (RawRow, ObjectKey) throws(ReplicaError) -> Void
     ) throws(ReplicaError) {
         guard Hashing.digest(rows) == digest else {
-            throw .refused("the digest of a chunk of \(count) rows does not match")
+            throw .refused(
+                "corrupt job list snapshot: the digest of a chunk of \(count) rows does not match"
+            )
         }
         var offset = 0
         var last: RawRow?
         for _ in 0..<count {
             guard let row = ifValid({ try RawRow(rows, at: &offset) }), let key = row.key(in: rows)
             else {
-                throw .refused("a chunk has an invalid row at byte \(offset)")
+                throw .refused(
+                    "corrupt job list snapshot: a chunk has an invalid row at byte \(offset)"
+                )
             }
-            if let last, !row.follows(last, in: rows) { throw .refused("\(key) is out of order") }
+            if let last, !row.follows(last, in: rows) {
+                throw .refused("corrupt job list snapshot: \(key) is out of order")
+            }
             guard !row.isDeleted || row.body.isEmpty else {
-                throw .refused("\(key) is deleted and has a body")
+                throw .refused(
+                    "the record of \(key) is corrupt: it is marked deleted but has a body"
+                )
             }
             let digest = ChainDigest.digest(ofBody: rows[row.body])
             guard rows[row.digest].elementsEqual(digest.bytes) else {
-                throw .refused("the body of \(key) does not match its digest")
+                throw .refused(
+                    "corrupt job list snapshot: the body of \(key) does not match its digest"
+                )
             }
             guard row.revision <= position.revision else {
-                throw .refused("\(key) is newer than its chunk's \(position.revision)")
+                throw .refused(
+                    """
+                    corrupt job list snapshot: \(key) is newer than its chunk's revision \
+                    \(position.revision)
+                    """
+                )
             }
             try body(row, key)
             last = row
         }
-        guard offset == rows.count else { throw .refused("a chunk has extra bytes after its rows") }
+        guard offset == rows.count else {
+            throw .refused("corrupt job list snapshot: a chunk has extra bytes after its rows")
+        }
     }
 }

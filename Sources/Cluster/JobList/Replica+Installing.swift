@@ -1,4 +1,4 @@
-// Installs a snapshot by building a new file next to the replica's and swapping it in.
+// Replaces the local copy of the job list with a snapshot, built in a new file and swapped in.
 
 internal import Platform
 internal import SQLite
@@ -31,7 +31,9 @@ extension Replica {
     }
 
     package func finishInstallation() async throws(ReplicaError) -> Position {
-        guard let copy = fresh?.copy else { throw .refused("nothing is being installed") }
+        guard let copy = fresh?.copy else {
+            throw .refused("no job list snapshot is being installed")
+        }
         do throws(ReplicaError) {
             let position = try await adopt(copy)
             await dropInstallation()

@@ -283,7 +283,11 @@ extension Connection {
     /// Returns the replica's metadata, treating a file without any as corrupt.
     func requireMeta() throws(SQLiteError) -> ReplicaMeta {
         guard let meta = try meta() else {
-            throw SQLiteError(code: SQLiteError.corrupt, message: "there is no meta row", sql: "")
+            throw SQLiteError(
+                code: SQLiteError.corrupt,
+                message: "the job list file has no metadata row",
+                sql: ""
+            )
         }
         return meta
     }

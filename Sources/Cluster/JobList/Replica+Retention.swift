@@ -1,4 +1,4 @@
-// Retention and compaction of the replica's log and tombstones.
+// Drops old changes and tombstones (records of deletions) from the local copy of the job list.
 
 internal import SQLite
 package import Vocabulary

@@ -224,7 +224,7 @@ package actor Replica: ReplicatedList {
 
     /// Runs `work` on the file; if that shows the file to be damaged, starts a fresh one.
     func attempt<Result>(_ work: (ReplicaFile) throws -> Result) throws(ReplicaError) -> Result {
-        guard !isClosed else { throw .unavailable("it was closed") }
+        guard !isClosed else { throw .unavailable("the job list file was closed") }
         if file.isClosed { try recreateFile() }
         do {
             return try work(file)

@@ -5,7 +5,7 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Loads snapshot chunks into a separate file, on a dedicated thread.
+/// Builds a new local copy of the job list from a snapshot's chunks (pages), on its own thread.
 ///
 /// The file has no journal and is not synced while it grows: a crash leaves only a file that the
 /// next start removes. Indexes are built after all rows are loaded. Memory use is independent of
@@ -62,7 +62,9 @@ actor ReplicaBuilder: ListInstallation {
 
     func add(_ checked: CheckedChunk) throws(ReplicaError) {
         if let failure { throw failure }
-        guard file == nil else { throw .refused("the snapshot is already complete") }
+        guard file == nil else {
+            throw .refused("more rows arrived, but the job list snapshot is already complete")
+        }
         if let key = checked.firstKey, let before = installed.lastKey, key <= before {
             throw .refused("\(key) appears twice in a snapshot")
         }
@@ -112,7 +114,10 @@ actor ReplicaBuilder: ListInstallation {
         switch result {
         case .all: break
         case .refused(_, let why): throw .refused(why)
-        case .stopped: throw .refused("changes do not follow \(file.meta.position)")
+        case .stopped:
+            throw .refused(
+                "the received changes do not follow the snapshot's position \(file.meta.position)"
+            )
         }
     }
 

@@ -47,7 +47,7 @@ actor ReplicaReader {
         while isDetached {
             await withCheckedContinuation { waiting.append($0) }
         }
-        guard !isClosed else { throw .unavailable("it was closed") }
+        guard !isClosed else { throw .unavailable("the job list file was closed") }
         return try ReplicaError.translating {
             let connection = try current()
             try connection.run("BEGIN")

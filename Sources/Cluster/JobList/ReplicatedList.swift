@@ -126,14 +126,15 @@ extension ReplicaError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .compacted(let horizon): "changes before \(horizon) are no longer kept; list again"
-        case .full(let why): "the disk of the replica is full: \(why). Free space"
-        case .corrupt(let why): "the replica is damaged and will be fetched again: \(why)"
-        case .unavailable(let why): "the replica is unavailable: \(why)"
-        case .installing: "a snapshot is being installed already"
+        case .full(let why): "the disk with this member's job list is full: \(why). Free space"
+        case .corrupt(let why):
+            "this member's copy of the job list is damaged and will be fetched again: \(why)"
+        case .unavailable(let why): "this member's copy of the job list is unavailable: \(why)"
+        case .installing: "a snapshot of the job list is already being installed"
         case .quarantined(let revision, let why, _):
             """
-            the changes of revision \(revision) are quarantined until they are fetched from the \
-            store: \(why)
+            another member sent invalid job list changes for revision \(revision), so they must be \
+            fetched from the store: \(why)
             """
         case .refused(let why):
             "changes were rejected and must be fetched from another source: \(why)"

@@ -1,4 +1,4 @@
-// The pure logic that decides what a replica requests from the store next.
+// Decides what a replica (a member's copy of the job list) requests from the store next.
 
 package import Vocabulary
 
@@ -55,7 +55,14 @@ package struct TailPlan: Equatable, Sendable {
         next =
             hasSnapshot
             ? .done(
-                .replicaFailed(.refused("the store's changes do not continue from its snapshot"))
+                .replicaFailed(
+                    .refused(
+                        """
+                        the store is inconsistent: its changes do not continue from its job list \
+                        snapshot
+                        """
+                    )
+                )
             )
             : .snapshot
     }

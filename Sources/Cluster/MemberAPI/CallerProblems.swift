@@ -59,7 +59,10 @@ package final class CallerProblems: Catalogue {
         "token-for-app",
         .notAllowed,
         "This token is for the app {app}: it can access only the jobs {app}/… and their runs.",
-        hint: "Name one of those jobs; an app token cannot list, apply, or schedule windows"
+        hint: """
+            Name one of the app's jobs; an app token cannot list jobs, apply manifests or schedule \
+            windows
+            """
     )
     package let quotaExceeded = ProblemType<Reason, Int, Reason>(
         "share-used-up",

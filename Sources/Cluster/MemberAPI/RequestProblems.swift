@@ -27,7 +27,7 @@ package final class RequestProblems: Catalogue {
         "body-not-one-mapping",
         .badRequest,
         "The body must be a single mapping.",
-        hint: "To send several, use POST /v1/apply and list them under items"
+        hint: "To send several manifests, use POST /v1/apply and list them under items"
     )
     package let mediaTypeWrong = ProblemType<String>(
         "media-type-wrong",
@@ -124,6 +124,6 @@ package final class RequestProblems: Catalogue {
     package let certificateRequestInvalid = ProblemType<Int>(
         "certificate-request-invalid",
         .badRequest,
-        "Send name, public_key, and 1 to {limit} hosts."
+        "A certificate request requires name, public_key, and 1 to {limit} hosts."
     )
 }

@@ -3,7 +3,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// The runs of a previous runner process, and every cgroup that it created.
+/// The runs and cgroups of a previous runner, the process that executes a node's tasks.
 struct Orphans {
     let runs: [RunJournal.Entry]
     /// All cgroups, even of runs that are no longer in the journal but left processes behind.

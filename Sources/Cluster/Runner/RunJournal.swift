@@ -70,8 +70,8 @@ package final class RunJournal {
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
         let path = dataFolder + "/runs.journal"
-        // A node that resumes its session gives back the runs missing from the journal. So it must
-        // not resume if the journal may have lost a run.
+        // A node that resumes its store session treats runs missing from the journal as never
+        // started. So remove the session file if the journal may have lost a run.
         let session = RunnerFile.sessionPath(in: dataFolder)
         if !FileStore.exists(path) { try FileStore.remove(session) }
         file = try LineJournal(path: path)

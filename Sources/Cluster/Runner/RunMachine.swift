@@ -3,7 +3,7 @@
 internal import Platform
 package import Vocabulary
 
-/// Starts a run and ends it, once.
+/// Decides when a run's task is started and signalled, and which outcome is reported.
 ///
 /// Timeout, kill, lost session and shutdown all end a run the same way: TERM to every process, a
 /// grace period, then KILL. The report comes only when every process is gone, so a reported kill

@@ -1,4 +1,4 @@
-// The run manager's support for sending messages.
+// Supports message tasks, whose runs stay open until the node has sent their mail or chat messages.
 
 internal import Vocabulary
 

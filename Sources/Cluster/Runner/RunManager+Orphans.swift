@@ -1,4 +1,4 @@
-// Ends the processes that a previous runner of this node left running.
+// Ends orphans: tasks left running when the previous runner (the process that executes them) died.
 
 internal import Platform
 internal import Vocabulary

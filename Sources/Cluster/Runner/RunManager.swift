@@ -30,7 +30,7 @@ package actor RunManager: EventLoopActor {
         var hasResults = false
         /// Whether the journal tells a restarted runner to ignore this run's success.
         var isBarJournaled = false
-        /// Whether a previous runner's journal told this one to ignore it.
+        /// Whether to ignore a worker's success, as a restart lost the run's results or kill.
         var isSuccessBarred = false
         var retry: Duration?
         /// When its machine asked to be woken.

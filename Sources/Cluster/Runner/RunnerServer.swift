@@ -6,7 +6,10 @@ package import Platform
 internal import Vocabulary
 internal import Workers
 
-/// Carries a node's requests to the manager, and the manager's reports to the node.
+/// The socket server of the runner, the separate process that executes a node's tasks.
+///
+/// It passes the node's requests to the ``RunManager``, which starts and ends the tasks, and sends
+/// the outcome of each run back to the node.
 package actor RunnerServer: EventLoopActor {
     package nonisolated let loop: EventLoop
     private let settings: RunnerSettings
@@ -16,7 +19,7 @@ package actor RunnerServer: EventLoopActor {
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
-    /// The requests of ``node``; the next node resends or closes what an earlier one left.
+    /// The connected node's pending requests, which are dropped when a new connection arrives.
     private var requests = RequestQueue()
     let decoder: SideThread
     /// The hold: a file kept locked during runs, so that a restarting node does not appear dead.
@@ -95,7 +98,7 @@ package actor RunnerServer: EventLoopActor {
     /// Sends a report if a node is connected; the next node to connect requests it again.
     func send(_ report: RunReport) {
         if hasGreeted { node?.sendBatched(RunnerEvent.report(report).line) }
-        // This process may die together with its node, and the run would then be done again.
+        // If runner and node both died now, another node would repeat this finished run.
         if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
             holdForUnrecordedEnds()
         }

@@ -31,18 +31,19 @@ package final class CheckReasons: Catalogue {
     package let runnerLags = Sentence<String?, Bool>(
         "check-runner-lags",
         """
-        its runner [[still uses {path}||stays on an older release]] until it is idle[[{refuses}; \
-        it accepts no new runs, since it would not isolate tenants]]
+        the node's runner process [[still uses the old host rule {path}||stays on an older \
+        release]] until it is idle[[{refuses}; the node accepts no new runs, since that runner \
+        would not isolate tenants]]
         """
     )
     package let toFix = Sentence<Reason>("check-to-fix", "try: {advice}")
     package let loopFails = Sentence<String, String?>(
         "check-loop-fails",
-        "its background work \"{name}\" [[keeps failing: {error}||does not finish]]"
+        "the member's background work \"{name}\" [[keeps failing: {error}||does not finish]]"
     )
     package let storeCallFails = Sentence<String, String?>(
         "check-store-call-fails",
-        "its \"{name}\" calls to the store [[keep failing: {error}||get no response]]"
+        "the member's \"{name}\" calls to the store [[keep failing: {error}||get no response]]"
     )
     package let entriesUnreadable = Sentence<Int>(
         "check-entries-unreadable",
@@ -62,7 +63,10 @@ package final class CheckReasons: Catalogue {
     )
     package let noServeLine = Sentence<String>(
         "check-no-serve-line",
-        "{path}: the host rule has no serve line, so all other tenants share the node's task user"
+        """
+        {path}: the host rule has no serve line, so tenants without a user of their own are \
+        accepted too, and share the node's task user
+        """
     )
     package let unserved = Sentence<String, String>(
         "check-unserved",
@@ -70,7 +74,7 @@ package final class CheckReasons: Catalogue {
     )
     package let sharedUser = Sentence<String, String>(
         "check-shared-user",
-        "{path}: {tenant} has no user of its own, and runs as the node's task user"
+        "{path}: tenant {tenant} has no user of its own, so its tasks run as the node's task user"
     )
     package let update = PlainSentence(
         "check-update",
@@ -94,7 +98,7 @@ package final class CheckReasons: Catalogue {
         "systemctl start rota-{role}, or rota node rm {member}"
     )
     package let silent = PlainSentence("check-silent", "it does not respond")
-    package let stopped = PlainSentence("check-stopped", "it was stopped")
+    package let stopped = PlainSentence("check-stopped", "the member was stopped")
     package let listStale = PlainSentence(
         "check-list-stale",
         "the member's job list is too far out of date to use"
@@ -105,13 +109,16 @@ package final class CheckReasons: Catalogue {
     )
     package let listBehind = Sentence<Int>(
         "check-list-behind",
-        "its job list is {count} revisions behind"
+        "the member's job list is {count} revisions behind"
     )
     package let noSession = PlainSentence(
         "check-no-session",
         "it has no store session, so it starts no runs"
     )
-    package let ruleBroken = Sentence<String>("check-rule-broken", "every run fails here: {error}")
+    package let ruleBroken = Sentence<String>(
+        "check-rule-broken",
+        "the host rule is invalid, so every run fails here: {error}"
+    )
     package let editFile = Sentence<String>("check-edit-file", "edit {path}")
     package let noUser = Sentence<String, String>(
         "check-no-user",
@@ -123,7 +130,7 @@ package final class CheckReasons: Catalogue {
     )
     package let noPodman = PlainSentence(
         "check-no-podman",
-        "the host rule allows images, but programs for containers are missing"
+        "the host rule allows images, but podman or one of its helper programs is not installed"
     )
     package let noSubordinateIDs = Sentence<String>(
         "check-no-subordinate-ids",
@@ -135,7 +142,10 @@ package final class CheckReasons: Catalogue {
     )
     package let keyFileOutdated = Sentence<String>(
         "check-key-file-outdated",
-        "{path} does not contain the current key, which would be lost if all members were replaced"
+        """
+        {path} does not contain the current key of the cluster; only the members' data folders do, \
+        so the key would be lost if all members were replaced
+        """
     )
     package let saveKeys = PlainSentence(
         "check-save-keys",
@@ -158,7 +168,7 @@ package final class CheckReasons: Catalogue {
     package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not respond")
     package let runnerOutdated = PlainSentence(
         "check-runner-outdated",
-        "its runner keeps the old binary or settings until it is idle"
+        "the node's runner process keeps the old binary or settings until it is idle"
     )
     package let drain = Sentence<NodeName>(
         "check-drain",
@@ -170,11 +180,14 @@ package final class CheckReasons: Catalogue {
     )
     package let noCgroups = PlainSentence(
         "check-no-cgroups",
-        "runs have no cgroups, so limits apply per process"
+        "runs have no cgroups, so resource limits apply to each process, not to a whole run"
     )
     package let noMemoryController = PlainSentence(
         "check-no-memory-controller",
-        "memory is limited for each process, not for a whole run"
+        """
+        the cgroup memory controller is unavailable, so memory is limited for each process, not \
+        for a whole run
+        """
     )
     package let noTimeService = PlainSentence(
         "check-no-time-service",
@@ -196,7 +209,7 @@ package final class CheckReasons: Catalogue {
         "check-disk-scarce",
         "{room} free in {folder}"
     )
-    package let plainHTTP = PlainSentence("check-plain-http", "it serves plain HTTP")
+    package let plainHTTP = PlainSentence("check-plain-http", "the member serves plain HTTP")
     package let makeAuthority = PlainSentence(
         "check-make-authority",
         "rota-master authority generate FOLDER, then set tls-authority"
@@ -209,7 +222,10 @@ package final class CheckReasons: Catalogue {
         "check-start-issuer",
         "systemctl start rota-master, on a host that has authority.key"
     )
-    package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
+    package let noCertificate = PlainSentence(
+        "check-no-certificate",
+        "the member has no TLS certificate yet"
+    )
     package let expired = Sentence<String, Instant>("check-ran-out", "{what} expired at {end}")
     package let expiresSoon = Sentence<String, Instant>(
         "check-runs-out",
@@ -224,14 +240,17 @@ package final class CheckReasons: Catalogue {
         "check-gossip-slow",
         "{member} has not responded to gossip recently"
     )
-    package let openAddress = Sentence<String>("check-open-address", "open {address}, UDP and TCP")
+    package let openAddress = Sentence<String>(
+        "check-open-address",
+        "in the firewall, open {address}, UDP and TCP"
+    )
     package let unreachable = Sentence<NodeName, String>(
         "check-unreached",
         "{member} does not respond: {error}"
     )
     package let openPort = Sentence<NodeName>(
         "check-open-port",
-        "open that port; on {member}: rota doctor --local"
+        "open that port in the firewall; on {member}: rota doctor --local"
     )
     package let refused = Sentence<NodeName, String>(
         "check-refused",

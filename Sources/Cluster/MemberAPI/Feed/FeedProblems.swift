@@ -40,12 +40,12 @@ package final class FeedProblems: Catalogue {
         "run-events-expired",
         .revisionExpired,
         "The run events after {position} are no longer available.",
-        hint: "GET /v1/runs, and follow the events without since"
+        hint: "List the runs with GET /v1/runs, then follow the events without the since parameter"
     )
     package let revisionBeforeTenant = ProblemType<String, String>(
         "revision-before-tenant",
         .revisionExpired,
-        "{revision} is from before tenant {tenant} was created.",
+        "The watch cannot start: revision {revision} is from before tenant {tenant} was created.",
         hint: "GET the list, then watch with since set to the rev in that response"
     )
 }

@@ -60,7 +60,7 @@ package struct LogBackup: Sendable {
                 timeout: Self.timeout
             )
             guard page.next > offset || rest.isEmpty, var part = LogPart(page, from: offset) else {
-                throw .unavailable("\(remote.node) has only \(page.end) bytes of it")
+                throw .unavailable("\(remote.node) has only \(page.end) bytes of the log")
             }
             part.isLast = page.next >= rest.upperBound
             var saved = SavedLog(of: run, part)

@@ -28,7 +28,10 @@ package final class LogProblems: Catalogue {
     package let logOfLateSuccess = ProblemType<RunID, RunID>(
         "log-of-late-success",
         .notFound,
-        "Run {run} has no log: it records the success of the lost run {lost}.",
+        """
+        Run {run} has no log: it ran nothing, and only records that run {lost} succeeded after \
+        being declared lost.
+        """,
         hint: "rota run logs {lost}"
     )
     package let logRemoved = ProblemType<RunID, NodeName>(
@@ -63,7 +66,7 @@ package final class LogProblems: Catalogue {
     package let logSearchInvalid = ProblemType<Int>(
         "log-search-invalid",
         .badRequest,
-        "q must be the text to search for, 1 to {limit} bytes long."
+        "The parameter q must be the text to search for, 1 to {limit} bytes long."
     )
     package let logOfUnfinishedTimer = ProblemType<RunID, NodeName>(
         "log-of-unfinished-timer",

@@ -1,4 +1,4 @@
-// Determines whether a closed or lost run is confirmed to have stopped.
+// Checks whether a run's task has really stopped, such as when the run was lost with its node.
 
 internal import LockLease
 internal import Manifests

@@ -1,4 +1,4 @@
-// A streamed response that occupies a slot in its reader's connection share.
+// A streamed response that counts against its reader's connection limit while it is open.
 
 internal import HTTPService
 

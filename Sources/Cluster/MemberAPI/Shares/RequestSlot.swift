@@ -12,7 +12,7 @@ package final class RequestSlot: Sendable {
 
     init(among shares: ConnectionShares) { self.shares = shares }
 
-    /// Counts the request in the share of `party` from now on, and in no other.
+    /// Counts the request against the connection limit (share) of `party`, and no other.
     ///
     /// - Throws: ``Problem`` if that share is used up.
     package func acquire(for party: ShareParty) throws(Problem) {

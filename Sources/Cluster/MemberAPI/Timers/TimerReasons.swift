@@ -10,15 +10,15 @@ extension Reasons {
 package final class TimerReasons: Catalogue {
     package let timerWaits = Sentence<Instant, Reason?>(
         "timer-waits",
-        "it waits until {until}[[, and then {wait}]]"
+        "the timer waits until {until}[[, and then {wait}]]"
     )
     package let timerAwaitsRetry = Sentence<Instant, Int, Reason?>(
         "timer-awaits-retry",
-        "it waits until {until} for attempt {attempt}[[, and then {wait}]]"
+        "the timer waits until {until} for attempt {attempt}[[, and then {wait}]]"
     )
     package let timerDue = Sentence<Instant, Reason?>(
         "timer-due",
-        "it has been due since {since}[[, and waits {wait}]]"
+        "the timer has been due since {since}[[, and waits {wait}]]"
     )
     package let timerRunning = Sentence<Int, NodeName>(
         "timer-running",
@@ -30,11 +30,14 @@ package final class TimerReasons: Catalogue {
     )
     package let timerCancelled = Sentence<Instant>(
         "timer-cancelled",
-        "it was cancelled at {at}, before it started"
+        "the timer was cancelled at {at}, before it started"
     )
     package let timerCancelledEarly = Sentence<Instant>(
         "timer-cancelled-early",
-        "it was cancelled at {at}, before it was set; setting the timer now starts nothing"
+        """
+        the timer's key was cancelled at {at}, before it was set; setting a timer with that key \
+        now starts nothing
+        """
     )
     package let timerStopped = PlainSentence(
         "timer-stopped",
@@ -46,7 +49,10 @@ package final class TimerReasons: Catalogue {
     )
     package let timerInDoubt = PlainSentence(
         "timer-in-doubt",
-        "the timer was due in the period lost by restoring a backup, so it may have run"
+        """
+        restoring a backup lost the history of the period in which the timer was due, so it may \
+        have run
+        """
     )
     package let timerFollowed = Sentence<Instant>(
         "timer-followed",

@@ -1,4 +1,4 @@
-// Gossip's slow work: streams, replica access and files.
+// Gossip's slow work: TCP requests (streams), files, and the replica (the local job list).
 
 internal import Gossip
 internal import JobList

@@ -552,7 +552,8 @@ package actor GossipDriver {
         case .compare(let hashes): handle(.digest(hashes, request: requestCount))
         case .pull, .snapshot, .audit, .ping: break
         }
-        return replies.removeValue(forKey: requestCount) ?? .refused("no rosters to compare")
+        return replies.removeValue(forKey: requestCount)
+            ?? .refused("this member could not compare member lists for this request")
     }
 
     /// Whether the driver has started, which loads the replica's position.

@@ -73,7 +73,9 @@ extension StreamService {
         try await pipe.send(request: .snapshot(after: key, base: base))
         var chunk = try Self.chunk(in: try await pipe.receiveReply())
         guard base != nil || chunk.position.revision > above else {
-            throw SnapshotFetchError.gone("it is only at \(chunk.position)")
+            throw SnapshotFetchError.gone(
+                "the peer's job list is no newer than ours: it is only at \(chunk.position)"
+            )
         }
         while true {
             resetTimeout(of: &pipe, ticket)
@@ -94,10 +96,11 @@ extension StreamService {
         switch try await pipe.receiveReply() {
         case .batches(let batches):
             guard !batches.isEmpty else {
-                throw SnapshotFetchError.gone("it has nothing after \(revision)")
+                throw SnapshotFetchError.gone("the peer has no job list changes after \(revision)")
             }
             try await installation.replay(batches)
-        case .compacted(let floor): throw SnapshotFetchError.gone("its history begins at \(floor)")
+        case .compacted(let floor):
+            throw SnapshotFetchError.gone("the peer keeps job list changes only from \(floor)")
         default: throw GossipStreamError.malformed
         }
     }
@@ -112,7 +115,8 @@ extension StreamService {
         switch reply {
         case .chunk(let chunk): return chunk
         case .busy: throw .busy
-        case .compacted(let floor): throw .gone("its history begins at \(floor)")
+        case .compacted(let floor):
+            throw .gone("the peer keeps job list changes only from \(floor)")
         case .refused(let why): throw .gone(why)
         default: throw .stream(.malformed)
         }

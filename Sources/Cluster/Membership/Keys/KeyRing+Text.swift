@@ -62,7 +62,7 @@ extension KeyRing {
             )
         else {
             throw .unreadable(
-                "it requires cluster, version and use lines, and 1 to \(Self.limit) keys"
+                "the key file requires cluster, version and use lines, and 1 to \(Self.limit) keys"
             )
         }
         self = ring

@@ -63,7 +63,7 @@ package struct MemberOptions: Sendable {
 
     package static let configOption = Option.filePath(
         "config",
-        "A settings file, NAME = VALUE; without a store option, the host's file is the default"
+        "A file of NAME = VALUE settings (this host's, unless a store or data folder is given)"
     )
 
     package let settings: MemberSettings

@@ -3,7 +3,7 @@
 internal import Synchronization
 package import Vocabulary
 
-/// Remembers the last host rule that isolated tenants.
+/// Remembers the last host rule (the owner's limits on tasks) that isolated tenants.
 ///
 /// An editor truncates or renames a file before writing it. Having no rule for that moment would
 /// expose every tenant's secrets to the others.

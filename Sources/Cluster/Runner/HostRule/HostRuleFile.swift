@@ -3,7 +3,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// Reads the rule of this host.
+/// Reads the host rule, the file in which a host's owner restricts what tasks may do.
 package enum HostRuleFile {
     /// The rule in the file at `path`, or `nil` if there is no file.
     ///

@@ -56,7 +56,11 @@ package struct HostRuleReader {
             case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
             case .namespace: "write namespaces with their clusters, such as prod/shop"
             case .hostNetwork: "write host-network no"
-            case .advice: "write the message for refused runs, such as advice ask the platform team"
+            case .advice:
+                """
+                write the text to show when a run is refused, such as `advice ask the platform \
+                team`
+                """
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -247,7 +251,10 @@ package struct HostRuleReader {
         case .mount: own.mounts += try mounts(given)
         case .user where given.dropLast().contains(TenantKeyword.secrets.rawValue):
             throw error(
-                "secrets is on the same line as user; begin a new line with tenant \(name) secrets"
+                """
+                the keyword secrets is on the same line as user; begin a new line with tenant \
+                \(name) secrets
+                """
             )
         case .user: own.users += try users(given)
         }

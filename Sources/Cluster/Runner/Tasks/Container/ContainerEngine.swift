@@ -4,7 +4,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Owns podman's processes; called on the manager's loop only.
+/// Owns podman's processes; called only on the event loop of ``RunManager``.
 ///
 /// They have a cgroup separate from the runs', so a kill never hits the process that records a
 /// container's exit, or the one that a user's containers share. A marker file in the data folder

@@ -1,4 +1,4 @@
-// Container tasks: carries out what a container's machine decides.
+// Container tasks: makes the podman calls that the state machine `ContainerMachine` asks for.
 
 internal import LogSink
 internal import Platform
