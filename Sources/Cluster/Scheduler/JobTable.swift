@@ -1,4 +1,4 @@
-// All jobs, by slot: the hot index, in less than 48 bytes per job.
+// The scheduler's in-memory table of all jobs, in less than 48 bytes per job.
 
 internal import Vocabulary
 

@@ -66,7 +66,7 @@ struct QuotaWaits: Sendable {
             {
                 if isWanted(item) { released.append(item) }
             }
-            // The store's response moves this retry earlier.
+            // Only a fallback: `updateBackoff` sets the real time when the store responds.
             queues[tenant]?.retryAt = now + Self.longestPause
             if released.count == before { queues[tenant] = nil }
         }

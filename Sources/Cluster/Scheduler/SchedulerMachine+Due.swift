@@ -87,8 +87,9 @@ extension SchedulerMachine {
 
     /// Keeps short delays short after the clock has jumped back.
     ///
-    /// Scheduled times that are in the future again simply wait, and the cursor keeps the others
-    /// from repeating. The audit finds those that were left to other nodes before the jump.
+    /// Scheduled times that are in the future again simply wait, and the store refuses to repeat
+    /// those already decided. `audit(at:)` finds those that were left to other nodes before the
+    /// jump.
     private mutating func shortenDelays(at now: Moment) {
         let latest = now.wall + settings.holdBack
         for slot in fires.alarmed(jobs) {
@@ -328,7 +329,7 @@ extension SchedulerMachine {
         )
     }
 
-    // MARK: Notes and wake-ups
+    // MARK: Announcements and wake-ups
 
     /// Announces the shards (job groups) that this node leads and whose due runs are all decided.
     mutating func settleActions(at now: Moment) -> [SchedulerAction] {

@@ -143,9 +143,9 @@ package enum SchedulerEvent: Equatable, Sendable {
     case claimRefused(RequestID)
     /// The claim may have happened: the same request is sent again.
     case claimUnknown(RequestID)
-    /// The shell cannot read these jobs' definitions, and leaves them out of the claim.
+    /// The caller cannot read these jobs' definitions, and leaves them out of the claim.
     ///
-    /// The shell must report this only once, before the claim reaches the store.
+    /// The caller must report this only once, before the claim reaches the store.
     case withdrawn(RequestID, [UID])
     case settled([SettledNote])
     /// A node has no slot for the runs that these notes cover, so the next may claim at once.

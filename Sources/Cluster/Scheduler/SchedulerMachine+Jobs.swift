@@ -47,7 +47,9 @@ extension SchedulerMachine {
 
     /// Marks a job as unschedulable because the index is full, so that the limit is reported.
     mutating func markIndexFull(_ uid: UID) {
-        jobs.unreadable[uid] = "this node's index is full at \(jobs.count) jobs"
+        jobs.unreadable[uid] = """
+            this node cannot schedule the job, because its job index is full at \(jobs.count) jobs
+            """
     }
 
     /// Switches the job to `plan`, which has already been retained.

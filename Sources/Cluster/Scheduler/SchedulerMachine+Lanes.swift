@@ -30,7 +30,7 @@ extension SchedulerMachine {
     /// Moves the items of `uids` from an unsent claim into a lane claim, which blocks no other.
     ///
     /// The items keep their order. They are appended to `other` if it is given, which must be an
-    /// unsent lane claim. The shell reports the new claim's outcome like any other.
+    /// unsent lane claim. The caller reports the new claim's outcome like any other.
     ///
     /// - Returns: The claim that now has the items; `nil` if `id` has none of them.
     package mutating func moveToLane(

@@ -52,7 +52,7 @@ struct Loading: Sendable {
     var entries: [Entry?] = []
     var spreads: [Spread] = []
     var spreadNumbers: [ScheduleLibrary.Index: UInt32] = [:]
-    /// When the latest page arrived; the cached first fires were computed then or earlier.
+    /// When the latest page arrived; the cached due times were computed then or earlier.
     var since = Instant.startOfTime
     /// A meaningless sum that keeps the compiler from removing the prefetching reads.
     var prefetchSum: UInt32 = 0
@@ -97,7 +97,7 @@ extension SchedulerMachine {
         }
     }
 
-    // MARK: First fires
+    // MARK: First due times
 
     /// When a row's job is first due; never returns ``Loading/FirstDue/spread(_:)``.
     ///
@@ -167,7 +167,7 @@ extension SchedulerMachine {
         return number
     }
 
-    /// Clears the cached first fires after the clock jumped back, as there may now be earlier ones.
+    /// Clears the cached due times after the clock jumped back, as there may now be earlier ones.
     private mutating func clearFirstDueCache() {
         for index in loading.entries.indices { loading.entries[index]?.first = .other }
         loading.spreads = []

@@ -118,7 +118,7 @@ extension SchedulerMachine {
         var slot = start
         while slot < end, found < settings.readBatch {
             if jobs[record: slot].phase == .resting, jobs[slot].isAhead {
-                // The first node's workers may lack the handler.
+                // Check worker jobs at any rank: the first node may have no worker for the job.
                 if let rank = rank(slot, due: jobs[slot].position),
                     rank == 0 || worker(of: slot) != nil
                 {

@@ -29,7 +29,7 @@ extension SchedulerMachine {
         let context = RouteContext(route: ranking.route(of: audience))
         var lanes = TimerLanes()
         for lane in 0..<TimerLanes.count {
-            // A lane ranks the nodes as a virtual shard does.
+            // Each lane borrows the node ranking of a different job group, to spread the load.
             let number =
                 jobs[record: slot].shard.number + lane * VirtualShard.count / TimerLanes.count
             guard

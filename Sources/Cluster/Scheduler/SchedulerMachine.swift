@@ -16,7 +16,7 @@ package import Vocabulary
 /// - Each job has a cached *cursor*, up to which every scheduled time is decided. The store's
 ///   cursor is authoritative, and claims are checked against it.
 /// - When a run is due, this node's *rank* among the eligible members decides when it tries: the
-///   first at once, the k-th after k staggers.
+///   first at once, the k-th after k fixed delays (*staggers*).
 /// - If the first node has no free slot, it announces a *pass*, and the next tries at once.
 /// - The other nodes drop a run when a *note* reports its virtual shard as settled. Otherwise they
 ///   read the cursor, and claim only what is still undecided. Notes apply to jobs that any node may

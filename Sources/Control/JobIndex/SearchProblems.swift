@@ -11,12 +11,12 @@ package final class SearchProblems: Catalogue {
     package let searchTooLong = ProblemType<Int, Int>(
         "search-too-long",
         .badRequest,
-        "q is {bytes} bytes long; the limit is {limit}."
+        "The search text q is {bytes} bytes long; the limit is {limit}."
     )
     package let filterTooLong = ProblemType<Int>(
         "filter-too-long",
         .badRequest,
-        "filter is {bytes} bytes long; the limit is 500."
+        "The job filter is {bytes} bytes long; the limit is 500."
     )
     package let filterInvalid = ProblemType<String, [String], String>(
         "filter-invalid",
@@ -33,7 +33,10 @@ package final class SearchProblems: Catalogue {
     package let cursorOfOtherOrder = PlainProblemType(
         "cursor-of-other-order",
         .badRequest,
-        "The cursor does not match this sort order; use the next field of the previous page."
+        """
+        The cursor does not match this sort order; keep the same sort, and pass the previous \
+        page's "next" value as the cursor.
+        """
     )
     package let stillReadingList = PlainProblemType(
         "still-reading-list",

@@ -43,7 +43,10 @@ package enum MasterCommand {
                 "key generate",
                 "Prints a new cluster key",
                 examples: [
-                    Example("rota-master key generate", "Keep it in a file of mode 0600")
+                    Example(
+                        "rota-master key generate",
+                        "Print a key; save it in a file of mode 0600"
+                    )
                 ]
             ),
             AuthorityCommand.command, UserCommand.link,

@@ -128,7 +128,10 @@ enum MoveCommand {
             let advice =
                 try source.retirement() == nil
                 ? "The old store still works, and the move can be run again"
-                : "The old store is retired. Repeat the move that retired it"
+                : """
+                The old store is retired, so members can no longer use it. Repeat the move \
+                that retired it, with the same new store
+                """
             throw MemberError("\(error)\n\(advice)")
         }
         var counts: [String: Value] = [:]

@@ -17,7 +17,7 @@ enum StoreCommands {
             examples: [
                 Example(
                     "rota-master store show --store sqlite:///var/lib/rota/store.db",
-                    "Works whether or not the cluster is running"
+                    "Inspect the store, whether or not the cluster is running"
                 )
             ]
         ),
@@ -40,7 +40,7 @@ enum StoreCommands {
             examples: [
                 Example(
                     "rota-master store accept --store sqlite:///var/lib/rota/store.db --yes",
-                    "After the file was restored from a backup"
+                    "Accept a store file that was restored from a backup"
                 )
             ]
         ),

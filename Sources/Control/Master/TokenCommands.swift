@@ -30,7 +30,7 @@ enum TokenCommands {
                 .text(
                     "role",
                     "ROLE",
-                    "reader, operator, editor, admin or worker (reader)",
+                    "reader, operator, editor, admin or worker (default: reader)",
                     from: .choices(Role.tokenRoles.map(\.word))
                 ),
                 .text(

@@ -22,7 +22,12 @@ enum UserCommand {
             + MemberProgram.master.options.filter {
                 ["public-url", "listen", "tls-authority", "tls-certificate"].contains($0.name)
             },
-        examples: [Example("rota-master user link admin", "As root, on a master's host")]
+        examples: [
+            Example(
+                "rota-master user link admin",
+                "Print a link for admin; run this as root on a master's host"
+            )
+        ]
     )
 
     static func run(_ invocation: Invocation) async throws -> Int32 {

@@ -4,7 +4,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// What a manager can do to a task; called on the manager's loop only.
+/// The controls of a started task, which ``RunManager`` calls on its event loop only.
 protocol RunningTask: Sendable {
     /// The process that leads the run's session; `nil` for a task without one.
     var processID: Int32? { get }

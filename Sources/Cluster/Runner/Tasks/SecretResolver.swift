@@ -87,7 +87,9 @@ package struct SecretResolver: Equatable, Sendable {
         case .openToAll(let mode):
             return "\(path) has the mode 0\(String(mode, radix: 8)), so anybody may use it; "
                 + "chmod o-rw it"
-        case .tooLong: return "\(path) has more than \(SecretFile.byteLimit) bytes"
+        case .tooLong:
+            return
+                "\(path) has more than \(SecretFile.byteLimit) bytes, the limit for a secret file"
         case .utf16: return "\(path) is UTF-16; save it as UTF-8"
         case .notText: return "\(path) is not UTF-8, or has a NUL in it"
         }

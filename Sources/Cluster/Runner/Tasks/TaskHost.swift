@@ -3,7 +3,7 @@
 package import HTTPClient
 package import Platform
 
-/// Where a host's rule comes from.
+/// The source of the host rule, in which the host's owner limits what tasks may do.
 package enum RuleSource: Equatable, Sendable {
     case fixed(HostRule)
     /// The rule's file, reread for each run: a runner outlives its node, so a copy would go stale.

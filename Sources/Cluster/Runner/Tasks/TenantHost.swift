@@ -5,7 +5,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// One tenant's permissions and resources on this host, from a snapshot of the host rule.
+/// One tenant's permissions and resources on this host, as the host's owner allows them.
 struct TenantHost: Sendable {
     /// The size limit for a certificate file, five times Debian's bundle of all authorities.
     private static let certificateBytes = 1 << 20

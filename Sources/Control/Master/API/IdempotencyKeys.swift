@@ -70,7 +70,7 @@ struct IdempotencyKeys {
 
     /// Returns the saved response, or handles the request and saves its response.
     ///
-    /// `keys` are the request's ledger keys for the current period and the previous one.
+    /// `keys` are the request's keys in the store for the current 15 minutes and the previous 15.
     private func respondOnce(
         _ call: Call,
         by route: Route,

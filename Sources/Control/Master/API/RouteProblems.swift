@@ -15,13 +15,16 @@ package final class RouteProblems: Catalogue {
     package let wouldPruneAllJobs = ProblemType<String>(
         "would-prune-all-jobs",
         .fieldInvalid,
-        "items contains no jobs, so prune=1 would delete every job in {tenant}.",
+        """
+        The request's list of items contains no jobs, so prune=1 would delete every job in \
+        {tenant}.
+        """,
         hint: "List the jobs to keep. To delete jobs anyway: rota job rm"
     )
     package let tenantDiffers = ProblemType<String, String>(
         "tenant-differs",
         .fieldInvalid,
-        "The tenant field is {named}, but the request is for tenant {tenant}.",
+        "The tenant field in the request body is {named}, but the request is for tenant {tenant}.",
         hint: "Remove the tenant field, or use --tenant {named}"
     )
     package let requestTenant = Sentence<String>(
@@ -54,7 +57,10 @@ package final class RouteProblems: Catalogue {
     package let revisionNotSeen = ProblemType<String>(
         "revision-not-seen",
         .unavailable,
-        "This master has not seen revision {revision} yet."
+        """
+        This master has not yet received revision {revision} of the job list, which the \
+        Rota-Min-Revision header requires.
+        """
     )
     package let versionNeeded = PlainProblemType(
         "version-needed",
@@ -92,7 +98,10 @@ package final class RouteProblems: Catalogue {
     package let statsQueryInvalid = PlainProblemType(
         "stats-query-invalid",
         .badRequest,
-        "Specify either days and job, or a single day with limit and cursor."
+        """
+        These query parameters cannot be combined. Use days and job for daily totals, or day, \
+        limit and cursor for each job's totals on one day.
+        """
     )
     package let noWorkerOnHost = ProblemType<String>(
         "no-worker-on-host",
@@ -115,7 +124,7 @@ package final class RouteProblems: Catalogue {
     package let backupPageUnreadable = ProblemType<String>(
         "backup-page-unreadable",
         .badRequest,
-        "This is not a backup page that release {release} can read.",
+        "This part of the backup is damaged, or in a format that Rota {release} cannot read.",
         hint: "restore into the release that created the backup, or a newer one"
     )
     package let noSuchConsoleFile = PlainProblemType(
@@ -142,17 +151,20 @@ package final class RouteProblems: Catalogue {
     package let invalidWithWatch = ProblemType<String>(
         "watch-takes-no",
         .badRequest,
-        "watch cannot be combined with {parameter}; remove one of them."
+        "The query parameter watch cannot be combined with {parameter}; remove one of them."
     )
     package let noSuchReceipt = PlainProblemType(
         "no-such-receipt",
         .notFound,
-        "No message matches this receipt URL."
+        "This delivery receipt URL is not valid for any message."
     )
     package let diffOfMark = ProblemType<RunID, String>(
         "diff-of-mark",
         .conflict,
-        "{run} only records a result that was set manually, so there is nothing to compare.",
+        """
+        Run {run} executed no task: it only records a result that was set manually, so there is \
+        nothing to compare.
+        """,
         hint: "Choose another run of {job}: rota run list --job {job}"
     )
     package let runsOfTwoJobs = ProblemType<String, String>(
@@ -170,7 +182,10 @@ package final class RouteProblems: Catalogue {
         "from-needs-planned",
         "this field selects a planned pause, so it requires planned: true"
     )
-    package let textOrURL = PlainSentence("text-or-url", "send either text or url")
+    package let textOrURL = PlainSentence(
+        "text-or-url",
+        "send either text (the contents of an iCalendar file) or url (its address)"
+    )
     package let noWholeDayEvent = PlainSentence(
         "no-whole-day-event",
         "the calendar has no all-day events"

@@ -250,7 +250,7 @@ extension Incident {
 
     /// Whether the incident has recovered and only waits for its quiet period to end.
     ///
-    /// A flapping incident never counts, unless it lacks a node and that cause is listed by itself.
+    /// False while it flaps, except for a job without a node whose cause has its own incident.
     fileprivate var isAwaitingQuietPeriod: Bool {
         healthySince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }

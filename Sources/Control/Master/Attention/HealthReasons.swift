@@ -43,23 +43,29 @@ package final class HealthReasons: Catalogue {
         "member-has-trouble",
         "{member}: {trouble}"
     )
-    package let memberSuspect = PlainSentence("member-suspect", "it has not responded recently")
+    package let memberSuspect = PlainSentence(
+        "member-suspect",
+        "this member has not responded recently"
+    )
     package let cannotReadList = Sentence<String>(
         "cannot-read-list",
         """
-        its release {release} cannot read a job list with secrets: upgrade it; do not restore a \
-        backup
+        its release {release} cannot read a job list with secrets: upgrade this member; the data \
+        is intact, so do not restore a backup
         """
     )
-    package let listLags = Sentence<Int>("list-lags", "its job list is {count} revisions behind")
+    package let listLags = Sentence<Int>(
+        "list-lags",
+        "its job list is {count} revisions behind this master's"
+    )
     package let otherKey = Sentence<String, String>(
         "other-key",
-        "it encrypts with key {key} instead of {wanted}"
+        "it encrypts with key {key} instead of {wanted}, the cluster's active key"
     )
     package let memberLacks = Sentence<Reason>("member-lacks", "it {lack}")
     package let otherZoneData = Sentence<String, String>(
         "other-zone-data",
-        "its time zone data is {own}, not {wanted}"
+        "its time zone data is version {own}, but this master has {wanted}"
     )
     package let clockSkewed = Sentence<Int, Bool, Bool>(
         "clock-skewed",

@@ -1,4 +1,4 @@
-// A master's alert for when no node works, which no notifier could send.
+// Nodes normally send all alerts, so a master has to send the one that says no node works.
 
 internal import Notifier
 internal import CronEval

@@ -11,7 +11,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// The problems of a tenant that a ``CurrentIncidents`` finds without the notifier.
+/// The problems of a tenant that a master detects itself, without reading stored incidents.
 struct TenantSnapshot {
     /// How long the index may search for unreadable jobs; it resumes with the next request.
     private static let timeout = Duration.milliseconds(100)

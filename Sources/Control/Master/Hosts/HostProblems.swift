@@ -11,10 +11,17 @@ package final class HostProblems: Catalogue {
     package let memberToForgetPresent = ProblemType<String>(
         "member-to-forget-present",
         .conflict,
-        "Cannot forget {member} while it is in the cluster; stop it first.",
+        """
+        Cannot forget {member} (withhold the new key from it) while it is in the cluster; stop it \
+        first.
+        """,
         hint: "rota cluster status"
     )
-    package let noKey = PlainProblemType("no-key", .unavailable, "The cluster has no key.")
+    package let noKey = PlainProblemType(
+        "no-key",
+        .unavailable,
+        "The cluster has no encryption key."
+    )
     package let keyNotEverywhere = ProblemType<String, [Reason]>(
         "key-not-everywhere",
         .conflict,
@@ -49,7 +56,7 @@ package final class HostProblems: Catalogue {
     package let keysChanging = PlainProblemType(
         "keys-changing",
         .unavailable,
-        "Another key change is in progress.",
+        "Another change to the cluster's encryption keys is in progress.",
         hint: "rota cluster key list"
     )
     package let keysNotReceived = PlainProblemType(
@@ -62,7 +69,7 @@ package final class HostProblems: Catalogue {
         "key-in-use",
         .conflict,
         "Key {key} is in use: every packet is encrypted with it.",
-        hint: "rota cluster key add, then use the new one"
+        hint: "rota cluster key add, then switch to the new key with rota cluster key use"
     )
     package let tooManyKeys = ProblemType<Int, String>(
         "too-many-keys",
@@ -85,13 +92,16 @@ package final class HostProblems: Catalogue {
     package let joinTooLarge = PlainProblemType(
         "join-too-large",
         .tooLarge,
-        "The join request is too large; the ticket and names must fit in 4096 bytes."
+        """
+        The join request is too large; the invitation's ticket and the member names must fit in \
+        4096 bytes.
+        """
     )
     package let memberNameTaken = ProblemType<NodeName, String>(
         "member-name-taken",
         .nameTaken,
         "A member named {member} already exists at {address}.",
-        hint: "the same command with --name NAME"
+        hint: "choose another name: repeat the same command with --name NAME"
     )
     package let publicKeyInvalid = PlainProblemType(
         "public-key-invalid",
@@ -111,14 +121,15 @@ package final class HostProblems: Catalogue {
         "removed-key-holds",
         .conflict,
         """
-        {member} was removed, but its key is still valid: the key rotation is waiting for {members}.
+        {member} was removed, but the cluster key that it holds is still valid, because these \
+        members have not switched to the new key yet: {members}.
         """,
         hint: "rota doctor, then rota node rm {member} again"
     )
     package let removalInterrupted = ProblemType<NodeName>(
         "removal-cut-short",
         .unavailable,
-        "The removal was interrupted.",
+        "The member's removal was interrupted; repeat the command to finish it.",
         hint: "rota node rm {member}"
     )
 }

@@ -22,7 +22,7 @@ package final class DueReasons: Catalogue {
     )
     package let notDueWithoutCalendar = Sentence<[String]>(
         "not-due-without-calendar",
-        "not due: {calendars/ or } is missing"
+        "not due: the calendar {calendars/ or } is missing"
     )
     package let specUnreadable = Sentence<Reason?>("spec-unreadable", "cannot be read: {fault}")
 }

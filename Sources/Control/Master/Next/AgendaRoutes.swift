@@ -73,7 +73,7 @@ struct AgendaRoutes: RouteGroup {
         return max(start, now)..<max(end, now)
     }
 
-    /// Adds each job's usual duration and followers, read from the store.
+    /// Adds each job's usual duration and downstream jobs, read from the store.
     private func addDetails(
         to view: inout AgendaView,
         of jobs: [String: (uid: UID, hasFollowers: Bool)],

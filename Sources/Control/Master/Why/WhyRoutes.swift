@@ -296,7 +296,7 @@ struct WhyRoutes: RouteGroup {
         let skips = try await master.withStore {
             try await $0.skips(of: job, from: time, through: time, limit: 10)
         }
-        // A range is open at its start.
+        // A range of skipped times excludes its start.
         return skips.first { $0.from < time && time <= $0.through }
     }
 }

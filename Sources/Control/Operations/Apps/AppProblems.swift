@@ -50,7 +50,7 @@ package final class AppProblems: Catalogue {
         "too-much-declared",
         .tooLarge,
         "An app's code can declare at most {limit} jobs, totalling {kibibytes} KiB.",
-        hint: "rota apply, which has higher limits"
+        hint: "Create the jobs with rota apply, which has higher limits"
     )
     package let codeDeclaresOnlyJobs = ProblemType<String>(
         "code-declares-only-jobs",
@@ -74,7 +74,7 @@ package final class AppProblems: Catalogue {
     )
     package let appContested = Sentence<String, Instant, Reason>(
         "app-contested",
-        "the app {app} has sent conflicting declarations, the last at {at}: {why}"
+        "the app {app} has sent conflicting job definitions, the last at {at}: {why}"
     )
     package let jobNotOwnedByApp = ProblemType<String, String>(
         "job-not-of-app",
@@ -91,13 +91,16 @@ package final class AppProblems: Catalogue {
     package let uuidIsUID = ProblemType<String>(
         "uuid-is-uid",
         .fieldInvalid,
-        "The uuid of {job} is the same as its uid, so anyone with read access could ping it.",
+        """
+        The secret ping.uuid of {job} is the same as its uid (the job's public id), so anyone with \
+        read access could send pings for it.
+        """,
         hint: "Generate a new one: uuidgen"
     )
     package let uuidTaken = ProblemType<String>(
         "uuid-taken",
         .conflict,
-        "The uuid of {job} is already used by another job.",
+        "The ping.uuid of {job} is already used by another job.",
         hint: "Generate a new one: uuidgen"
     )
     package let noSuchApp = ProblemType<String>(
@@ -121,7 +124,7 @@ package final class AppProblems: Catalogue {
     package let jobsTooLarge = ProblemType<String>(
         "jobs-too-large",
         .tooLarge,
-        "The total size of these jobs exceeds {size}.",
+        "The total size of the requested jobs exceeds {size}, the limit for one response.",
         hint: "GET /v1/jobs lists them in pages"
     )
     package let tokenNotForWorker = ProblemType<String, String>(
@@ -138,7 +141,10 @@ package final class AppProblems: Catalogue {
     package let tokenOnlyForApp = ProblemType<String>(
         "token-only-for-app",
         .notAllowed,
-        "The token of {caller} is restricted to one app's jobs."
+        """
+        The token of {caller} is restricted to one app's jobs, so it may not change the tenant's \
+        settings.
+        """
     )
     package let mayNotNameSecret = Sentence<String>(
         "may-not-name-secret",

@@ -19,8 +19,18 @@ struct DeclaredSets: Equatable {
         static let table = FieldTable<Self>(
             [
                 Field("names", \.names, sorted, help: "The names of the declared jobs."),
-                Field("build", \.build, .anyInteger, help: "The build that declared this set."),
-                Field("seen", \.seen, .instant, help: "When this set was last declared."),
+                Field(
+                    "build",
+                    \.build,
+                    .anyInteger,
+                    help: "The build number of the app's code that declared this set of jobs."
+                ),
+                Field(
+                    "seen",
+                    \.seen,
+                    .instant,
+                    help: "When a process of the app last declared this set of jobs."
+                ),
             ].map(\.alwaysEncoded)
         )
 
@@ -143,18 +153,38 @@ extension DeclaredSets: Document {
                 "sets",
                 \.entries,
                 sets,
-                help: "The declared sets of jobs, one for each kind of process."
+                help: """
+                    The job names that the app's code declares, as one set for each kind of app \
+                    process.
+                    """
             ),
             Field(
                 "build",
                 \.build,
                 .anyInteger,
-                help: "The build whose declarations are in effect."
+                help: "The build number of the app's code whose job definitions are in effect."
             ),
-            Field("since", \.since, .instant, help: "When the build began declaring jobs."),
-            Field("heard", \.lastDeclared, .instant, help: "When the build last declared jobs."),
+            Field(
+                "since",
+                \.since,
+                .instant,
+                help: "When the app's current build began declaring jobs."
+            ),
+            Field(
+                "heard",
+                \.lastDeclared,
+                .instant,
+                help: "When the app's current build last declared jobs."
+            ),
         ].map(\.alwaysEncoded),
-        [Field("contests", \.conflicts, byJob, help: "Jobs with conflicting declarations.")]
+        [
+            Field(
+                "contests",
+                \.conflicts,
+                byJob,
+                help: "The jobs that processes of the same app build define differently."
+            )
+        ]
     )
 
     private static let byJob = Format<[String: SpecConflict]>.map(

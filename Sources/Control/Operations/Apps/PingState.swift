@@ -127,18 +127,49 @@ extension PingState: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("ended", \.ended, .instant, help: "When the last end ping arrived."),
-        Field("started", \.started, .instant, help: "When the pending start ping arrived."),
+        Field(
+            "ended",
+            \.ended,
+            .instant,
+            help: "When the monitored work last reported its end, or was found overdue."
+        ),
+        Field(
+            "started",
+            \.started,
+            .instant,
+            help: "When the monitored work reported its start, if it has not reported its end yet."
+        ),
         Field(
             "measured",
             \.measuredFrom,
             .instant,
-            help: "When the last start ping without an end ping arrived."
+            help: """
+                The start time of work that was marked as down, kept to compute its duration if it \
+                still reports its end.
+                """
         ),
         Field("down", \.isDown, .flag, help: "Whether the last run has failed."),
-        Field("rid", \.startID, .anyText, help: "The run id of the pending start ping."),
-        Field("last", \.lastEnd, .anyText, help: "The run id and outcome of the last end ping."),
-        Field("text", \.text, .anyText, help: "The text logged since the last end ping."),
+        Field(
+            "rid",
+            \.startID,
+            .anyText,
+            help: "The run id that the monitored work sent when it last reported its start."
+        ),
+        Field(
+            "last",
+            \.lastEnd,
+            .anyText,
+            help: """
+                The run id and outcome that the monitored work last reported, kept to ignore \
+                duplicates.
+                """
+        ),
+        Field(
+            "text",
+            \.text,
+            .anyText,
+            help: "The log text that the monitored work has sent since it last reported its end."
+        ),
     ])
 }
 

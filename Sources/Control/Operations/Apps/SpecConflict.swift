@@ -4,10 +4,10 @@ internal import Documents
 internal import Fields
 internal import Vocabulary
 
-/// The hashes of the specs that one build has recently declared for one job.
+/// Tracks the differing specs that workers of one app build have sent (declared) for one job.
 ///
-/// A declaration does not identify its process, so a new spec applies at once, as a restart
-/// requires. If the earlier one is then declared again, it stays until its process falls silent.
+/// A declaration does not identify its process, so a new spec applies at once: the worker may have
+/// restarted with new code. If the earlier spec is sent again, it wins until it stops arriving.
 struct SpecConflict: Equatable {
     /// The silence after which a spec's process counts as gone; workers declare every minute.
     private static let silenceTimeout = Duration.seconds(100)
@@ -70,32 +70,40 @@ extension SpecConflict: Document {
             "earlier",
             \.earlier,
             .anyText,
-            help: "The hash of the spec that was declared first."
+            help: """
+                The hash of the spec that the job had before the app's workers began to disagree \
+                about it.
+                """
         ),
         Field(
             "rivals",
             \.rivals,
             .anyStrings,
-            help: "The hashes of the conflicting specs declared later."
+            help: "The hashes of the differing specs that workers have since sent for the same job."
         ),
-        Field("since", \.since, .instant, help: "When the first conflicting spec was declared."),
+        Field(
+            "since",
+            \.since,
+            .instant,
+            help: "When workers of the same app build began to send different specs for this job."
+        ),
         Field(
             "earlier_seen",
             \.earlierSeen,
             .instant,
-            help: "When the earlier spec was last declared."
+            help: "When a worker last sent the spec that the job had before the workers disagreed."
         ),
         Field(
             "rival_seen",
             \.rivalSeen,
             .instant,
-            help: "When a conflicting spec was last declared."
+            help: "When a worker last sent a spec that differs from the job's original one."
         ),
         Field(
             "resumed",
             \.resumed,
             .instant,
-            help: "When declarations resumed after the last outage."
+            help: "When the app's workers resumed sending their job specs after the last outage."
         ),
     ])
 }

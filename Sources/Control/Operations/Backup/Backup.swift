@@ -8,7 +8,7 @@ package import Vocabulary
 /// Reads the store's part of a backup; it is stateless, so any master can serve the next page.
 ///
 /// Read the objects first, then the skips, then the runs. The backup then has a run or a skip for
-/// every scheduled time up to a job's saved cursor, whatever runs meanwhile.
+/// every scheduled time up to a job's saved cursor (its last decided time), even as jobs run.
 package struct Backup: OperationService {
     /// Where a page of skips begins.
     package struct SkipCursor: Equatable, Sendable {
@@ -153,7 +153,7 @@ package struct Backup: OperationService {
     /// Entries for the new cluster's ledger that name what this backup leaves out.
     package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
         let waiting = try await convertingErrors {
-            // The store limits the first result, so a single backlog could fill it.
+            // One job's backlog could fill the capped first list, so also get one start per job.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
                 .map(\.name)
         }

@@ -24,19 +24,27 @@ package struct DroppedWork: Document {
     package static let blank = Self()
     package static let table = FieldTable<Self>([
         Field("tenant", \.tenant, .anyText, help: "The tenant that owns the jobs.").markedRequired,
-        Field("kind", \.kind, .enumeration, help: "The kind of work that was dropped.")
-            .markedRequired,
+        Field(
+            "kind",
+            \.kind,
+            .enumeration,
+            help: """
+                What the restore of a backup dropped: waiting starts, scheduled times or \
+                incidents.
+                """
+        )
+        .markedRequired,
         Field(
             "since",
             \.since,
             .instant,
-            help: "The start of the period whose scheduled times were dropped."
+            help: "When the backup was created; runs due between then and the restore were skipped."
         ),
         Field(
             "until",
             \.until,
             .instant,
-            help: "The end of the period in which no restored job ran."
+            help: "When the jobs were restored from the backup and could run again."
         ),
         Field(
             "jobs",

@@ -18,15 +18,15 @@ package final class EditProblems: Catalogue {
         .fieldInvalid,
         """
         job {job}[[ and {more} more]] uses {calendar} in calendar.only, which requires whole days; \
-        use exclude, or move the periods to a separate calendar
+        use exclude, or move this calendar's time ranges (periods) to a separate calendar
         """
     )
     package let editTooLarge = ProblemType<String>(
         "edit-too-large",
         .tooLarge,
         """
-        Nothing was changed: this edit exceeds {size}, counting defaults and the versions it \
-        replaces.
+        Nothing was changed: this edit exceeds {size}, counting both the new objects (with \
+        defaults filled in) and the old versions that they replace.
         """,
         hint: "Change fewer objects at once"
     )
@@ -61,17 +61,21 @@ package final class EditProblems: Catalogue {
         "job-has-listeners",
         .conflict,
         """
-        {job} belongs to the app {app}, whose code would keep receiving this job's results in \
-        {listeners}.
+        {job} belongs to the app {app}. This edit would take it out of the app, but these jobs of \
+        the app run after it and would keep receiving its results: {listeners}.
         """,
         hint: """
-            Give your job a different name, or remove it from the after field: rota job edit {first}
+            Give your job a different name, or remove that name from the after field of each of \
+            the app's jobs that run after it: rota job edit {first}
             """
     )
     package let listBehind = PlainProblemType(
         "list-behind",
         .unavailable,
-        "This master's job list is behind the store's.",
+        """
+        This master's copy of the job list is out of date, and could not be updated from the \
+        store.
+        """,
         hint: "rota doctor"
     )
     package let listUnavailable = ProblemType<String>("list-unavailable", .unavailable, "{why}")
@@ -101,22 +105,24 @@ package final class EditProblems: Catalogue {
     package let objectInUse = ProblemType<String, String, String, String, Bool>(
         "object-in-use",
         .conflict,
-        "The {user_kind} {user} uses the {kind} {name}.",
+        """
+        The {user_kind} {user} uses the {kind} {name}. Nothing was deleted.
+        """,
         hint: "rota {user_kind} [[{is_policy}rm||edit]] {user}"
     )
     package let graphTooLarge = ProblemType<String>(
         "ties-too-large",
         .tooLarge,
         """
-        Nothing was changed: the jobs linked to these by the after field would exceed {size} in \
-        total.
+        Nothing was changed: the definitions of the edited jobs, and of all jobs linked to them by \
+        the after field, would exceed {size} in total.
         """,
         hint: "Link fewer or smaller jobs; for many similar jobs, use shards"
     )
     package let commitEmpty = PlainProblemType(
         "commit-empty",
         .unavailable,
-        "The store returned an empty commit."
+        "The store accepted the edit, but did not return the changed object."
     )
     package let wouldBeUnreadable = ProblemType<String, Reason>(
         "would-be-unreadable",
@@ -144,7 +150,7 @@ package final class EditProblems: Catalogue {
         "calendar-in-use",
         .conflict,
         "{calendar} is used by {jobs}[[ and {more} more]].",
-        hint: "rota job set {first} calendar=  , or give those jobs another calendar"
+        hint: "Give those jobs another calendar, or none: rota job set {first} calendar="
     )
     package let itemsNotAList = ProblemType<Int>(
         "items-no-list",
@@ -161,13 +167,18 @@ package final class EditProblems: Catalogue {
     package let nodeNeverDrained = ProblemType<NodeName>(
         "node-never-drained",
         .changed,
-        "{node} has never been drained, so it has no version to match.",
+        """
+        The request expects a version (If-Match) of the drain state of {node}, but that node has \
+        never been drained.
+        """,
         hint: "rota node list, then repeat your change"
     )
     package let pauseInPast = ProblemType<Instant>(
         "pause-in-past",
         .fieldInvalid,
-        "until is {until}, which is in the past, so nothing would be paused."
+        """
+        The end of the pause (until) is {until}, which is in the past, so nothing would be paused.
+        """
     )
     package let futureTimeRequired = PlainSentence(
         "write-instant-to-come",
@@ -188,7 +199,10 @@ package final class EditProblems: Catalogue {
     package let releaseLacksSecrets = ProblemType<[NodeName]>(
         "release-lacks-secrets",
         .conflict,
-        "The release of {members} cannot read a job list with secrets.",
+        """
+        The secret was not created: the Rota release on {members} cannot read a job list with \
+        secrets.
+        """,
         hint: "Update {members} first"
     )
 }

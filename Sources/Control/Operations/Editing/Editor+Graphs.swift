@@ -96,7 +96,7 @@ extension Editor {
             }
             try budget.add(linked[index].0.body?.count ?? 0, replacing: linked[index].1)
         }
-        // A user who dismantles a graph job by job cannot make the edit any smaller.
+        // Exempt an edit of one job that adds nothing, since the user cannot split it further.
         let isLimited = edits.count > 1 || own.contains(where: \.grows)
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
@@ -111,9 +111,10 @@ extension Editor {
         return linked
     }
 
-    /// Refuses to let a chain grow so large that the store could not commit its first job's end.
+    /// Refuses edits that make a chain's copies of its parameters too large for one store request.
     ///
-    /// That commit copies the parameters of the schedule to the followers.
+    /// When a chain's first job finishes, one transaction copies its schedule's parameters to the
+    /// jobs that run after it.
     private func checkParameters(
         in graph: JobGraph,
         of own: [EditedJob],

@@ -1,4 +1,4 @@
-// Keeps edits from discarding a jitter setting that a pending run still depends on.
+// Limits edits of a job's jitter (start delay): delayed runs need the old values, and few are kept.
 
 internal import CronEval
 internal import LockLease

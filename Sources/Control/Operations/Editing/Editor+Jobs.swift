@@ -37,7 +37,7 @@ extension Editor {
     ///
     /// They would receive the results of a job outside the app, without having been granted them.
     ///
-    /// - Complexity: For a job that leaves its app, one read of the store for each follower.
+    /// - Complexity: For a job that leaves its app, one read of the store for each job after it.
     func checkHandovers(_ steps: [Replacement]) async throws(Problem) {
         for (edit, former) in steps {
             let key = edit.key

@@ -76,7 +76,7 @@ extension Editor {
     /// - Complexity: O(the tenant's objects that could refer to it), unless only jobs are deleted.
     func requireUnused(after edits: [ObjectEdit]) async throws(Problem) {
         let edits = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
-        // A job records its followers, so the graph check covers its deletion.
+        // Deleted jobs are checked when the `after` links are updated; see `linking`.
         let deleted = Set(edits.filter { $1.body == nil && $0.kind != .job }.keys)
         let kinds = Set(deleted.compactMap(\.kind.manifestKind))
         guard let tenant = deleted.first?.tenant, !kinds.isEmpty else { return }

@@ -94,7 +94,7 @@ package struct Editor: Sendable {
                 return try await commit(edits, id: id, as: caller, posting: guards + summary)
             }
         }
-        // A caller that passes its own guards does its own retries.
+        // A caller that passes its own conditional writes must rebuild them, so it retries itself.
         return ownGuards.isEmpty ? try await Ledger.retrying(attempt) : try await attempt()
     }
 
@@ -178,7 +178,7 @@ package struct Editor: Sendable {
 
     /// Applies the batch to this member's replica and notifies the nodes.
     ///
-    /// A failure here costs speed only: the store's log is the outbox, and the nodes tail it.
+    /// A failure here costs speed only: the nodes also read all changes from the store's log.
     private func publish(_ batch: ChangeBatch) async {
         await bestEffort { try await replica.apply([batch]) }
         fleet.announce(batch)

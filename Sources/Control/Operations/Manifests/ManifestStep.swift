@@ -83,7 +83,7 @@ package struct ManifestStep: Equatable, Sendable {
 
     /// Makes the step also rename `job` to `key`, which may be the only change.
     mutating func rename(_ job: ObjectRecord, to key: ObjectKey) throws(Problem) {
-        // The job's followers are known only if it can be decoded.
+        // The jobs that run after this one need the new name, and only decoding it finds them.
         _ = try Editor.decode(job)
         action = .update
         diff = SpecDiff.lines(fromName: job.key.name, to: key.name) + diff

@@ -6,7 +6,7 @@ package import Messages
 package import Vocabulary
 
 extension MessageLog {
-    /// How long a counted but partly stored mailing can be resumed without being counted again.
+    /// How long a counted but partly stored batch can be retried without being counted again.
     private static let receiptLifetime = Duration.seconds(86_400)
 
     /// Counts one tenant's new `messages` against its quota, if it has one.

@@ -1,4 +1,4 @@
-// Handing messages to the notifier, and reading what has become of them.
+// Queues messages for the notifier, the node that sends them, and reads their delivery state.
 
 package import API
 internal import Fields
@@ -29,7 +29,7 @@ package struct MessageLog: Sendable {
         auditing audit: [LedgerWrite] = []
     ) async throws(Problem) {
         let receipt = try await admit(messages)
-        // A commit has at most ten expectations, and room for one large document.
+        // A commit has at most ten conditions, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
         for part in messages.slices(ofAtMost: step) where !Task.isCancelled {
             try await Ledger.retrying { () async throws(Problem) in

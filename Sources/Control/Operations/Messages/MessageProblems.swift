@@ -11,8 +11,9 @@ package final class MessageProblems: Catalogue {
     package let encryptedValueNotKept = PlainSentence(
         "seal-not-kept",
         """
-        the encrypted value can be kept only in the same cluster, with the same url, headers and \
-        body, and without weakening TLS; enter the value again, or use file:PATH
+        the channel's stored secret cannot be reused: the encrypted value can be kept only in the \
+        same cluster, with the same url, headers and body, and without weakening TLS; enter the \
+        value again, or use file:PATH
         """
     )
     package let nothingSent = ProblemType<String>(
@@ -34,7 +35,10 @@ package final class MessageProblems: Catalogue {
     package let alertNotRepeatable = ProblemType<String>(
         "alert-not-repeatable",
         .conflict,
-        "Resending this alert would open an incident in {channel} that would never be closed.",
+        """
+        Resending this alert would open an incident in {channel} that would never be closed, \
+        because Rota sends no recovery notice for a resent alert.
+        """,
         hint: "rota channel test {channel}"
     )
     package let noOpenIncident = ProblemType<String>(
@@ -54,8 +58,9 @@ package final class MessageProblems: Catalogue {
     package let inlineSecretWithStoredURL = PlainSentence(
         "seal-beside-stored-url",
         """
-        anyone who can change the secret in url could redirect this value to themselves; store it \
-        as a secret too, and use secret:NAME
+        the channel's url comes from a stored secret, so anyone who can change that secret could \
+        have this credential sent to their own server; store the credential as a secret too, and \
+        use secret:NAME
         """
     )
 }

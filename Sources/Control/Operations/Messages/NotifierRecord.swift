@@ -168,15 +168,36 @@ extension NotifierRecord: Document {
     package static let table = FieldTable<Self>(
         [
             Field("node", \.node, .anyText, help: "The node that runs the notifier."),
-            Field("turn", \.nonce, .anyText, help: "A random value that makes each commit unique."),
+            Field(
+                "turn",
+                \.nonce,
+                .anyText,
+                help: "A random value that makes each write of this record unique."
+            ),
             Field(
                 "read",
                 \.checkpoint.readUntil,
                 .instant,
-                help: "The time up to which events were processed."
+                help: "The time up to which the notifier has checked run events for alerts."
             ),
-            Field("commit", \.commit, .anyInteger, help: "The commit of the last processed event."),
-            Field("epoch", \.epoch, .anyInteger, help: "The epoch of that commit."),
+            Field(
+                "commit",
+                \.commit,
+                .anyInteger,
+                help: """
+                    The number of the store commit with the last event that the notifier \
+                    processed.
+                    """
+            ),
+            Field(
+                "epoch",
+                \.epoch,
+                .anyInteger,
+                help: """
+                    The store's epoch, which rises with each restore, at the last event that the \
+                    notifier processed.
+                    """
+            ),
             Field("paces", \.sendRates, entries, help: "The recent send rate of each channel."),
             Field("worked", \.lastActive, .instant, help: "When the notifier last read the store."),
             Field(
@@ -197,13 +218,19 @@ extension NotifierRecord: Document {
                 "faults",
                 \.hostFailures,
                 .map(of: times, count: .max),
-                help: "The nodes that failed to send, by channel."
+                help: """
+                    For each channel, the nodes that could not send its messages because of a \
+                    problem on their own host.
+                    """
             ),
             Field(
                 "lost",
                 \.lostEventsAt,
                 .instant,
-                help: "When unread events were found to be lost."
+                help: """
+                    When the notifier found that the store had deleted events before it could read \
+                    them.
+                    """
             ),
         ]
     )

@@ -74,7 +74,7 @@ package struct ManifestService: OperationService {
                 throw Problems.apps.tokenOnlyForApp(caller.name)
             }
             writes = try tenants.writes(replacing: settings.stored, by: settings.new, as: caller)
-            // The editor admits a tenant that gets a new object.
+            // Register the tenant here, unless `editor.change` will because it gets a new object.
             let names = Set([caller.tenant]).subtracting(edits.growingTenants)
             switch intent {
             case .dryRun: try await editor.tenancy.announce(names)

@@ -1,4 +1,4 @@
-// The options of a backfill.
+// The options of a backfill, which runs a job for past scheduled times.
 
 package import API
 internal import Fields

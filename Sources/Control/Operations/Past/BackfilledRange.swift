@@ -1,4 +1,4 @@
-// The record of a backfill that outlives its runs; pure.
+// Remembers which past times a backfill ran a job for, even after those runs are pruned; pure.
 
 internal import LockLease
 internal import Vocabulary

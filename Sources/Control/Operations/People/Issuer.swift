@@ -3,7 +3,7 @@
 internal import Manifests
 internal import Vocabulary
 
-/// The authority under which a credential was issued.
+/// Who created a sign-in link, and so could know the credentials that came from it.
 ///
 /// A link's creator can use it themselves. So a password set through a link, and the sessions
 /// opened by either, inherit the link's issuer.

@@ -129,7 +129,10 @@ extension Login: Document {
                 "password_issuer",
                 \.passwordIssuer,
                 Issuer.format,
-                help: "The issuer of the password."
+                help: """
+                    Who issued the link by which the password was set: a tenant's admin (the \
+                    tenant's name) or the cluster (*).
+                    """
             ),
             Field("link", \.link, .document, help: "The one-time sign-in link."),
             Field(
@@ -147,12 +150,25 @@ extension Login.Credential: Document {
 
     package static let table = FieldTable<Self>(
         [
-            Field("id", \.id, .anyText, help: "The digest of the cookie or link code."),
+            Field(
+                "id",
+                \.id,
+                .anyText,
+                help: "The hash of the session's cookie, or of the sign-in link's secret code."
+            ),
             Field("created", \.created, .instant, help: "When the session or link was created.")
                 .markedRequired,
             Field("expires", \.expires, .instant, help: "When the session or link expires.")
                 .markedRequired,
-            Field("issuer", \.issuer, Issuer.format, help: "The issuer of the session or link."),
+            Field(
+                "issuer",
+                \.issuer,
+                Issuer.format,
+                help: """
+                    Who granted this session or sign-in link: a tenant's admin (the tenant's name) \
+                    or the cluster (*).
+                    """
+            ),
             Field("address", \.address, .anyText, help: "The IP address that signed in."),
             Field("browser", \.browser, .anyText, help: "The browser's user agent string."),
         ].map(\.alwaysEncoded)

@@ -13,7 +13,8 @@ package final class PeopleProblems: Catalogue {
         .notAllowed,
         "Your token expires at {end}, and cannot create a token that expires later.",
         hint: """
-            a shorter --ttl, or omit it; or sign in as a user, or with a token that does not expire
+            use a shorter --ttl, or omit it; or sign in as a user, or with a token that does not \
+            expire
             """
     )
     package let tokenNamedByName = ProblemType<String, String>(
@@ -44,7 +45,7 @@ package final class PeopleProblems: Catalogue {
         "password-wrong",
         .notSignedIn,
         "The name or the password is wrong.",
-        hint: "Ask an admin for a link: rota user link NAME"
+        hint: "Ask an admin for a link to set a new password: rota user link NAME"
     )
     package let linkSpent = PlainProblemType(
         "link-spent",

@@ -61,7 +61,7 @@ struct PodMachine: Sendable {
     /// The Pod's own start time uses the kubelet's clock. If that lags, a healthy Pod would be cut
     /// short.
     private var admittedAt: MonotonicInstant?
-    /// When this node first saw the Pod deleted or past its deadline, with its current grace.
+    /// When the Pod was first seen deleted or past its deadline; reset if its grace period changes.
     private var endingSince: MonotonicInstant?
     private var seenGrace: Duration?
     /// The deadline that the kubelet failed to enforce.
@@ -137,7 +137,10 @@ struct PodMachine: Sendable {
             if seenAt.duration(to: now) >= Self.rotationInterval {
                 actions = [
                     .note(
-                        "reading its log started late; the beginning of a long log may be missing"
+                        """
+                        Rota started reading the Pod's log late, so the beginning of a long log \
+                        may be missing
+                        """
                     )
                 ]
             }

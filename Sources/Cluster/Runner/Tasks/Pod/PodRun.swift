@@ -124,12 +124,12 @@ final class PodRun: ProcesslessTask {
                 guard let failure else { return }
                 tries -= 1
                 if tries == 0 {
-                    return emit(.note("the end of its log may be missing: \(failure)"))
+                    return emit(.note("the end of the Pod's log may be missing: \(failure)"))
                 }
             } else if let failure, logStatus.load(ordering: .relaxed) != 200,
                 exchange(&reported, with: failure) != failure
             {
-                emit(.note("its log cannot be read now, and lines may be lost: \(failure)"))
+                emit(.note("the Pod's log cannot be read now, and lines may be lost: \(failure)"))
             }
             state.withLock { $0.pause?.cancel() }
             await Task.pause(for: .milliseconds(failure == nil ? 250 : 500))

@@ -29,13 +29,19 @@ enum RowTable {
                 if cell == .null { return "" }
                 if case .text(let text, isTruncated: false) = cell { return text }
                 throw SQLFailure(
-                    "\(name) in row \(table.count) is too long or is not text; leave it out"
+                    """
+                    the value of \(name) in row \(table.count) is too long or is not text; leave \
+                    it out of the query
+                    """
                 )
             }
             size += JSON.bytes(.of(row)).count
             guard size <= Self.byteLimit else {
                 throw SQLFailure(
-                    "the rows total more than \(SizeText.format(Self.byteLimit)); select fewer"
+                    """
+                    the rows total more than \(SizeText.format(Self.byteLimit)); select fewer rows \
+                    or columns
+                    """
                 )
             }
             table.append(row)

@@ -140,7 +140,7 @@ final class SQLChildren: Sendable {
         let quiet = ["LIBDISPATCH_LOG": "NO", "SWIFT_BACKTRACE": "enable=no"]
         let arguments = OwnProgram.leadingArguments + [SQLProcess.subcommand]
         var command = try host.command(running: program, arguments, environment: quiet)
-        // The runner's own user can read all of them in /proc anyway.
+        // A child with the runner's own user inherits all variables: it could read them in /proc.
         let inherited = Terminal.environment.filter {
             command.identity == nil || variables.contains($0.key)
         }

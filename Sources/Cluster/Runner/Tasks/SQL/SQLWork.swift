@@ -133,7 +133,7 @@ struct SQLWork {
         }
         if tableExists() { return }
         throw SQLFailure(
-            "once needs the table rota_guard, which cannot be created or read"
+            "a task with once=true needs the table rota_guard, which cannot be created or read"
                 + (creationError.map { ": \($0)" } ?? "")
                 + ". Ask a database administrator to run: \(GuardRow.definition)"
         )
@@ -174,7 +174,10 @@ struct SQLWork {
             try guardRow.remove(on: session)
         } catch {
             hooks.addNote(
-                "if this run's row is still in rota_guard, a retry will do nothing: \(error)"
+                """
+                could not clean up the table rota_guard; if this run's row is still there, a retry \
+                will take the statement as done and skip it: \(error)
+                """
             )
         }
     }
@@ -187,7 +190,12 @@ struct SQLWork {
             hooks.addNote("rolled back: nothing of it took effect")
         } catch {
             // Without a connection the database rolls back by itself.
-            hooks.addNote("the database will roll it back: \(error)")
+            hooks.addNote(
+                """
+                the rollback request failed, so the database will roll the transaction back by \
+                itself: \(error)
+                """
+            )
         }
     }
 
