@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A calendar, its blackouts and jitter, applied in this order; most schedules have none.
+/// Filters fire times by calendar days and blackout periods, then delays them by the jitter.
 final class Restriction: Sendable {
     let calendar: CalendarRule?
     let blackouts: ExcludedPeriods
@@ -10,8 +10,7 @@ final class Restriction: Sendable {
     let delay: Duration
     /// The delay for each range of scheduled times; empty unless the jitter has been edited.
     let periods: [DelayPeriod]
-    /// The members of a schedule list; if present, they supply the fire times instead of the
-    /// timing.
+    /// The schedules of a list such as `A | B`; if present, their union supplies the fire times.
     let alternatives: [Schedule]
     /// The bounds, kept for descriptions; `blackouts` is what enforces them.
     let bounds: ScheduleBounds

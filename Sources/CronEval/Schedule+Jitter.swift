@@ -87,7 +87,7 @@ extension Schedule {
                 continue
             }
             if era.schedule != text || era.timeZone != zoneName {
-                // Only the times of the former schedule were waiting out their delay.
+                // The edit also changed the schedule, so delay only times that the old one had too.
                 add(through: era.until - delay, delay)
                 if let former = schedule(of: era, seed: seed, in: zones) {
                     add(through: era.until, delay, filter: former)
@@ -124,7 +124,7 @@ extension Schedule {
         return (named ?? possible.first)?.delay ?? delay
     }
 
-    /// The fire time up to `end` whose scheduled time is the latest one up to `limit`.
+    /// The fire time of the last run that is scheduled by `limit` and fires by `end`.
     package func newest(through end: Instant, scheduledBy limit: Instant) -> Instant? {
         lastFires(through: end, scheduledBy: limit).last
     }

@@ -24,8 +24,9 @@ package final class StartProblems: Catalogue {
         "backfill-too-long",
         .tooLarge,
         """
-        That range has more than {limit} scheduled times (number {number} is {next}). Shorten the \
-        range, or set a limit of up to {max}.
+        That range has more than {limit} scheduled times, the default limit for a backfill. The \
+        first one over the limit is number {number}, at {next}. Shorten the range, or set a limit \
+        of up to {max}.
         """,
         hint: "--limit {max}, or --to {next}"
     )
@@ -94,8 +95,8 @@ package final class StartProblems: Catalogue {
         "instant-overtaken",
         .conflict,
         """
-        Scheduled time {instant} has since run in the serial chain of {job}, and may have \
-        overwritten shared data.
+        Another scheduled time, {instant}, ran after this one in the serial chain of {job}, and \
+        may have overwritten data that this one needs.
         """,
         hint: """
             Retry the chain's first job with --again. If runs share no data, use retry --again or \
@@ -110,7 +111,7 @@ package final class StartProblems: Catalogue {
     package let timeRequired = PlainProblemType(
         "instant-needed",
         .badRequest,
-        "The at parameter is required: give the scheduled time to continue."
+        "The parameter at is required: give the scheduled time for which the chain should continue."
     )
     package let jobNotInChain = ProblemType<String, RunID>(
         "job-not-in-chain",
@@ -121,7 +122,10 @@ package final class StartProblems: Catalogue {
     package let approvalNotMarked = ProblemType<String, RunID>(
         "approval-not-marked",
         .conflict,
-        "{job} is an approval; it must be approved or refused, and cannot be marked.",
+        """
+        {job} is an approval; it must be approved or refused, and cannot be marked as succeeded or \
+        skipped.
+        """,
         hint: "Request the approval again: rota run retry {run} --graph"
     )
     package let markStateWrong = PlainSentence("mark-state-wrong", "must be succeeded or skipped")
@@ -134,7 +138,7 @@ package final class StartProblems: Catalogue {
     )
     package let followerRefusesParameter = Sentence<String, String, String>(
         "follower-refuses-parameter",
-        "{name} is also passed to {job}, which expects {advice}"
+        "the parameter {name} is also passed to the downstream job {job}, which expects {advice}"
     )
     package let scheduleParametersTooLarge = ProblemType<String, Int>(
         "schedule-parameters-too-large",

@@ -11,7 +11,7 @@ package final class SignInProblems: Catalogue {
     package let tooManyGroups = ProblemType<String>(
         "too-many-groups",
         .notAllowed,
-        "{user} is in too many groups, so the provider did not send any of them.",
+        "{user} is in too many groups, so the single sign-on provider did not send any of them.",
         hint: """
             Ask an admin to have the provider send only the groups assigned to the application, or \
             to use its app roles with oidc-groups-claim = roles
@@ -29,40 +29,43 @@ package final class SignInProblems: Catalogue {
     package let foreignOrigin = PlainProblemType(
         "foreign-origin",
         .notAllowed,
-        "This request does not come from Rota's own pages.",
+        """
+        This request was refused because it does not come from Rota's own pages, and another site \
+        may have forged it.
+        """,
         hint: "Programs must send a token: Authorization: Bearer rota_…"
     )
     package let idTokenWrong = ProblemType<String>(
         "id-token-wrong",
         .notAllowed,
-        "The provider's ID token has an invalid {claim}."
+        "The single sign-on provider's ID token has an invalid {claim} claim."
     )
     package let issuerDiffers = ProblemType<String>(
         "issuer-differs",
         .unavailable,
-        #"The provider reports its issuer as "{issuer}"."#,
+        #"The oidc-issuer setting differs from the issuer that the provider reports: "{issuer}"."#,
         hint: "Set oidc-issuer to exactly that value"
     )
     package let providerNotHTTPS = ProblemType<String>(
         "provider-not-https",
         .unavailable,
-        #"The provider's URL "{url}" does not use HTTPS."#
+        #"The single sign-on provider's URL "{url}" does not use HTTPS."#
     )
     package let providerUnreachable = ProblemType<String>(
         "provider-silent",
         .unavailable,
-        "The provider is not responding: {why}"
+        "The single sign-on provider is not responding: {why}"
     )
     package let providerFailed = ProblemType<String, Int, String>(
         "provider-failed",
         .notAllowed,
-        "{url} returned {status} {error}.",
+        "The single sign-on provider at {url} returned {status} {error}.",
         hint: "Try again; if it keeps failing, check the oidc-… settings"
     )
     package let providerRefused = ProblemType<String>(
         "provider-refused",
         .notAllowed,
-        "The provider refused the sign-in: {error}."
+        "The single sign-on provider refused the sign-in: {error}."
     )
     package let signInNotBegun = PlainProblemType(
         "sign-in-not-begun",
@@ -83,13 +86,13 @@ package final class SignInProblems: Catalogue {
     package let linkNeedsToken = PlainProblemType(
         "link-needs-token",
         .conflict,
-        "Only a token can be exchanged for a sign-in link.",
+        "This sign-in link can be requested only with an API token, not with a browser session.",
         hint: "rota user link NAME"
     )
     package let tokenIsNotUser = ProblemType<String>(
         "token-is-no-user",
         .conflict,
-        "{caller} is a token, not a user.",
+        "{caller} is a token, not a user, so it has no profile or password.",
         hint: "rota user set NAME"
     )
     package let sessionEnded = PlainProblemType(

@@ -6,8 +6,7 @@ package import Vocabulary
 
 /// Produces one sentence for each calendar that a job uses.
 package enum CalendarExplanation {
-    /// Explains how the calendars of `span` affect `time`, a time that would be due without
-    /// them.
+    /// Explains whether the calendars in force during `span` allow, move or exclude `time`.
     package static func lines(
         on time: Instant,
         in span: JobTimeline.Span,

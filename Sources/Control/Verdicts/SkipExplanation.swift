@@ -90,7 +90,7 @@ struct SkipExplanation: Equatable, Sendable {
     }
 
     private static func paused(_ facts: WhyFacts) -> Self {
-        // A downstream job is skipped when its turn comes, and uses its first job's schedule.
+        // A downstream job is skipped when its turn comes, and has no schedule of its own.
         let isDownstream = facts.job.spec.isFollower
         let time = facts.step?.pausedAt ?? facts.at
         var reason = Reasons.skips.skippedInPause(

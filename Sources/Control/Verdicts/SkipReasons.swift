@@ -71,7 +71,7 @@ package final class SkipReasons: Catalogue {
     )
     package let misfireEdited = PlainSentence(
         "misfire-edited",
-        "the misfire policy at the time caught up at most the latest missed run"
+        "the job's misfire policy, which was edited later, caught up at most the latest missed run"
     )
     package let overlapOne = Sentence<Reason, String>(
         "overlap-one",

@@ -53,7 +53,7 @@ package final class WaitReasons: Catalogue {
     )
     package let ranBeforeRetry = Sentence<RunID>(
         "ran-before-retry",
-        "it ran before the retry, as {run}"
+        "its run {run} is from before the chain was retried"
     )
     package let awaitsPool = Sentence<String, Int>(
         "awaits-pool",
@@ -69,7 +69,10 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsTimerShare = Sentence<Int, Int>(
         "awaits-timer-share",
-        "for another run to end: timers may use {share} of the tenant's quota running={limit}"
+        """
+        for another run to end: timer runs may use only {share} of the slots in the tenant's quota \
+        running={limit}
+        """
     )
     package let awaitsJobs = Sentence<[Reason], Instant?>(
         "awaits-jobs",

@@ -80,7 +80,7 @@ package struct WhyFacts: Sendable {
     package var newerRuns: Int?
     /// Whether the time has no run record, but may have run in a backfill.
     package var mayBeBackfilled = false
-    /// The id of the window that will catch up this time if a pause skips it.
+    /// The id of the maintenance window that will catch up this time if a pause skips it.
     package var window: String?
     /// The job's pending starts.
     package var waiting: [Trigger] = []

@@ -90,7 +90,10 @@ package final class WhyReasons: Catalogue {
     )
     package let withdrawnByEdit = Sentence<Instant>(
         "withdrawn-by-edit",
-        "an edit at {at} removed it from the schedule during its jitter delay"
+        """
+        an edit at {at} removed this time from the schedule while the run was waiting out its \
+        jitter delay
+        """
     )
     package let jobCreatedLater = Sentence<Instant>(
         "job-made-later",
@@ -98,7 +101,7 @@ package final class WhyReasons: Catalogue {
     )
     package let backfillPruned = PlainSentence(
         "backfill-forgotten",
-        "a backfill included it, but there is no longer a record of whether it ran"
+        "a backfill included this scheduled time, but there is no longer a record of whether it ran"
     )
     package let unlessResumed = PlainSentence(
         "unless-resumed",
@@ -137,7 +140,10 @@ package final class WhyReasons: Catalogue {
     )
     package let passedByClock = PlainSentence(
         "passed-by-clock",
-        "a clock was ahead, so the scheduler had already passed this time when an edit made it due"
+        """
+        an edit added this time to the schedule, but the scheduler had already moved past it \
+        because a host's clock was ahead
+        """
     )
     package let jobEditedSince = Sentence<Instant>(
         "job-edited-since",

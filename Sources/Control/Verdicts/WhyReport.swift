@@ -218,7 +218,7 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainUndecided(_ facts: WhyFacts) {
         if facts.at > facts.now {
             verdict = .toCome
-            // A downstream job has its first job's schedule, but its own pauses.
+            // A downstream job has the schedule of its chain's first job, but its own pauses.
             if facts.effective.isPaused || facts.job.isPaused(at: facts.at) {
                 verdict = .paused
                 add(.notRun, Reasons.why.unlessResumed())
@@ -298,7 +298,7 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func explainRuns(_ facts: WhyFacts) {
         for run in facts.runs { add(.attempt, Self.attempt(run, facts)) }
-        // An attempt that its node gave back has not begun, unless it left a Pod running.
+        // A `returned` attempt was claimed but never started, unless it left a Pod running.
         let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { add(.waiting, wait) }

@@ -52,8 +52,7 @@ struct ICalendarScan {
                 month = later
                 continue
             }
-            // Unselected months are not charged: they cost almost nothing, and some month is
-            // selected.
+            // Months that BYMONTH excludes are cheap to skip, so they do not use the budget.
             if rule.months == 0 || rule.months >> UInt32(month.month) & 1 == 1 {
                 try budget.spendMonth(line: line)
                 try search(month, spending: &budget)

@@ -68,7 +68,10 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let cycleInvalid = PlainSentence(
         "cycle-invalid",
-        "the interval after the fields must be 2 to 366 days, weeks or months, as in every 2 weeks"
+        """
+        the interval after the cron fields must be 2 to 366 days, weeks or months, as in every 2 \
+        weeks
+        """
     )
     package let intervalMissing = PlainSentence(
         "interval-missing",
@@ -117,8 +120,8 @@ package final class ScheduleErrorReasons: Catalogue {
     package let jitterWithoutJob = PlainSentence(
         "jitter-without-job",
         """
-        jitter is derived from the job, and this schedule has no job. Give a seed, or remove the \
-        jitter
+        the jitter delay is computed from a job's uid, but this schedule does not belong to a job. \
+        Give a seed, or remove the jitter
         """
     )
     package let intervalShifted = PlainSentence(
@@ -222,8 +225,8 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronHashStepWide = Sentence<Int>(
         "cron-hash-step-wide",
         """
-        the step is larger than the {count} values it spreads over. Write a step up to {count}, \
-        or H without a step for one value
+        the step after H is larger than the range that H chooses from, which has {count} values. \
+        Write a step up to {count}, or H without a step for one value
         """
     )
     package let cronSpecialNotAlone = Sentence<String, Bool, String>(
@@ -236,8 +239,8 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronHashWithoutJob = PlainSentence(
         "cron-hash-without-job",
         """
-        "H" is derived from the job, and this schedule has no job. Write a number, or use the \
-        schedule in a job
+        "H" picks a value from a hash of the job's uid, but this schedule does not belong to a \
+        job. Write a number, or use the schedule in a job
         """
     )
 }

@@ -44,7 +44,7 @@ package final class ScheduleReasons: Catalogue {
         "every-second",
         """
         the first field is seconds here, so it runs 60 times in each matching minute. Write 0 \
-        there to run once
+        there to run once in each such minute
         """
     )
     package let eitherDay = PlainSentence(

@@ -71,7 +71,7 @@ struct PosixZoneRule: Sendable {
     /// The changes after the UTC second `time`, from 1970 at the earliest, to the end of 2200.
     func changes(after time: Int64) -> [(time: Int64, offset: Int64)] {
         guard let transitions else {
-            // Files repeat the last explicit offset here; a file without records has no other.
+            // Without daylight saving time, the offset never changes again.
             return []
         }
         var changes: [(time: Int64, offset: Int64)] = []

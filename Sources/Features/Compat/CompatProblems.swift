@@ -40,7 +40,7 @@ package final class CompatProblems: Catalogue {
     package let notShellOrHTTP = ProblemType<String>(
         "not-shell-or-http",
         .notFound,
-        "{job} is not a shell or HTTP job."
+        "{job} is not a shell or HTTP job that the Dkron API can represent."
     )
     package let noSuchExecution = PlainProblemType(
         "no-such-execution",
@@ -61,12 +61,15 @@ package final class CompatProblems: Catalogue {
     package let dkronPauseUnsupported = PlainProblemType(
         "dkron-pause-unsupported",
         .badRequest,
-        "Rota cannot pause job submissions. Give the client a token with the operator role instead."
+        """
+        Rota cannot pause job submissions as Dkron does. To keep a client from creating or editing \
+        jobs, give it a token with the operator role.
+        """
     )
     package let groupHasJobs = ProblemType<String>(
         "group-has-jobs",
         .conflict,
-        "The group {app} has jobs; remove them first."
+        "The executor group {app} cannot be removed while it has jobs; remove them first."
     )
     package let pingNotFound = PlainProblemType("ping-not-found", .notFound, "not found")
     package let pingURLInvalid = PlainProblemType(
@@ -87,17 +90,20 @@ package final class CompatProblems: Catalogue {
     package let pingKeyTooWeak = PlainProblemType(
         "ping-key-too-weak",
         .notAllowed,
-        "the key needs the role operator"
+        "the key needs the role operator or higher to send pings"
     )
     package let callbacksMalformed = PlainProblemType(
         "callbacks-malformed",
         .badRequest,
-        "The body is not a list of callbacks."
+        "The request body is not a list of XXL-JOB callbacks (run results)."
     )
     package let callbackNodeUnreachable = ProblemType<String>(
         "callback-node-silent",
         .nodeDown,
-        "{node} is not responding; try again."
+        """
+        The run's result could not be delivered, because its node {node} is not responding; try \
+        again.
+        """
     )
     package let pausedByOthers = ProblemType<String, String>(
         "paused-by-others",
@@ -139,16 +145,19 @@ package final class CompatProblems: Catalogue {
     )
     package let childJobsUnsupported = PlainSentence(
         "child-jobs-unsupported",
-        "not supported; use rota job set CHILD after=PARENT"
+        "child jobs are not supported through this API; use rota job set CHILD after=PARENT"
     )
     package let xcronBodyMalformed = PlainSentence(
         "xcron-body-malformed",
         "The body is not a JSON object."
     )
-    package let xcronTypeInvalid = PlainSentence("xcron-type-invalid", "type is not 1 or 2.")
+    package let xcronTypeInvalid = PlainSentence(
+        "xcron-type-invalid",
+        "The task's type field must be 1 or 2."
+    )
     package let xcronTimePast = Sentence<String>(
         "xcron-time-past",
-        "format is {format}, which is in the past."
+        "The task's format field holds the Unix time {format}, which is in the past."
     )
     package let xcronFormatInvalid = PlainSentence(
         "xcron-format-invalid",

@@ -45,8 +45,8 @@ struct PingEndpoint: Endpoint {
         return response
     }
 
-    /// Parses the signal and `rid`; a malformed ping is counted for its job if the caller may ping
-    /// it.
+    /// Parses the signal, such as `start`, and the client's run id `rid`; a malformed ping is
+    /// recorded as a refused request if the caller may ping the job.
     private func read(
         _ call: CompatCall,
         for name: String

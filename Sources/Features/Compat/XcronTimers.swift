@@ -1,4 +1,4 @@
-// xcron's one-time tasks, as timers.
+// Stores one-time tasks of the xcron scheduler's API as timers (one-off starts of a shared job).
 
 internal import API
 internal import Documents

@@ -93,7 +93,9 @@ struct CrontabReader {
                     + "\\% for a percent sign"
             )
         }
-        if command.contains("$(crontab") { notes.append("it reads the crontab itself") }
+        if command.contains("$(crontab") {
+            notes.append("the command reads the crontab, which will not list Rota's jobs")
+        }
         return CrontabEntry(
             schedule: schedule.text,
             command: command,

@@ -32,7 +32,10 @@ struct CrontabSchedule {
         let head = rest[..<(words.last { !$0.isEmpty }?.endIndex ?? rest.endIndex)]
         if let (code, column) = CrontabTokens.lookalikeSpace(in: head) {
             throw CrontabError(
-                "column \(column) has \(code), which is not a separator: replace it with a space"
+                """
+                column \(column) has \(code), which only looks like a space: replace it with a \
+                space
+                """
             )
         }
         if isMacro {
@@ -74,7 +77,7 @@ struct CrontabSchedule {
                 )
             }
             text = "@every \(DurationText.format(.seconds(seconds)))"
-            notes.append("FreeBSD counts from the end of the last run, Rota from start to start")
+            notes.append("FreeBSD counts this interval from a run's end, Rota from its start")
         }
     }
 

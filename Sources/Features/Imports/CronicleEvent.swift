@@ -54,8 +54,8 @@ enum CronicleEvent {
                     jobs[parent].fields[path] = .changed(
                         .chain,
                         """
-                        the chained event will not be started: it is missing, or has another \
-                        trigger too
+                        the chained event will not be started by this job: it is missing from the \
+                        export, or already has a schedule or another upstream job
                         """
                     )
                     continue
@@ -164,7 +164,11 @@ enum CronicleEvent {
             .limits,
             "the category's jobs no longer share a limit; use a pool"
         )
-        it.markLost(ifOn: ["stagger"], .timing, "all nodes start at once")
+        it.markLost(
+            ifOn: ["stagger"],
+            .timing,
+            "the job starts on all nodes at once, not staggered"
+        )
         it.ignore(
             inherited("cpu_sustain", "memory_sustain"),
             "this setting belongs to a limit that is not imported"
@@ -174,8 +178,8 @@ enum CronicleEvent {
             .alerts,
             Translation.alerts
         )
-        it.ignore(["algo"], "the job's route decides which node is preferred")
-        it.ignore(["detached"], "every task outlives a restart of its node")
+        it.ignore(["algo"], "in Rota, the job's route field decides which node is preferred")
+        it.ignore(["detached"], "not needed: in Rota, every task survives a restart of its node")
         it.ignore([plugin + ".command"], "Rota runs the task itself")
         it.ignore(
             ["id", "created", "modified", "api_key", "session_id", "salt"],
@@ -275,7 +279,7 @@ enum CronicleEvent {
         it.ignore(["params.data"], "only a POST has a body")
         it.ignore(
             ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
-            "a request starts no process"
+            "an HTTP task starts no process, so this setting does not apply"
         )
         if it["params.method"] == "POST" {
             it.map("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }

@@ -40,8 +40,8 @@ extension DkronJob {
 
     /// The spec that a client `sent`, with the fields it left unchanged taken from `present`.
     ///
-    /// Dkron's format is less expressive than Rota's, so a read followed by a write must not
-    /// translate the job.
+    /// Dkron's format is less expressive than Rota's, so a client that reads a job and writes it
+    /// back would otherwise lose settings.
     package static func spec(_ sent: ImportedJob, over present: Value) -> Value {
         let shown = translate(document(sent.title, present)).spec
         var fields = sent.spec.object ?? [:]

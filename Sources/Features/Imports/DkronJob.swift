@@ -101,12 +101,15 @@ package enum DkronJob {
         if it["ephemeral"]?.isOn != true {
             it.markMapped("ephemeral", to: "a permanent job")
         } else if it["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
-            it.ignore(["ephemeral"], "the job is not due again, and stays until it is deleted")
+            it.ignore(["ephemeral"], "Rota keeps the job after it runs, but it is never due again")
         } else {
             it.markChanged(
                 "ephemeral",
                 .timing,
-                "the job is not deleted after a success, and runs again; use @at"
+                """
+                Rota does not delete the job after a success, so it runs again; to run it once, \
+                use an @at schedule
+                """
             )
         }
     }
@@ -173,7 +176,11 @@ package enum DkronJob {
         )
         it.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
         if Set(names).count > 1 {
-            it.markChanged(config + "su", .user, "it runs with its user's groups only")
+            it.markChanged(
+                config + "su",
+                .user,
+                "the group is ignored; the user's own groups apply"
+            )
         }
     }
 

@@ -53,8 +53,8 @@ package struct ImportTarget {
         }
         job.fields["pause"] = .refused(
             """
-            it must stay paused for review, but its pause expires; pause it indefinitely, or pass \
-            --accept
+            the import changes the job's behavior, so it must stay paused for review, but its \
+            current pause expires; pause it indefinitely, or pass --accept
             """
         )
     }

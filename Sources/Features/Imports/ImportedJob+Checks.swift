@@ -15,7 +15,10 @@ extension ImportedJob {
         }
         do throws(FieldErrors) {
             let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
-            drop(unused, because: "the setting has no effect on this kind of task or start")
+            drop(
+                unused,
+                because: "the setting has no effect, given the job's task and how it starts"
+            )
         } catch {
             for fieldError in error.errors {
                 let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(

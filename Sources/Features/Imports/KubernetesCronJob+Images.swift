@@ -26,7 +26,7 @@ extension KubernetesCronJob {
         it.markLost(
             [pod + "containers.1"],
             .outcome,
-            "the run ends with the first container; see pod.container"
+            "the run ends when the first container exits; set pod.container to choose another"
         )
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
         if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {

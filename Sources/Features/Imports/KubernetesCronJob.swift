@@ -116,7 +116,7 @@ enum KubernetesCronJob {
             it.markChanged(
                 job + "parallelism",
                 .limits,
-                "all shards start at once, one for each completion"
+                "parallelism is not limited: each completion becomes a shard, and all start at once"
             )
         }
         it.markMapped(pod + "restartPolicy", to: "retries.limit")
@@ -128,7 +128,7 @@ enum KubernetesCronJob {
         it.map(pod + "nodeSelector", as: "where.tags")
         readPod(&it)
         for path in [pod + "initContainers", pod + "containers.1"] where it[path] != nil {
-            it.refuse(path, "a job has one task; add --cluster NAME to keep the whole Pod")
+            it.refuse(path, "the Pod has several containers; add --cluster NAME to run it whole")
         }
         readContainer(&it, keepingImage: form == .container)
     }
@@ -156,7 +156,7 @@ enum KubernetesCronJob {
     }
 
     private static func readContainer(_ it: inout Translation, keepingImage: Bool) {
-        it.ignore([container + "name"], "the job's name is enough")
+        it.ignore([container + "name"], "Rota does not need a name for the container")
         it.ignore([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
         let task = keepingImage ? "container" : "shell"
         it.map(container + "workingDir", as: task + ".directory")
@@ -246,7 +246,7 @@ enum KubernetesCronJob {
         guard it[container + "command"] != nil else {
             return it.refuse(
                 container + "command",
-                "the command is defined only in the image; write it here"
+                "the command is defined only in the image; add it to the CronJob's command field"
             )
         }
         let arguments = it[container + "args"]?.array ?? []

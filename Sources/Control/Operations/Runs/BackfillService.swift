@@ -108,7 +108,7 @@ package struct BackfillService: OperationService {
         try await editor.timeline(of: record, job)
     }
 
-    /// The ranges in `range` where a backfill may have had runs whose records are gone.
+    /// The previously backfilled ranges overlapping `range` whose run records may be gone.
     ///
     /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `range`.
     package func prunedBackfillRanges(
@@ -218,7 +218,7 @@ package struct BackfillService: OperationService {
                 keep: job.keep,
                 delay: job.timeline.delay(at: scheduledTimes[start])
             )
-            // Each order of a request needs its own id, as the store deduplicates them separately.
+            // Each batch needs its own request id, or the store would drop it as a duplicate.
             let id =
                 switch intent {
                 case .change(let request): RequestID("\(request.text)+\(start)")

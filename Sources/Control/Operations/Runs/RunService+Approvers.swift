@@ -131,7 +131,7 @@ extension JobGraph {
 }
 
 extension FlowStep {
-    /// Whether a retry may start this step of a job without waiting for the jobs before it.
+    /// Whether a retry may start a job in this state without waiting for its upstream jobs.
     fileprivate func mayStartAtOnce(_ spec: JobSpec) -> Bool {
         switch phase {
         case .begun: true

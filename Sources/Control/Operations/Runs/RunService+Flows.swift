@@ -143,9 +143,9 @@ extension RunService {
         return try await submit(order, of: run.name.name, run: run.id, posting: entry)
     }
 
-    /// Has the store carry out `order`, which is about the job `name` and perhaps its `run`.
+    /// Sends the command `order` to the store; `name` and `run` are used only in error messages.
     ///
-    /// - Throws: An error for the obstacle that blocks the order.
+    /// - Throws: If the store refuses the command, for example because the chain is busy.
     func submit(
         _ order: FlowOrder,
         of name: String,

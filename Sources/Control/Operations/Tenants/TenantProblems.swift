@@ -11,7 +11,7 @@ package final class TenantProblems: Catalogue {
     package let releaseLacksQuota = ProblemType<[NodeName], String>(
         "release-lacks-quota",
         .conflict,
-        "The release of {members} does not support the {quota} quota.",
+        "The Rota release running on {members} does not support the {quota} quota.",
         hint: "Update {members} first"
     )
     package let overLimit = ProblemType<String, Int, String, String>(
@@ -36,8 +36,8 @@ package final class TenantProblems: Catalogue {
         "release-shows-removed-tenant",
         .conflict,
         """
-        An earlier tenant {tenant} was removed, and the release of {members} would expose its \
-        runs, logs and audit log to a new tenant with that name.
+        An earlier tenant {tenant} was removed, and the Rota release running on {members} would \
+        expose that tenant's runs, logs and audit log to a new tenant with that name.
         """,
         hint: "Update {members} first, or choose another name"
     )

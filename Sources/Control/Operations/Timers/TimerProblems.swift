@@ -24,13 +24,14 @@ package final class TimerProblems: Catalogue {
         "job-after-timers",
         .fieldInvalid,
         "{follower} cannot run after {job}, because timer runs are not part of a chain.",
-        hint: "Start the job, or set a timer for it, from the task of {job}"
+        hint: "Have the task of {job} start the other job, or set a timer for it"
     )
     package let timersLeft = ProblemType<String, Int>(
         "timers-left",
         .conflict,
         """
-        {job} has {count} waiting, running or failed timers, which could not start after this edit.
+        {job} has {count} waiting, running or failed timers, which could not start after this \
+        edit, because the job would no longer accept timers.
         """,
         hint: """
             See them: rota timer list {job}. Or cancel them: rota timer cancel {job} \
@@ -55,7 +56,10 @@ package final class TimerProblems: Catalogue {
     package let timerStarted = ProblemType<String, RunID>(
         "timer-started",
         .conflict,
-        "The timer {key} has already started, as run {run}. It will not be retried.",
+        """
+        The timer {key} has already started, as run {run}, so it is too late to cancel it. It will \
+        not be retried.
+        """,
         hint: "rota run show {run}"
     )
     package let timerMayHaveStarted = ProblemType<String>(
@@ -78,7 +82,10 @@ package final class TimerProblems: Catalogue {
     package let timersBeingRestored = PlainProblemType(
         "timers-being-restored",
         .unavailable,
-        "A restore is in progress, and the backup may contain this timer.",
+        """
+        Timers cannot be changed while a restore is in progress, because the backup may contain \
+        the same timers.
+        """,
         hint: "Send the request again when rota cluster restore has ended"
     )
     package let tooManyTimers = ProblemType<String>(
@@ -93,7 +100,10 @@ package final class TimerProblems: Catalogue {
     package let timerJobChanging = ProblemType<String>(
         "timer-job-changing",
         .unavailable,
-        "{job} is being edited right now.",
+        """
+        {job} is being edited right now, so the request to change its timers could not be \
+        completed.
+        """,
         hint: "Send the request again"
     )
     package let timerKeyInvalid = Sentence<Int>(
@@ -141,12 +151,18 @@ package final class TimerProblems: Catalogue {
     package let hookSignatureWrong = ProblemType<String>(
         "hook-signature-wrong",
         .notSignedIn,
-        "The header {header} is missing, or does not match the body and the secret."
+        """
+        The header {header} is missing, or does not hold the signature or token that this webhook \
+        expects.
+        """
     )
     package let hookTooOld = ProblemType<Duration>(
         "hook-too-old",
         .notSignedIn,
-        "The signature's timestamp differs from this member's clock by {limit} or more."
+        """
+        The timestamp in the webhook's signature differs from this server's clock by {limit} or \
+        more.
+        """
     )
     package let hookSecretMissing = PlainProblemType(
         "hook-secret-missing",

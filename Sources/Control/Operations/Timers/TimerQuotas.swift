@@ -10,7 +10,7 @@ extension LeaseStore {
         try await Ledger(self).tenant(tenant).spec.quotas[.timers] ?? timerLimit
     }
 
-    /// For each tenant that has used up its quota, the job with the most timers, and that quota.
+    /// The quota of each tenant that has used it up, keyed by its job with the most timers.
     ///
     /// - Complexity: One read of the store for each tenant that has timers; with `tenant`, only
     ///   that one is checked.

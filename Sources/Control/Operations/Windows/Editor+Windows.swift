@@ -1,4 +1,4 @@
-// The reads and checks that windows, pauses and silences share.
+// The reads and checks that maintenance windows, pauses and alert silences share.
 
 internal import API
 internal import Fields

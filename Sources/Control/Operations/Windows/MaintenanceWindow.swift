@@ -1,4 +1,4 @@
-// A maintenance window, during which some jobs do not start, as stored in the ledger; pure.
+// A maintenance window, during which some jobs do not start, in its stored form; pure.
 
 package import API
 internal import CronEval
@@ -29,7 +29,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
     var author = ""
     var starts = 0
     var silences: [String] = []
-    /// The jobs still to be caught up; `nil` before the first try.
+    /// The jobs whose skipped runs are still to be caught up; `nil` until the catch-up begins.
     var pendingJobs: [String]?
     var catchUpFailure: Reason?
 

@@ -19,7 +19,7 @@ struct PauseHistory {
     /// Only the latest versions are retained, and none from a very large edit.
     private var completeSince = Instant.startOfTime
 
-    /// Adds the next version, as ``EditTrail/version(of:)`` writes it.
+    /// Adds the pauses in the job's next version, as ``EditTrail/version(of:)`` writes it.
     mutating func add(_ version: Value) {
         let tick = Duration.milliseconds(1)
         let head = ObjectHead(lenient: version)

@@ -32,13 +32,17 @@ package final class WindowProblems: Catalogue {
         "window-too-many-cuts",
         .conflict,
         """
-        The chain would stop at {job} {count} times, but at most {limit} can be resumed afterwards.
+        The window pauses {job} but not the first job of its chain, so {count} runs of the chain \
+        would stop midway. At most {limit} can be resumed after the window.
         """,
         hint: "Add the chain's first job to the window: {first}"
     )
     package let chainStops = Sentence<String, String, Int>(
         "window-chain-stops",
-        "{first} keeps running, but its chain will stop at {job} (runs affected: {count})"
+        """
+        {first} keeps running, but its chain will stop at {job}, which the window pauses (runs \
+        affected: {count})
+        """
     )
     package let preconditionPaused = Sentence<String>(
         "window-precondition-paused",
@@ -103,7 +107,7 @@ package final class WindowProblems: Catalogue {
     package let tooManyStarts = ProblemType<String, Int, Int>(
         "window-too-many-starts",
         .conflict,
-        "{job} would have {count} starts to catch up, and the limit is {limit}.",
+        "{job} would have {count} starts to catch up after the window, and the limit is {limit}.",
         hint: "First put that job in a separate window without catch-up"
     )
 }

@@ -33,8 +33,8 @@ extension WindowService {
         }
     }
 
-    /// The windows whose catch-up is blocked by more than a pause or a busy chain, each with a job
-    /// that is behind.
+    /// The windows whose catch-up is stuck for a reason other than a pause or a busy chain, each
+    /// with one job that is not caught up yet.
     package func stuckCatchUps() async throws(Problem) -> [(
         window: String, job: ObjectKey, obstacle: Reason?
     )] {
@@ -100,7 +100,7 @@ extension WindowService {
         var behind = all
         var rest = window
         rest.catchUpFailure = nil
-        // Resume stopped chains first: in a serial chain a backfill would overtake them.
+        // Resume stopped chains first: in a serial chain, a backfill would overwrite their data.
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
                 do throws(Problem) {

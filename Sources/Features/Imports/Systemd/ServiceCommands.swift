@@ -107,7 +107,7 @@ struct ServiceCommands {
             it.markChanged(
                 path,
                 .outcome,
-                "only the listed exit codes count as success, not the signals"
+                "only the listed exit codes count as success; listed signals now count as failure"
             )
         }
     }

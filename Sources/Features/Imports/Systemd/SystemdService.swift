@@ -38,7 +38,10 @@ enum SystemdService {
                 it.markChanged(
                     path,
                     .user,
-                    "it runs as root, but looks like a user's unit; write User="
+                    """
+                    the job would run as root, but this looks like a per-user unit; add User= to \
+                    the service
+                    """
                 )
             }
         }
@@ -112,7 +115,10 @@ enum SystemdService {
                 it.markChanged(
                     path,
                     .outcome,
-                    "KILL follows TERM after \(DurationText.format(most))"
+                    """
+                    the stop timeout is shortened to Rota's maximum of \
+                    \(DurationText.format(most))
+                    """
                 )
             }
         }
