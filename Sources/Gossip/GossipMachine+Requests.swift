@@ -1,4 +1,4 @@
-// Requests missing changes by datagram, which needs no connection and wakes no other thread.
+// Requests missing job list changes by datagram, which is cheaper than opening a stream.
 
 package import Vocabulary
 
@@ -61,8 +61,7 @@ extension GossipMachine {
 
     // Requesting.
 
-    /// Whether a datagram request is worthwhile; it is not for an empty replica, which needs
-    /// everything.
+    /// Whether to ask by datagram; a member with an empty job list needs too much for that.
     func canRequestChanges(from source: PeerAddress) -> Bool {
         changes.emptyResponseCount < Self.emptyResponseLimit && changes.unresponsivePeer != source
             && changes.applied.revision > .zero && roster.isPresent(at: source)

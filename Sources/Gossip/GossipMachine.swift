@@ -118,7 +118,7 @@ package enum GossipNotice: Equatable, Sendable {
 
 /// One peer's pure gossip state machine for membership, change dissemination and signals.
 ///
-/// - SeeAlso: GOSSIP in the documentation for where each number comes from.
+/// The roster is its table of members, and the replica is its local copy of the job list.
 package struct GossipMachine: Sendable {
     /// The purpose of a stream request in progress.
     enum Purpose: Equatable, Sendable {

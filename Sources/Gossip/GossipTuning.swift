@@ -62,7 +62,7 @@ package struct GossipTuning: Equatable, Sendable {
     package var announceDelay = Duration.milliseconds(5)
     /// The delay before fetching from a peer that is ahead, since a push may be on its way.
     package var headFetchDelay = Duration.milliseconds(50)
-    /// How soon a repair without progress is tried with another peer.
+    /// How soon a fruitless fetch of missing changes is retried with another peer.
     package var repairRetry = Duration.seconds(1)
     /// The maximum jitter added to `repairRetry`, to avoid a thundering herd.
     package var repairJitter = Duration.milliseconds(200)

@@ -1,4 +1,4 @@
-// Delivers signals: kills are resent until acknowledged, and hints are sent once.
+// Sends signals between members: kill orders until acknowledged, and scheduling hints only once.
 
 internal import Vocabulary
 

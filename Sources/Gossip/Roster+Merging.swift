@@ -1,4 +1,4 @@
-// Resolves conflicting statements about a member, and computes suspicion timeouts.
+// Merges statements (gossiped updates about members) into the roster, this peer's member table.
 
 internal import Vocabulary
 

@@ -1,4 +1,4 @@
-// A piece of a replica snapshot, sent to a member that needs a full copy.
+// A piece of one member's copy of the job list (its replica), sent to a member that needs it all.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// Rate-limits new suspicions of members.
+// Limits how fast members are newly suspected of having failed.
 
 internal import Vocabulary
 

@@ -1,4 +1,4 @@
-// Partitions a node's claims and run completions into independent queues.
+// Splits a node's store calls that start (claim) and finish runs into independent queues.
 
 /// A queue of store calls that are batched in order; no lane blocks another.
 ///
@@ -9,7 +9,7 @@ package enum CommitLane: Hashable, Sendable {
     /// One tenant's jobs that use such features.
     case flows(tenant: String)
 
-    /// The tenant whose flows use this lane, or `nil` for the plain lane.
+    /// The tenant that this lane belongs to, or `nil` for the plain lane.
     package var tenant: String? {
         switch self {
         case .plain: nil

@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// A time stored beside ``LeaseStore/holdFile(of:)``, until which the node's runs may be live.
 ///
-/// Handlers in workers keep running until their leases end, even if node and runner are dead.
+/// Workers (separate application processes) continue a dead node's runs until their leases end.
 package struct HoldDeadline {
     package let path: String
 

@@ -1,4 +1,4 @@
-// Finds the shard that represents the outcome of a scheduled time.
+// For a job split into shards (parallel runs), finds the run that explains their combined outcome.
 
 package import Vocabulary
 

@@ -7,7 +7,7 @@ package import Vocabulary
 struct Translation {
     /// This and the next two are standard explanations for a field that is not imported.
     static let unknown = "Rota does not recognize this field, and ignores it"
-    static let state = "it is state or history, not a setting"
+    static let state = "this field is runtime state or history, not a setting"
     static let alerts = "nobody is notified without an alert policy; create one with rota apply"
 
     private let source: Value
@@ -74,7 +74,7 @@ struct Translation {
             count = try value.wholeNumber(in: 0...Int(Int32.max))
             return count == 0 ? .null : .of(min(most, count))
         }
-        if count > most { markChanged(path, .limits, "it is retried at most \(most) times") }
+        if count > most { markChanged(path, .limits, "a run is retried at most \(most) times") }
     }
 
     /// Imports a mapping as `KEY=VALUE` labels, up to the limits on labels.

@@ -66,8 +66,10 @@ package enum XXLJob {
                 ? .imported("after, in the child job")
                 : .changed(
                     .chain,
-                    "it will not start these child jobs, which are missing or have another trigger "
-                        + "too: \(left.joined(separator: ", "))"
+                    """
+                    this job will not start these child jobs, which are missing or have another \
+                    trigger too: \(left.joined(separator: ", "))
+                    """
                 )
         }
         return jobs
@@ -126,7 +128,10 @@ package enum XXLJob {
         } else if handler.isEmpty {
             it.refuse("executorHandler", "this is missing")
         }
-        it.ignore(["glueSource", "glueRemark", "glueUpdatetime"], "only glue jobs use it")
+        it.ignore(
+            ["glueSource", "glueRemark", "glueUpdatetime"],
+            "only XXL-JOB's GLUE jobs use this field"
+        )
         it.ignore(
             ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
             Translation.state

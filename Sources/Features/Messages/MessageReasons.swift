@@ -30,17 +30,23 @@ package final class MessageReasons: Catalogue {
     package let replicaWithSecret = PlainSentence(
         "replica-with-secret",
         """
-        this URL would be visible to everyone; write it without @ and ?, and use the user and \
-        secret fields
+        this URL would be visible to everyone; write it without @ and ?, and put credentials in \
+        the user and secret fields
         """
     )
-    package let quotesNeeded = PlainSentence("quotes-needed", "write this in quotes")
+    package let quotesNeeded = PlainSentence(
+        "quotes-needed",
+        "expected a string; write this in quotes"
+    )
     package let secretInMessage = Sentence<String>(
         "secret-in-message",
-        "{{secret.{secret}}} would be exposed here; remove it"
+        "{{secret.{secret}}} would be exposed here, in the text of a message; remove it"
     )
     package let resultInTemplate = Sentence<String>(
         "result-in-template",
-        "to use {{{result}}}, write the template inline in its job"
+        """
+        a shared template cannot read job results; to use {{{result}}}, write the template inline \
+        in its job
+        """
     )
 }

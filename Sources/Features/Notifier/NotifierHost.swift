@@ -1,4 +1,4 @@
-// The notifier's interface to its member, and the sending of a message from that member.
+// What the notifier, which sends the cluster's messages, needs from the member that it runs on.
 
 package import CronEval
 package import Gossip

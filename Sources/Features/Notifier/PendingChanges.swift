@@ -1,4 +1,4 @@
-// The notifier's uncommitted changes, and how they are split into commits.
+// Splits the pending store writes of the notifier (the node that sends alerts) into commits.
 
 internal import LockLease
 internal import Operations
@@ -9,7 +9,7 @@ struct LedgerChange: Equatable {
     let writes: [LedgerWrite]
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
-    /// The event position reached once this change is committed.
+    /// How far the feed of run events counts as processed once this change is committed.
     var checkpoint: NotifierRecord.Checkpoint?
     /// Whether this change belongs in the same commit as the next.
     fileprivate(set) var isContinued = false
@@ -35,7 +35,7 @@ struct CommitLimit: Equatable {
     var writes = 1_000
 }
 
-/// A queue of changes in commit order; a successor can resume after any of them.
+/// A queue of changes in commit order; the next notifier can resume after any of them.
 struct PendingChanges {
     private(set) var changes: ArraySlice<LedgerChange> = []
 

@@ -1,4 +1,4 @@
-// Cycles through the jobs and the open runs, a page at a time.
+// Pages through jobs and open runs for health scans, the periodic checks for stuck or late work.
 
 internal import CronEval
 internal import Gossip

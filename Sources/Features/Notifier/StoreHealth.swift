@@ -3,7 +3,7 @@
 internal import Messages
 internal import Vocabulary
 
-/// Counts the notifier's ticks during which a store request has gone unanswered; performs no I/O.
+/// Counts the two-second ticks during which a store request has gone unanswered; performs no I/O.
 ///
 /// It counts ticks rather than seconds, so that a stalled process does not blame the store.
 struct StoreHealth {

@@ -1,4 +1,4 @@
-// Which worker has a run, and until when.
+// Which worker (an application process that executes runs) has a run, and until when.
 
 package import Vocabulary
 
@@ -38,7 +38,7 @@ package struct WorkerLease: Sendable {
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
     private var hasSentCancellation = false
-    /// Whether a runner that has died may have let a worker start.
+    /// Whether a previous runner (the process that supervises runs) may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
     /// When the run ends with ``expiry``, unless a report arrives first.

@@ -19,7 +19,10 @@ package final class WorkerProblems: Catalogue {
     package let tenantNotServed = ProblemType<NodeName, String>(
         "tenant-not-served",
         .unavailable,
-        "Node {node} does not serve tenant {tenant}: its host rule allows only other tenants.",
+        """
+        Node {node} does not serve tenant {tenant}: its host is configured to serve only other \
+        tenants.
+        """,
         hint: "Set ROTA_URL to a node that serves {tenant}"
     )
     package let workerFieldInvalid = ProblemType<String, String?, String>(

@@ -7,7 +7,7 @@ extension FlowStep {
     private static let shardResultBytes = 16_384
     /// The size limit for all downstream jobs' copies of shard results, which share one commit.
     static let copiedListBytes = 262_144
-    /// The most dropped results tracked by name: enough for one run, though shards may exceed it.
+    /// The most names recorded of results that were dropped, for example for being too large.
     private static let droppedNameLimit = 128
 
     /// Resolves each unset parameter; the value then applies to all of the step's attempts.

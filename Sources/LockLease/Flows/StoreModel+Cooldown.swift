@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A job's cooldown state, as stored in the ledger.
+/// A job's cooldown state, kept in the ledger (the store's key-value table).
 package struct Cooldown {
     fileprivate var lastEnd: Instant
     /// The latest time to which a start was deferred; an edit may since have shortened the wait.
@@ -54,7 +54,7 @@ extension StoreModel {
         return end
     }
 
-    /// The outcome of claiming `trigger` during a cooldown, or `nil` if the claim may proceed.
+    /// The response to a node that claims a pending start during a cooldown; `nil` if it may run.
     mutating func cooldownRefusal(
         of trigger: Trigger,
         _ job: JobCursor,

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A pool's name as used in ledger keys.
+/// A pool's name as used in keys of the ledger, the store's key-value table.
 struct PoolName {
     let text: String
 
@@ -56,7 +56,7 @@ extension LeaseStore {
 ///
 /// Slot usage is derived from the jobs' open runs rather than from a counter, so none can leak.
 private struct PoolUsage {
-    /// How long a free slot is reserved for the next start in line, which no node may ever claim.
+    /// How long a free slot is reserved for the next start in line, in case no node claims it.
     static let reservationTime = Duration.seconds(2)
 
     /// How long a job gets no reservations after letting one expire.
@@ -145,7 +145,7 @@ extension StoreModel {
         return true
     }
 
-    /// The outcome if the pool of `job` has no slot for `trigger`; `nil` if it has one.
+    /// Refuses the claim of the pending start `trigger` if its pool has no slot; otherwise `nil`.
     mutating func poolRefusal(
         of trigger: Trigger,
         _ job: JobCursor,

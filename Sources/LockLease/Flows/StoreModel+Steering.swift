@@ -1,5 +1,5 @@
-// User commands for one scheduled time of a job and its downstream jobs, and for approvals. A step
-// is the state of one scheduled time of a job.
+// Executes user commands, such as retry and kill, on a job and the jobs that run after it. A step
+// is the state of one scheduled time of a job, and a trigger is a pending start.
 
 package import Vocabulary
 

@@ -3,7 +3,7 @@
 package import Platform
 package import Vocabulary
 
-/// Wraps a store, and refuses it once its history is behind what its ``HistoryWitness`` has seen.
+/// Wraps a store, and refuses writes once it has lost commits that this member has already seen.
 ///
 /// The history is checked before the first call, after any call that did not reach the store, and
 /// with every session renewal. A refused store still serves reads, so that users can inspect it.

@@ -92,7 +92,7 @@ package struct RunTotals: Equatable, Sendable {
     }
 }
 
-/// How far the feed has been added up.
+/// The position in the feed of run events up to which the totals are complete.
 private struct TotalsCheckpoint: Equatable {
     static let key = "local/totals"
 

@@ -84,7 +84,7 @@ extension StoreError {
 
     static let unfinishedMove = Self.incompatible(
         """
-        the move to this store has not finished. Stop all members, and run it again: \
+        the move to this store has not finished. Stop all members, and run the move again: \
         rota-master store move --store OLD-URL --to NEW-URL
         """
     )

@@ -1,4 +1,4 @@
-// What a move carries from one store to another.
+// The records that are copied when a cluster moves to another store.
 
 package import Vocabulary
 
@@ -54,7 +54,9 @@ extension StoreModel {
     package mutating func insert(moved items: [MovedItem]) throws(StoreError) {
         for item in items {
             if let job = item.neededJob, jobs[job] == nil {
-                throw .corrupt("job \(job) has records and no cursor")
+                throw .corrupt(
+                    "job \(job) has runs, starts or skips, but its scheduling state is missing"
+                )
             }
             switch item {
             case .object(let object): add(object)

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A reader of the feed of events that keeps its position in the ledger.
+/// A consumer of run events that keeps its position in the ledger (the store's key-value table).
 package struct LedgerFeedReader: Sendable {
     let key: String
     let position: @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?
@@ -61,8 +61,8 @@ package struct StoreMove {
         guard let ticket = try source.retirement(), id == ticket.text || id == ticket.storeID else {
             throw .incompatible(
                 """
-                this cluster has already moved to another store. Pass that store with --to. If it \
-                was deleted before any member used it, add --start-over
+                this cluster has already moved to another store. Pass that store with --to. If \
+                that store was deleted before any member used it, add --start-over
                 """
             )
         }
@@ -79,7 +79,10 @@ package struct StoreMove {
         for kind in MovedKind.allCases
         where try await target.count(moved: kind) < source.count(kind) {
             throw .incompatible(
-                "the new store has lost \(kind.rawValue) since they were copied. Add --start-over"
+                """
+                the new store has lost \(kind.rawValue) since they were copied. Add --start-over \
+                to copy everything again
+                """
             )
         }
     }
@@ -140,7 +143,12 @@ package struct StoreMove {
         if !page.isEmpty { try await write(page, header) }
         let arrived = try await target.count(moved: kind)
         guard arrived == total else {
-            throw .incompatible("the new store has \(arrived) \(kind.rawValue) instead of \(total)")
+            throw .incompatible(
+                """
+                the copy failed verification: the new store has \(arrived) \(kind.rawValue) \
+                instead of \(total)
+                """
+            )
         }
         report(.copied(kind, count: total, of: total))
     }

@@ -76,7 +76,11 @@ extension JobCursor {
             cursor.deletedAt = record.updatedAt
             return cursor
         case .put(body: _, let gate):
-            guard let gate else { preconditionFailure("job \(edit.key) was put without a gate") }
+            guard let gate else {
+                preconditionFailure(
+                    "job \(edit.key) was stored without its claim settings (JobGate)"
+                )
+            }
             let existing = before?.uid == record.uid ? before : nil
             return Self(
                 uid: record.uid,

@@ -80,7 +80,12 @@ extension ClaimItem {
     /// Traps on an invalid plan, with scheduled times outside the range the cursor advances over.
     package func checkPlan() {
         guard case .scheduledTimes(let from, let to, let runs, let skips) = subject else { return }
-        precondition(from < to, "claim of \(job) moves its cursor from \(from) to \(to)")
+        precondition(
+            from < to,
+            """
+            claim of \(job) must move the job's cursor forward, but moves it from \(from) to \(to)
+            """
+        )
         precondition(
             runs.allSatisfy { from < $0.scheduledTime && $0.scheduledTime <= to }
                 && zip(runs, runs.dropFirst()).allSatisfy { $0.scheduledTime < $1.scheduledTime },
@@ -88,7 +93,7 @@ extension ClaimItem {
         )
         precondition(
             skips.allSatisfy { from <= $0.from && $0.from < $0.through && $0.through <= to },
-            "claim of \(job) skips outside of (\(from), \(to)]"
+            "claim of \(job) skips scheduled times outside its claimed range (\(from), \(to)]"
         )
     }
 }

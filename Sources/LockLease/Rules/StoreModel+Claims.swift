@@ -174,7 +174,9 @@ extension StoreModel {
         for claim: Claim
     ) -> Grant {
         let uid = key.job
-        guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
+        guard var job = jobs[uid]?.cursor else {
+            preconditionFailure("cannot open a run of missing job \(uid)")
+        }
         let hasStep = job.gate.flow != nil || cause.isShard
         let step = hasStep ? begin(key, cause, of: job, claim.context, at: claim.now) : nil
         let node = if case .shard(let owner?) = cause { owner } else { claim.node }

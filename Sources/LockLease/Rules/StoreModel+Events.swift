@@ -1,4 +1,4 @@
-// The model's feed of run events.
+// Records events for the runs that a store call starts, ends or skips.
 
 internal import Vocabulary
 

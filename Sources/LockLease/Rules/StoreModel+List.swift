@@ -80,7 +80,9 @@ extension StoreModel {
             minimumFence: counters.minimumFence
         )
         guard let after
-        else { preconditionFailure("job \(edit.key) is in the list and has no cursor") }
+        else {
+            preconditionFailure("job \(edit.key) is in the job list, but has no scheduling state")
+        }
         // Other jobs may have been waiting for the slots that this job held in its old pool.
         let pool = before?.gate.flow?.pool
         let leavesPool = pool != nil && pool != after.gate.flow?.pool

@@ -87,7 +87,7 @@ extension JobCursor {
 }
 
 extension JobGate {
-    /// A gate that starts nothing and keeps all runs, for a job whose settings are unknown.
+    /// Placeholder settings that start nothing and keep all runs, for a job whose own are unknown.
     static var closed: Self {
         var keep = Retention()
         keep.runs = Int(Int32.max)

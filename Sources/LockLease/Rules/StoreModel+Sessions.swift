@@ -117,7 +117,10 @@ extension StoreModel {
         var affectsTriggers = false
         var hasChanged = false
         let outcomes = completions.map { completion -> FinishOutcome in
-            precondition(!completion.state.isOpen, "run \(completion.run) was finished as open")
+            precondition(
+                !completion.state.isOpen,
+                "run \(completion.run) was reported as finished, but with the state open"
+            )
             guard let run = runs[completion.run] else { return .noSuchRun }
             guard run.record.fence == completion.fence, run.record.session == session else {
                 return .stale(run.record.state)

@@ -37,11 +37,19 @@ enum SystemdTimer {
         it.markMapped("Timer.FixedRandomDelay", to: "jitter")
         if it.job.spec.duration("jitter") ?? .zero > ScheduleRules.jitterLimit {
             it.set("jitter", .string(DurationText.format(ScheduleRules.jitterLimit)))
-            it.markChanged("Timer.RandomizedDelaySec", .timing, "a run is delayed by a day at most")
+            it.markChanged(
+                "Timer.RandomizedDelaySec",
+                .timing,
+                "Rota limits the random delay to one day"
+            )
         }
         it.ignore(["Timer.AccuracySec"], "a job starts exactly at its scheduled time")
         it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
-        it.markLost(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for the job")
+        it.markLost(
+            ifOn: ["Timer.WakeSystem"],
+            .timing,
+            "Rota does not wake a suspended node to run the job"
+        )
         it.markLost(
             ifOn: ["Timer.OnClockChange", "Timer.OnTimezoneChange"],
             .timing,
@@ -69,14 +77,17 @@ enum SystemdTimer {
         } else if it.job.refusal == nil {
             it.refuse(
                 "Timer.OnCalendar",
-                "this is missing; a cluster has no boot time to count from"
+                """
+                this is missing; the job needs a schedule, because a cluster has no boot time to \
+                count from
+                """
             )
         }
         let boots = ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"]
         if events.isEmpty {
             it.ignore(boots, "the schedule needs no initial trigger")
         } else {
-            it.markLost(boots, .timing, "it does not start after a boot")
+            it.markLost(boots, .timing, "the job starts only on its schedule, not after a boot")
         }
     }
 

@@ -28,7 +28,7 @@ struct UnitSearch {
     private var given: [String: UnitFile] = [:]
     /// The timers to import, or `nil` for all in `home`.
     private var wanted: [String]?
-    /// The units that any other unit wants, or `nil` for copied files, where that is unknown.
+    /// The units linked from `.wants` or `.requires` folders; `nil` if unknown (copied files).
     private var enabled: Set<String>?
     private let isUserUnit: Bool
 
@@ -104,7 +104,9 @@ struct UnitSearch {
             }
             guard !name.isTemplate else {
                 throw Untranslatable(
-                    "it is a template; import an instance, as FOLDER/\(name.base)NAME.timer"
+                    """
+                    the unit is a template; import an instance, as FOLDER/\(name.base)NAME.timer
+                    """
                 )
             }
             var service = try name.expanding(timer.sections["Timer"]?["Unit"]?.last ?? "%N.service")

@@ -38,7 +38,7 @@ enum UnsupportedSettings {
         Rule(
             keys: "RootDirectory RootImage",
             kind: .image,
-            text: "it sees the node's own files instead"
+            text: "the job sees the node's file system instead of this root"
         ),
         Rule(
             keys: "Condition* Assert* Requisite RequiresMountsFor",
@@ -48,7 +48,7 @@ enum UnsupportedSettings {
         Rule(
             keys: "OnFailure",
             kind: .chain,
-            text: "that unit is not started; use an alert policy"
+            text: "that unit is not started when the job fails; use an alert policy"
         ),
         Rule(
             keys: "Wants Requires BindsTo Upholds Conflicts OnSuccess",
@@ -74,7 +74,7 @@ enum UnsupportedSettings {
         Rule(
             keys: "Group SupplementaryGroups",
             kind: .user,
-            text: "it runs with its user's groups instead"
+            text: "the job runs with its user's own groups instead of these"
         ),
         Rule(
             keys: "DynamicUser",
@@ -101,20 +101,20 @@ enum UnsupportedSettings {
         Rule(
             keys: "StartLimit*",
             kind: .limits,
-            text: "its starts are not rate-limited",
+            text: "the job's starts are not rate-limited",
             isSwitch: true
         ),
         Rule(
             keys: "Restart",
             kind: .outcome,
-            text: "it is not restarted; set retries",
+            text: "the command is not restarted when it exits; set retries on the job",
             isSwitch: true
         ),
         Rule(keys: "ExecStopPost", kind: .outcome, text: "this command does not run"),
         Rule(
             keys: "KillSignal SendSIG*",
             kind: .outcome,
-            text: "a run is ended by TERM, and then KILL"
+            text: "Rota always stops a run with SIGTERM, and then SIGKILL"
         ),
         Rule(
             keys: "StandardOutput StandardError",

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 enum CommandParser {
-    /// Splits `line` into words by blanks, quotes and backslashes, even if an accent follows these.
+    /// Splits `line` into arguments at blanks, honoring quotes and backslash escapes.
     static func split(_ line: String) throws(Untranslatable) -> [String] {
         var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
         for character in line.unicodeScalars.map(Character.init) {

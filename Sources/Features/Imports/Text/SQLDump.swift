@@ -8,7 +8,7 @@ struct SQLDump {
     private typealias Tokens = ArraySlice<SQLTokens.Token>
 
     private static let advice =
-        "load it into a database, and dump that with the tables' definitions"
+        "load the file into a database, and dump that database with the tables' definitions"
     private static let narrowingAdvice = "dump one database, without backup copies of its tables"
     private static let constraints: Set = [
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
@@ -70,7 +70,7 @@ struct SQLDump {
         }
         for table in tables where ids.keys.count(where: { $0.hasSuffix(table) }) > 1 {
             throw Untranslatable(
-                "this SQL has several tables like \(table); \(Self.narrowingAdvice)"
+                "this SQL has several tables whose names end in \(table); \(Self.narrowingAdvice)"
             )
         }
     }

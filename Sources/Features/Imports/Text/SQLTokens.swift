@@ -47,7 +47,7 @@ struct SQLTokens {
             tokens.append(token)
             if tokens.count == headLength { isKept = isWanted(tokens) }
             guard tokens.count < 2 << 20 else {
-                throw Untranslatable("a statement is too long; split it")
+                throw Untranslatable("an SQL statement in the dump is too long; split it")
             }
         }
         return tokens.isEmpty ? nil : tokens

@@ -8,7 +8,7 @@ extension AlertMachine {
     /// The grace period after a cause ends, during which its effects may close without an alert.
     private static let causeGrace = Duration.seconds(30)
 
-    /// Whether ``takeMessages(at:silences:offset:)`` would do anything if nothing were silenced.
+    /// Whether any incident has a message due, ignoring silences.
     package func hasDueMessages(at now: Instant, offset: Policy.ZoneOffset) -> Bool {
         incidents.values.contains { $0.hasPendingMessages || !due($0, at: now, offset).isEmpty }
     }
@@ -90,7 +90,7 @@ extension AlertMachine {
             if incident.cause != nil, causeAwaited[incident.id] == nil {
                 causeAwaited[incident.id] = now
             }
-            // A cause that turns out to be a restart sends no alert, so it cannot replace one.
+            // A node that is only restarting causes no alert, so it must not inhibit this one.
             let mayNotAlert = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
             for (policy, _) in levels(for: incident, at: now, offset)
             where !mayNotAlert && isInhibited(incident, to: policy, at: now) {

@@ -122,8 +122,8 @@ package struct AlertRenderer {
         let unstable = settleTime.map {
             localized(
                 """
-                This problem keeps recurring. You will be notified again once it has stayed \
-                healthy for \($0).
+                This problem keeps recurring. You will be notified again once it has not occurred \
+                for \($0).
                 """,
                 "反复出现；连续正常 \($0) 后再通知。"
             )
@@ -190,12 +190,15 @@ package struct AlertRenderer {
             case .recovered: localized("It recovered after \(lasted).", "历时 \(lasted)。")
             case .ended where [.refused, .declarationRefused].contains(topic.kind):
                 localized(
-                    "It was acknowledged, or replaced by a later request.",
+                    "The incident was acknowledged, or a later request replaced the refused one.",
                     "已被确认，或已被之后的请求取代。"
                 )
             case .ended where topic.kind == .restore: localized("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
-                localized("It was acknowledged. Missed alerts are not sent.", "已被确认。漏发的告警不会补发。")
+                localized(
+                    "The incident was acknowledged. Missed alerts are not sent.",
+                    "已被确认。漏发的告警不会补发。"
+                )
             case .ended where topic.kind == .checkFailed:
                 localized("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:

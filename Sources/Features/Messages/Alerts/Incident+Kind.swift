@@ -13,7 +13,7 @@ extension Incident {
         case notStarted = "not-started"
         case tooLong = "too-long"
         case late
-        /// Timers of a job have failed, or are late.
+        /// Timers (one-off delayed starts) of a job have failed, or are late.
         case timers
         /// Webhook deliveries or pings with valid credentials were refused.
         case refused
@@ -32,7 +32,7 @@ extension Incident {
         case checkFailed = "check-failed"
         case storeTrouble = "store-trouble"
         case channelTrouble = "channel-trouble"
-        /// These are not problems, but a policy can subscribe to them.
+        /// These two are not problems, but a policy can subscribe to them.
         case succeeded, killed
         case memberTrouble = "member-trouble"
         /// The node that sends alerts has a problem; "courier" is the notifier's former name.

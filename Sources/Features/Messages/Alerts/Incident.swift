@@ -204,9 +204,9 @@ extension Incident: Document {
 
     private static let basicFields: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "The id used to acknowledge the incident."),
-        Field("since", \.since, .instant, help: "When it began.").markedRequired
+        Field("since", \.since, .instant, help: "When the incident began.").markedRequired
             .then { incident, _ in incident.last = incident.since },
-        Field("closed", \.closed, .instant, help: "When it ended."),
+        Field("closed", \.closed, .instant, help: "When the incident was closed."),
         Field(
             "facts",
             \.facts,
@@ -215,40 +215,41 @@ extension Incident: Document {
         )
         .alwaysEncoded,
         Field("labels", \.labels, .anyStrings, help: "The job's labels."),
-        Field("count", \.count, .anyInteger, help: "How often it has occurred.").alwaysEncoded,
+        Field("count", \.count, .anyInteger, help: "How often the problem has occurred.")
+            .alwaysEncoded,
     ]
 
     private static let uidFormat = Format.anyText.mapped({ UID($0) }, back: \.text)
 
     private static let stateFields: [Field<Self>] = [
-        Field("ending", \.ending, .enumeration, help: "The reason it was closed."),
-        Field("last", \.last, .instant, help: "When it last occurred.")
+        Field("ending", \.ending, .enumeration, help: "Why the incident was closed."),
+        Field("last", \.last, .instant, help: "When the problem last occurred.")
             .encoded { $0.last != $0.since },
-        Field("well", \.healthySince, .instant, help: "When its subject became healthy."),
+        Field("well", \.healthySince, .instant, help: "When the job or member became healthy."),
         Field(
             "calm",
             \.settleTime,
             .duration(in: .zero ... .seconds(86_400)),
-            help: "How long its subject must stay healthy."
+            help: "How long the job or member must stay healthy before the incident closes."
         ),
-        Field("job", \.job, uidFormat, help: "Its job's uid."),
-        Field("paused", \.isPaused, .flag, help: "Whether its job is paused."),
+        Field("job", \.job, uidFormat, help: "The uid of the affected job."),
+        Field("paused", \.isPaused, .flag, help: "Whether the affected job is paused."),
         Field("cause", \.cause, .document(defaults: .blank), help: "The incident that caused it."),
         Field(
             "failures",
             \.failures,
             .map(of: .anyInteger, count: .max),
-            help: "The latest failure of each schedule."
+            help: "For each failing schedule of the job, its last failed run's fencing token."
         ),
-        Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
-        Field("causes", \.causes, .anyStrings, help: "The causes seen so far."),
+        Field("coded", \.codedReason, .data, help: "The incident's reason, as a code with values."),
+        Field("causes", \.causes, .anyStrings, help: "The incident's distinct causes so far."),
         Field("last_cause", \.lastCauseAt, .instant, help: "When the latest cause was added."),
         Field("recalls", \.resends, .anyInteger, help: "The number of times its alert was resent."),
         Field(
             "acknowledged",
             \.isAcknowledged,
             .flag,
-            help: "Whether incident tools got its acknowledgement."
+            help: "Whether PagerDuty was notified that the incident is acknowledged."
         ),
     ]
 
@@ -263,7 +264,7 @@ extension Incident: Document {
             help: "The escalation progress of each policy.",
             narrowed: { Progress.byPolicy(since: $0.since) }
         ).alwaysEncoded,
-        listeners("told", \.listeners, help: "The recipients to notify when it closes."),
+        listeners("told", \.listeners, help: "The recipients to notify when the incident closes."),
         listeners(
             "untold",
             \.pendingListeners,
@@ -293,7 +294,7 @@ extension Incident.Topic: Document {
 
     /// The topic's fields, which are stored inline with the incident's.
     package static let table = FieldTable<Self>([
-        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to."),
+        Field("tenant", \.tenant, .anyText, help: "The incident's tenant."),
         Field("kind", \.kind, .enumeration, help: "The kind of incident.").markedRequired,
         Field("subject", \.subject, .anyText, help: "The affected job or member."),
     ])
@@ -303,10 +304,11 @@ extension Incident.Progress: Document {
     package static let blank = Self(levels: 0, notifiedAt: .epoch)
 
     package static let table = FieldTable<Self>([
-        Field("levels", \.levels, .anyInteger, help: "The number of levels notified.")
+        Field("levels", \.levels, .anyInteger, help: "The number of escalation levels notified.")
             .alwaysEncoded,
-        Field("at", \.notifiedAt, .instant, help: "When a level was last notified.").alwaysEncoded,
-        Field("hurried", \.isExpedited, .flag, help: "Whether the next level is due at once."),
+        Field("at", \.notifiedAt, .instant, help: "When an escalation level was last notified.")
+            .alwaysEncoded,
+        Field("hurried", \.isExpedited, .flag, help: "Whether to escalate without waiting."),
     ])
 
     fileprivate static func byPolicy(since: Instant) -> Format<[String: Self]> {

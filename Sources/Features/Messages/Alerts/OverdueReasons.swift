@@ -11,8 +11,8 @@ package final class OverdueReasons: Catalogue {
     package let start = Sentence<Instant, Reason?, String>(
         "overdue-start",
         """
-        its run for {time} is due but has not started[[, because {cause}||, for no known reason]]; \
-        see rota why {job} and rota doctor
+        the job's run for {time} is due but has not started[[, because {cause}||, for no known \
+        reason]]; see rota why {job} and rota doctor
         """
     )
     package let kill = Sentence<RunID, String>(
@@ -34,13 +34,16 @@ package final class OverdueReasons: Catalogue {
     package let missingPing = PlainSentence(
         "overdue-ping",
         """
-        its ping is overdue, but no member has recorded the miss; set compat: ping on at least one \
-        member
+        its ping is overdue, but no member has recorded that ping as missed; set compat: ping \
+        on at least one member
         """
     )
     package let catchUp = Sentence<String, Reason?>(
         "overdue-catch-up",
-        "the job's catch-up is stuck (rota window show {window})[[: {cause}]]"
+        """
+        the job is not catching up on the runs that it missed during a maintenance window (rota \
+        window show {window})[[: {cause}]]
+        """
     )
     package let slotsBusy = PlainSentence(
         "overdue-slots-busy",
@@ -48,7 +51,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let returned = Sentence<Reason?>(
         "overdue-given-back",
-        "nodes keep giving the run back without starting it[[ ({why})]]"
+        "nodes keep claiming the run and releasing it without starting it[[ ({why})]]"
     )
     package let timersFailed = Sentence<Int, Reason?>(
         "timers-failed",
@@ -65,8 +68,8 @@ package final class OverdueReasons: Catalogue {
     package let timersStranded = Sentence<Instant>(
         "timers-stranded",
         """
-        timers have been due since {since}, but the app no longer declares their job; declare it \
-        again, or cancel them
+        timers have been due since {since}, but the app no longer declares their job; declare the \
+        job again, or cancel the timers
         """
     )
     package let droppedByRestore = Sentence<[Reason]>(
@@ -98,13 +101,16 @@ package final class OverdueReasons: Catalogue {
     )
     package let pingsRefused = Sentence<Int, Instant, Reason, String>(
         "pings-refused",
-        "pings were refused ({count}), the last at {at} ({why}); clear: rota incident ack {job}"
+        """
+        pings were refused ({count}), the last at {at} ({why}); clear this incident with rota \
+        incident ack {job}
+        """
     )
     package let declarationsRefused = Sentence<String, Int, Instant, Reason>(
         "declarations-refused",
         """
-        declarations of the app {app} were refused ({count}), the last at {at}: {why} Deploy a \
-        corrected one, or clear this with rota incident ack {app}
+        declarations of the app {app} were refused ({count}), the last at {at}: {why} Deploy the \
+        app with corrected job declarations, or clear this incident with rota incident ack {app}
         """
     )
     package let valueRefused = Sentence<String, Reason?>(

@@ -47,13 +47,13 @@ extension Silence: Document {
     /// The fields of a silence as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("id", \.id, .anyText, help: "The id used to end the silence.").markedRequired,
-        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to.").markedRequired,
+        Field("tenant", \.tenant, .anyText, help: "The silence's tenant.").markedRequired,
         Field("subject", \.subject, .anyText, help: "The jobs or members it silences."),
-        Field("incident", \.incident, .anyText, help: "The incident it acknowledges."),
-        Field("since", \.since, .instant, help: "When it was created."),
-        Field("from", \.start, .instant, help: "When it begins."),
-        Field("until", \.until, .instant, help: "When it ends.").markedRequired,
-        Field("by", \.author, .anyText, help: "The user who created it.").markedRequired,
+        Field("incident", \.incident, .anyText, help: "The id of the acknowledged incident."),
+        Field("since", \.since, .instant, help: "When the silence was created."),
+        Field("from", \.start, .instant, help: "When the silence begins."),
+        Field("until", \.until, .instant, help: "When the silence ends.").markedRequired,
+        Field("by", \.author, .anyText, help: "Who created the silence.").markedRequired,
         Field("reason", \.reason, .anyText, help: "Why the silence was created.").markedRequired,
     ])
 }

@@ -13,7 +13,7 @@ package enum FollowUp: Sendable {
     package func outcome(first: Attempt, second: Attempt) -> Attempt {
         switch self {
         case .resend(_, let chat):
-            second.prefixing("the chat has moved; change its id to \(chat)")
+            second.prefixing("the Telegram chat has moved; change its id to \(chat)")
         case .resolveTest where second.outcome == .sent: first.prefixing("triggered and resolved")
         case .resolveTest:
             first.prefixing(

@@ -18,7 +18,7 @@ extension Channel {
     }
 
     private var maskedURL: String {
-        // A channel's editor can reference any secret, so even the origin must be hidden.
+        // The URL may come from any stored secret, so even its host must be hidden.
         if isURLSecretReference { return Self.mask }
         return hasSecretURL ? "\(Self.origin(of: url))/\(Self.mask)" : url
     }

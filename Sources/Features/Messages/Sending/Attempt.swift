@@ -62,12 +62,17 @@ extension Attempt: Document {
         Field("outcome", \.outcome, .enumeration, help: "The outcome of the attempt.")
             .alwaysEncoded,
         Field("answer", \.response, responseFormat, help: "The provider's response."),
-        Field("pause", \.pause, pauseFormat, help: "The delay that the provider requested."),
-        Field("host_fault", \.isHostFailure, .flag, help: "Whether another node might succeed."),
+        Field("pause", \.pause, pauseFormat, help: "The retry delay that the provider asked for."),
+        Field(
+            "host_fault",
+            \.isHostFailure,
+            .flag,
+            help: "Whether the sending node caused the failure, so another might succeed."
+        ),
         Field("held_up", \.isHeldUp, .flag, help: "Whether the sending node was too slow."),
         Field("final", \.isFinal, .flag, help: "Whether the address is permanently gone."),
         Field("provider_id", \.providerID, .anyText, help: "The provider's id for the message."),
-        Field("request", \.request, .anyText, help: "The request that a test sent."),
+        Field("request", \.request, .anyText, help: "The request sent for a test message."),
     ])
 
     private static let responseFormat = Format.anyText.mapped(abridged, back: \.self)

@@ -152,7 +152,7 @@ package struct Mailing {
                 throw .init(
                     detail: """
                         two different messages for one recipient have the same key; add a column \
-                        to key
+                        to key, as {{row.NAME}}, that tells them apart
                         """
                 )
             }

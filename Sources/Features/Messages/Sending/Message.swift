@@ -179,16 +179,26 @@ extension Message: Document {
 
     private static let origin: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "The id, derived from the key and address."),
-        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to."),
-        Field("created", \.created, .instant, help: "When it was created.").alwaysEncoded
+        Field("tenant", \.tenant, .anyText, help: "The message's tenant."),
+        Field("created", \.created, .instant, help: "When the message was created.").alwaysEncoded
             .then { message, _ in message.due = message.created },
         Field("source", \.source, .anyText, help: "The policy, job or user that created it."),
-        Field("job", \.job, .anyText, help: "The job it is about."),
-        Field("run", \.run, .anyText, help: "The run it is about."),
-        Field("alert", \.alert, .document(defaults: .blank), help: "Its incident.").readingNull,
-        Field("output", \.showsOutput, .flag, help: "Whether the end of a log is added."),
-        Field("private", \.isPrivate, .flag, help: "Whether its content is deleted afterwards."),
-        Field("test", \.isTest, .flag, help: "Whether it is a test."),
+        Field("job", \.job, .anyText, help: "The job that the message is about."),
+        Field("run", \.run, .anyText, help: "The run that the message is about."),
+        Field(
+            "alert",
+            \.alert,
+            .document(defaults: .blank),
+            help: "The incident that the message reports."
+        ).readingNull,
+        Field(
+            "output",
+            \.showsOutput,
+            .flag,
+            help: "Whether the end of the run's log is appended."
+        ),
+        Field("private", \.isPrivate, .flag, help: "Whether the text is deleted after sending."),
+        Field("test", \.isTest, .flag, help: "Whether this is a test message."),
     ]
 
     private static let progress: [Field<Self>] = [
@@ -236,9 +246,14 @@ extension Message.Alert: Document {
             help: "The kind of another open incident of the job."
         ),
         Field("unstable", \.isUnstable, .flag, help: "Whether the incident is flapping."),
-        Field("acknowledged", \.isAcknowledgement, .flag, help: "Whether it was acknowledged."),
-        Field("warning", \.isWarning, .flag, help: "Whether it is only a warning."),
-        Field("since", \.since, .instant, help: "When it began."),
+        Field(
+            "acknowledged",
+            \.isAcknowledgement,
+            .flag,
+            help: "Whether this message reports that the incident was acknowledged."
+        ),
+        Field("warning", \.isWarning, .flag, help: "Whether the incident is only a warning."),
+        Field("since", \.since, .instant, help: "When the incident began."),
         Field("cluster", \.cluster, .anyText, help: "The cluster's name."),
         Field("owner", \.owner, .anyText, help: "The job's owner."),
         Field("labels", \.labels, .anyStrings, help: "The job's labels."),
@@ -308,7 +323,10 @@ package struct Delivery: Equatable, Sendable {
         guard let deadline, now >= deadline else { return nil }
         return Attempt(
             .later,
-            "the message was delayed so long that another node may now be sending messages"
+            """
+            this node did not send the message: it was delayed so long that another node may have \
+            taken over sending
+            """
         )
         .heldUp
     }

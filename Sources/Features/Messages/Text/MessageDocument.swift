@@ -68,8 +68,8 @@ extension MessageDocument: Document {
         Field("code", \.code, .anyText, help: "Preformatted text, shown verbatim."),
         Field("links", \.links, pairs, help: "Labels with their URLs."),
         Field("people", \.people, .anyStrings, help: "The people to mention in a chat."),
-        Field("table", \.table, .list(of: row, count: .max), help: "The header and the rows."),
-        Field("attach", \.attachment, .anyText, help: "The file that holds the table."),
+        Field("table", \.table, .list(of: row, count: .max), help: "A table's header and rows."),
+        Field("attach", \.attachment, .anyText, help: "The file name of the attached table."),
     ])
 
     private static let pairs = Format.list(of: .document(defaults: Pair.blank), count: .max)
@@ -86,7 +86,7 @@ extension MessageDocument.Pair: Document {
 
     package static let table = FieldTable<Self>([
         Field("name", \.name, .anyText, help: "The label.").alwaysEncoded,
-        Field("value", \.value, .anyText, help: "Its text or URL.").alwaysEncoded,
+        Field("value", \.value, .anyText, help: "The text or URL for the label.").alwaysEncoded,
     ])
 }
 

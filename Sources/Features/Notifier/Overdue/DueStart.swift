@@ -1,4 +1,4 @@
-// Defines which waits are intentional; any other wait is a problem.
+// Decides whether a run that has not started on time is waiting by design, or is stuck.
 
 package import Gossip
 package import Verdicts

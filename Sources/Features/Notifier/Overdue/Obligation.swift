@@ -5,7 +5,7 @@ internal import Messages
 
 /// An action that Rota should already have performed, such as starting or killing a run.
 package struct Obligation: Sendable {
-    /// The expected action, whose value stays the same until there is progress.
+    /// The expected action, which also identifies the obligation from one health scan to the next.
     package enum Work: Hashable, Sendable {
         /// Run or skip a scheduled time.
         case scheduledTime(RunKey)
@@ -76,7 +76,7 @@ package struct Obligation: Sendable {
         }
     }
 
-    /// The key for tracking age, which is kept when one obligation of a run replaces another.
+    /// The key for tracking time overdue; a run's kill, timeout and Pod deletion share one.
     var identity: Work { if case .takeover = work { work } else { run.map(Work.kill) ?? work } }
 
     /// Extra grace time from first detection, as the store does not record when a session ended.
