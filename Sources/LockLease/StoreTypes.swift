@@ -178,8 +178,8 @@ package struct JobGate: Equatable, Sendable {
             keep: job.spec.keep
         )
         flow = JobFlow(job)
-        // A rejected approval is final, and waiting for one again is harmless. Pings are recorded
-        // in order, each once.
+        // A rejected approval is not retried, but one whose node was lost can safely wait again.
+        // Pings (reports from external jobs) are queued, so that each is recorded once, in order.
         if case .ping = job.spec.task {
             (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), .retry(limit: 100))
         }
@@ -282,7 +282,7 @@ package struct Grant: Equatable, Sendable {
     package let digest: Digest
     /// Parameters and results, by ``InputName``.
     package var inputs: [String: String] = [:]
-    /// The results that the run does not receive although they may have been set.
+    /// The results of upstream jobs that could not be passed to this run, each with the reason.
     package var withheld: [String: ResultLoss] = [:]
     /// For a job that runs after others, the first job of its chain.
     package var firstJob: UID?

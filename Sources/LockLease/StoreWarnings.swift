@@ -58,7 +58,10 @@ package final class StoreWarnings: Catalogue {
     )
     package let connectionRefused = Sentence<String>(
         "store-connection-refused",
-        "this member works with fewer connections, because it could not open another: {error}"
+        """
+        this member works with fewer connections to the store, because it could not open another: \
+        {error}
+        """
     )
     package let fewConnections = Sentence<Int, Int>(
         "store-few-connections",

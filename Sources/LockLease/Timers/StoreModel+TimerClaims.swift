@@ -1,4 +1,4 @@
-// Selection of the timers that a claim starts.
+// Selection of the timers (one-off starts of a job) that a node gets when it asks for due ones.
 
 internal import Vocabulary
 

@@ -73,7 +73,7 @@ extension StoreModel {
             guard job != nil else { return TimerOutcome(.gone, at: now) }
             for timer in saved where timers[timer.id] == nil { restore(timer, &call) }
         }
-        // Nodes query triggers only if one may have been waiting for the slots just freed.
+        // Nodes are told to check pending starts (triggers) only if pool slots were freed for them.
         isInFlow = false
         if call.outcome.hasChanged || call.outcome.removed > 0 {
             countWrite(triggers: call.freesPool)
@@ -157,7 +157,7 @@ extension StoreModel {
         for key in attempt.ledgerKeys {
             call.freesPool = releaseSlot(key, at: call.now) || call.freesPool
         }
-        // The lost history may have finished this run, and may have run the next round too.
+        // Writes that the store lost may have ended this run, and even run the timer's replacement.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
         let link = timer.plan.traceContext
         timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)

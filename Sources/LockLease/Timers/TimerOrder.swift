@@ -1,4 +1,4 @@
-// Requests that change one job's timers, and their results.
+// Requests that change one job's timers (one-off starts, each with a key), and their results.
 
 package import Vocabulary
 

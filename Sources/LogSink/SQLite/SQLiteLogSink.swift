@@ -144,7 +144,7 @@ package actor SQLiteLogSink: LogSink {
             // Another process has written to the log, so reload it and retry.
             open[run] = try reloaded(run, with: known)
         }
-        throw .unavailable("another process keeps writing the log of \(run)")
+        throw .unavailable("another process keeps writing the log of run \(run)")
     }
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
@@ -188,7 +188,7 @@ package actor SQLiteLogSink: LogSink {
         return pruned
     }
 
-    /// The jobs that have logs here, and whose tenant no ``LogRetention`` has named yet.
+    /// Returns the jobs that have logs here, but whose tenant has not been recorded yet.
     package func jobsWithoutTenant() throws(LogError) -> [UID] {
         try LogError.translating {
             try tables.connection.query("SELECT job FROM log EXCEPT SELECT job FROM log_tenant") {
@@ -282,7 +282,7 @@ package actor SQLiteLogSink: LogSink {
             // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
             guard try store(buffer) else {
-                throw .unavailable("another process keeps writing the log of \(run)")
+                throw .unavailable("another process keeps writing the log of run \(run)")
             }
         }
         buffer.markStored(at: now)

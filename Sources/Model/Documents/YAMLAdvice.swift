@@ -45,9 +45,10 @@ struct YAMLAdvice {
         case "did not find expected key": "this line does not belong to any mapping above it"
         case "did not find expected '-' indicator": "this line does not belong to any list above it"
         case "found unexpected end of stream": "the quote that opens here is never closed"
-        case "did not find expected ',' or ']'": "a list that opens with `[` is not continued here"
+        case "did not find expected ',' or ']'":
+            "a list opened with `[` lacks a comma or its closing bracket here"
         case "did not find expected ',' or '}'":
-            "a mapping that opens with `{` is not continued here"
+            "a mapping opened with `{` lacks a comma or its closing brace here"
         case "found unknown escape character": "this is not a valid escape"
         case "did not find expected <document start>": "a second value starts here"
         case "found unexpected document indicator": "a document starts inside a quoted string"

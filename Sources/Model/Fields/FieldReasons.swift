@@ -10,10 +10,16 @@ extension Reasons {
 package final class FieldReasons: Catalogue {
     package let twoChoices = Sentence<String, String>(
         "two-choices",
-        "the {noun} has {other} as well; write one of the two"
+        """
+        the {noun} has {other} as well, which cannot be combined with this field; write one of the \
+        two
+        """
     )
     package let entryEmpty = PlainSentence("entry-empty", "this is empty; remove it")
-    package let entryRepeated = PlainSentence("entry-repeated", "this is a duplicate")
+    package let entryRepeated = PlainSentence(
+        "entry-repeated",
+        "this is a duplicate of an earlier entry in the list"
+    )
     package let tooManyEntries = Sentence<Int, Int>(
         "too-many-entries",
         "this has {count} entries; at most {limit} are allowed"

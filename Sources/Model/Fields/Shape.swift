@@ -133,7 +133,7 @@ extension FieldDescription {
     }
 }
 
-/// A property of a field that other code would otherwise track in a list of field names.
+/// A marker on a field, by which other code finds the fields that need special handling.
 package enum FieldTrait: CaseIterable, Sendable {
     /// The field affects scheduling, so it is kept in the scheduler's reduced copy of a job.
     case scheduling

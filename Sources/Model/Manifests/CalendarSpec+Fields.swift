@@ -53,8 +53,8 @@ extension DayCalendar: Document {
             CalendarPeriod.init(parsing:),
             help:
                 """
-                Blackout periods for jobs that list the calendar in `except`. Not allowed with \
-                `only`.
+                Blackout periods for jobs that list the calendar in `except`. A calendar with \
+                periods cannot be used in a job's `calendar.only`.
                 """,
             example: ["2026-12-20T18:00..2027-01-03T06:00"]
         ),

@@ -7,7 +7,7 @@ extension [FieldDescription] {
     /// Returns `present` without the shorthand values, such as `after: a`, that `patch` replaces.
     ///
     /// `after: {b: failed}` is a complete value, and replaces `after: a` as RFC 7396 says. A patch
-    /// that contains `null` can only be meant for the expanded mapping, so the names are kept.
+    /// that contains `null` removes single names from the shorthand, which is therefore kept.
     package func removingShortForms(_ patch: Value, of present: Value?) -> Value? {
         guard var members = present?.object else { return present }
         for field in self {

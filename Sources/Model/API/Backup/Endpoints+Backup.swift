@@ -79,7 +79,7 @@ package struct OversizeView: Payload {
             .always(
                 "name",
                 \.name,
-                "The name of the object or ledger entry.",
+                "The name of the oversized object or internal record.",
                 as: "default/job/report"
             ),
             .always("bytes", \.bytes, "The size in bytes.", as: 2_000_000),

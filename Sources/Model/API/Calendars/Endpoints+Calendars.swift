@@ -176,7 +176,11 @@ package struct ICalendarView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("spec", \.spec, "The file's days as `include` and `exclude`."),
+        .always(
+            "spec",
+            \.spec,
+            "A calendar spec that lists the file's days in `include` and `exclude`."
+        ),
         .always(
             "notes",
             \.notes,

@@ -40,7 +40,12 @@ extension AttentionView {
                 \.state,
                 "The message's state; it is also `refused` while delivery is being retried."
             ),
-            .optional("message", \.message, "The id of its message.", as: "9c41e07a5b3d28f6e1a0"),
+            .optional(
+                "message",
+                \.message,
+                "The id of the notification's message, once it exists.",
+                as: "9c41e07a5b3d28f6e1a0"
+            ),
         ])
     }
 }

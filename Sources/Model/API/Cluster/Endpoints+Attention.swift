@@ -46,7 +46,8 @@ package struct ClusterView: Payload {
         .always(
             "digest",
             \.digest,
-            "A prefix of the digest of the job list's history.",
+            "A short hash of all edits to the job list; members with the same edits have "
+                + "the same hash.",
             as: "9f3c1a"
         ),
         .always(
@@ -184,13 +185,14 @@ package struct AttentionView: Payload {
             .optional(
                 "incident",
                 \.incident,
-                "The id of its incident.",
+                "The id of the incident that tracks this problem.",
                 as: IncidentView.exampleID
             ),
             .defaulted(
                 "troubles",
                 \.incidentKinds,
-                "The kinds of all related incidents, starting with that of `incident`."
+                "The kinds of all incidents grouped into this problem; the first is the "
+                    + "kind of the one in the field `incident`."
             ),
             .optional(
                 "silence",
@@ -198,20 +200,25 @@ package struct AttentionView: Payload {
                 "The acknowledgement or silence that covers the problem."
             ),
             .defaulted("unstable", \.isUnstable, "Whether the problem is flapping.", as: true),
-            .defaulted("paused", \.isPaused, "Whether its job is paused.", as: true),
+            .defaulted("paused", \.isPaused, "Whether the affected job is paused.", as: true),
             .healthySince(\.healthySince),
         ],
         [
             .optional(
                 "since",
                 \.since,
-                "When the problem began; this and the following fields are only in `/v1/attention`."
+                "When the problem began. Only `/v1/attention` returns this field, "
+                    + "`notices`, `not_run` and `approval`."
             ),
-            .optional("notices", \.notices, "Who has been notified and who is next, if known."),
+            .optional(
+                "notices",
+                \.notices,
+                "Who has been notified of the problem and who will be notified next, if known."
+            ),
             .defaulted(
                 "not_run",
                 \.notRun,
-                "The number of downstream jobs that did not run as a result.",
+                "The number of downstream jobs that did not run because of this problem.",
                 as: 4
             ),
             .optional("approval", \.approval, "The approval that the job is waiting for, if any."),
@@ -249,7 +256,7 @@ package struct AttentionListView: Payload {
         .always(
             "items",
             \.items,
-            "The problems, with those of members first and failed jobs last."
+            "The problems; those of nodes and masters come first, and failed jobs last."
         ),
         .always("total", \.total, "The total number of problems."),
         .otherTenants(\.otherTenants),
@@ -267,13 +274,15 @@ extension Field where Owner: Payload {
         .optional(
             "well_since",
             path,
-            "When the problem cleared, if too recently to count as resolved."
+            "When the problem stopped occurring; set while Rota waits to see if it returns "
+                + "before resolving the incident."
         )
     }
 
     fileprivate static func otherTenants(_ path: Path<[String: Int]>) -> Self {
         let help =
-            "The number of problems in each other tenant; only for cluster-wide roles."
+            "The number of problems in each other tenant; shown only to callers with a "
+            + "cluster-wide role."
         return .defaulted("elsewhere", path, help, as: ["shop": 2])
     }
 }

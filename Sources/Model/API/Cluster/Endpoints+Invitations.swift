@@ -66,7 +66,7 @@ package struct InvitationView: Payload {
         .always(
             "invitation",
             \.text,
-            "The invitation; keep it secret unless it is for a client.",
+            "The invitation string; keep it secret if it lets a node or master join the cluster.",
             as: "INVITATION"
         ),
         .always("role", \.role, "The role of the invited host."),

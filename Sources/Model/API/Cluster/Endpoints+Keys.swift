@@ -99,7 +99,7 @@ package struct KeyRequest: Payload {
         Field.defaulted(
             "forget",
             \.excluded,
-            "Offline members that must not receive the key.",
+            "Offline members to lock out of the cluster: they will not receive the new key.",
             format: names
         )
         .readingNull
@@ -164,7 +164,8 @@ extension Field where Owner: Payload {
         .always(
             "version",
             path,
-            "The key ring's version, which increases with every change.",
+            "The version of the cluster's set of encryption keys, which increases with "
+                + "every change.",
             as: 3
         )
     }

@@ -63,8 +63,18 @@ package struct IndexView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("parameters", \.parameters, "The names of its parameters.", as: ["limit"]),
-            .optional("body", \.body, "The fields of its body, if it reads one.", as: ["reason"]),
+            .always(
+                "parameters",
+                \.parameters,
+                "The names of the route's query parameters.",
+                as: ["limit"]
+            ),
+            .optional(
+                "body",
+                \.body,
+                "The fields of the route's request body, if it takes one.",
+                as: ["reason"]
+            ),
         ])
     }
 
@@ -133,11 +143,11 @@ extension Field where Owner: Payload {
     }
 
     static func release(_ name: String, _ path: Path<String>) -> Self {
-        .always(name, path, "The release of Rota that it runs.", as: "0.2.0")
+        .always(name, path, "The Rota release that the member runs.", as: "0.2.0")
     }
 
     static func zoneData(_ name: String, _ path: Path<String>) -> Self {
-        .always(name, path, "The release of its time zone data.", as: "2026a")
+        .always(name, path, "The member's tzdata (time zone data) version.", as: "2026a")
     }
 
     static func draining(_ path: Path<Bool>) -> Self {

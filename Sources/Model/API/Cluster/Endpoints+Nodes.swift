@@ -63,13 +63,14 @@ package struct ObserverView: Payload {
             .always(
                 "clock_warn_ms",
                 \.skewedMilliseconds,
-                "The offset above which a clock is reported as `skewed`.",
+                "The clock offset in milliseconds above which a member is reported as `skewed`.",
                 as: 250
             ),
             .always(
                 "clock_out_ms",
                 \.outMilliseconds,
-                "The offset above which a clock is reported as `out`.",
+                "The clock offset in milliseconds above which a member is reported as "
+                    + "`out`, which stops a node from claiming runs.",
                 as: 1_000
             ),
         ])
@@ -120,7 +121,8 @@ package struct ViewpointView: Payload {
         .always(
             "sees",
             \.states,
-            "The state of each member by name; null if this member did not respond.",
+            "The state of every member as this member sees it, by name; null if this member "
+                + "did not respond.",
             as: ["web2": "alive"]
         ),
     ])
@@ -136,7 +138,7 @@ package struct DrainRequest: Payload {
         .optional(
             "deadline",
             \.deadline,
-            "The time after which any remaining runs are killed.",
+            "How long the draining node's runs may continue before they are killed.",
             as: "1h"
         )
     ])
@@ -173,17 +175,23 @@ package struct RemovedMemberView: Payload {
     package static let table = FieldTable<Self>([
         .memberName(\.name),
         .always("removed", \.isRemoved, "Always true.", as: true),
-        .always("lost_runs", \.lostRuns, "How many of its runs were closed as lost.", as: 0),
+        .always(
+            "lost_runs",
+            \.lostRuns,
+            "How many unfinished runs of the removed member were recorded as lost.",
+            as: 0
+        ),
         .always(
             "key",
             \.key,
-            "The id of the new key, which the removed member does not have.",
+            "The id of the cluster's new encryption key, which the removed member does not have.",
             as: 2
         ),
         .always(
             "same_host",
             \.sameHostMembers,
-            "Stopped members on the same host; unless removed, they get new encryption keys.",
+            "Stopped members on the removed member's host. Remove them too, or that host "
+                + "can still get the new encryption key through them.",
             as: ["web1-master"]
         ),
         .always(

@@ -53,18 +53,22 @@ package struct MemberNewsView: Payload {
         .always(
             "stale",
             \.isStale,
-            "Whether its copy of the job list is too outdated for scheduling."
+            "Whether the member's copy of the job list is too outdated for scheduling."
         ),
         .always("address", \.address, "The member's HTTP address.", as: "192.0.2.7:8471"),
         .always(
             "tags",
             \.tags,
-            "The member's tags, except those about other tenants.",
+            "The member's tags, without those that concern tenants the caller may not see.",
             as: ["dc": "berlin"]
         ),
         .release("version", \.release),
         .zoneData("zone_data", \.zoneData),
-        .always("load", \.load, "The member's load; null if it has no slots."),
+        .always(
+            "load",
+            \.load,
+            "How many runs the member has and can have at once; null if it cannot run any."
+        ),
     ])
 }
 
@@ -133,19 +137,35 @@ package struct MemberView: Payload {
                 as: "192.0.2.7:7946"
             ),
             .always("revision", \.revision, "The revision of the member's copy of the job list."),
-            .always("is_current", \.isCurrent, "Whether its job list matches this master's."),
+            .always(
+                "is_current",
+                \.isCurrent,
+                "Whether the member's job list matches that of the responding master."
+            ),
             .always(
                 "behind",
                 \.lag,
-                "The number of revisions it is behind; null if its history differs."
+                "How many revisions the member's job list is behind the master's; null if "
+                    + "their edit histories differ."
             ),
             .always("open_runs", \.openRuns, "The number of the member's unfinished runs."),
-            .always("session", \.session, "The id of its live session in the store."),
-            .always("key", \.key, "The id of the key that it was last seen to encrypt with."),
+            .always(
+                "session",
+                \.session,
+                "The id of the member's session, the lease in the store under which it runs jobs."
+            ),
+            .always(
+                "key",
+                \.key,
+                "The id of the encryption key that the member was last seen using."
+            ),
         ],
         [
-            .clockOffset(\.clockOffsetMilliseconds, "How far its clock is ahead of this master's."),
-            .always("clock", \.clock, "The status of its clock; empty until measured."),
+            .clockOffset(
+                \.clockOffsetMilliseconds,
+                "How far the member's clock is ahead of the responding master's, in milliseconds."
+            ),
+            .always("clock", \.clock, "How accurate the member's clock is; empty until measured."),
             Field(
                 "round_trip_ms",
                 \.roundTripMilliseconds,
@@ -155,7 +175,8 @@ package struct MemberView: Payload {
             .always(
                 "burden",
                 \.healthScore,
-                "The member's self-reported health score, from 0 (healthy) to 8.",
+                "How slow or poorly connected the member judges itself to be, from 0 "
+                    + "(healthy) to 8.",
                 as: 0
             ),
             .always(

@@ -26,7 +26,8 @@ extension OpenAPI.Operation {
             headers.append(
                 .text(
                     "If-Match",
-                    "The object version that the change is based on, or `*`.",
+                    "Apply the change only if the object still has this version; `*` "
+                        + "accepts any version.",
                     as: "*"
                 )
             )
@@ -39,7 +40,7 @@ extension OpenAPI.Operation {
             headers.append(.text("Idempotency-Key", "Makes a repeated request take effect once."))
         }
         if method != .get, scope == .tenant {
-            let help = "Rejects a change that would create a tenant."
+            let help = "With `refuse`, the request fails instead of creating a new tenant."
             headers.append(.text("Rota-New-Tenant", help, as: "refuse"))
         }
         return headers
@@ -54,11 +55,11 @@ extension FieldDescription {
             .text("tenant", "A tenant's name.", as: "default"),
             .text("user", "A user's name.", as: "ada"),
             .text("app", "An application's name.", as: "billing"),
-            .text("token", "The token from the URL that Rota issued."),
+            .text("token", "The secret token that Rota put into this URL when issuing it."),
             Self("version", .integer(1...Int.max), help: "A version of the object.", example: 1),
         ]
         return known.first { $0.name == name }
-            ?? .text(name, "The value returned in an earlier response.")
+            ?? .text(name, "The resource's identifier, as returned when it was created or listed.")
     }
 
     fileprivate static func text(_ name: String, _ help: String, as example: Value? = nil) -> Self {

@@ -33,7 +33,12 @@ package struct EventsQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("since", \.since, "The `rev` after which the feed resumes.", as: "1.4172"),
+        .optional(
+            "since",
+            \.since,
+            "Stream the changes after this position: the `rev` of an earlier event or listing.",
+            as: "1.4172"
+        ),
         .optional(
             "mode",
             \.mode,
@@ -42,8 +47,8 @@ package struct EventsQuery: Payload {
         .defaulted(
             "topics",
             \.topics,
-            "The topics to stream: plural object kinds, `runs`, `skips` or `nodes`; all objects by "
-                + "default.",
+            "The topics to stream: `runs`, `skips`, `nodes`, or object kinds such as "
+                + "`jobs`. The default is all object kinds.",
             as: ["jobs", "runs", "nodes"]
         ),
     ])
@@ -86,7 +91,8 @@ package struct EventView: Payload {
         .always(
             "type",
             \.type,
-            "The event type; after `reset` the feed ends, and the client must list again."
+            "The event type; after `reset` the feed ends, and the client must reload the "
+                + "full list."
         ),
         .optional(
             "rev",
@@ -104,13 +110,18 @@ package struct EventView: Payload {
         .optional(
             "behind",
             \.lag,
-            "For `lagging`: the number of revisions that the client is behind."
+            "In a `lagging` event: the number of revisions that the client is behind."
         ),
-        .optional("head", \.head, "For `lagging` and `reset`: the latest revision."),
+        .optional(
+            "head",
+            \.head,
+            "In a `lagging` or `reset` event: the job list's latest revision."
+        ),
         .optional(
             "reason",
             \.reason,
-            "For `reset`: the cause; `epoch` means that the store was restored."
+            "In a `reset` event: why the feed cannot resume; `epoch` means that the store "
+                + "was restored."
         ),
         .optional(
             "detail",
@@ -148,7 +159,11 @@ package struct ChangedObjectView: Payload {
                 as: ["shell": "make report"],
                 format: Value.wireFormat.described(as: specs)
             ),
-            .optional("pause", \.pause, "A job's pause, as it is stored."),
+            .optional(
+                "pause",
+                \.pause,
+                "For a paused job: the reason, start and end of the pause."
+            ),
             .optional("status", \.status, "For a channel: the secrets that are missing, if any."),
             .defaulted("deleted", \.isDeleted, "True if the object was deleted."),
         ]

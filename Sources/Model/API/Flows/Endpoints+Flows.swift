@@ -22,7 +22,8 @@ extension Endpoints {
     package static let continueChain = Endpoint<String, GraphQuery, Nothing, SteeredView>(
         .post,
         "/v1/jobs/{name}/graph:retry",
-        "Continues a chain from this job for one scheduled time, such as after a pause"
+        "Runs this job and its downstream jobs for a scheduled time at which the chain "
+            + "stopped here, such as during a pause"
     )
     package static let killChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
         .post,

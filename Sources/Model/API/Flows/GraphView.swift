@@ -109,8 +109,8 @@ extension GraphView {
             .optional(
                 "run",
                 \.run,
-                "The latest run for this scheduled time; if sharded, a shard with the overall "
-                    + "outcome."
+                "The job's latest run for this scheduled time; for a sharded job, the run "
+                    + "of a shard whose state matches the overall outcome."
             ),
             .optional(
                 "results",

@@ -41,10 +41,16 @@ package struct BackfillStatusView: Payload {
             .always(
                 "job",
                 \.job,
-                "The job of `run`, or the paused job at which the chain stopped.",
+                "The job that the run in `run` belongs to, or the paused job at which the "
+                    + "chain stopped.",
                 as: "load"
             ),
-            .always("run", \.run, "The running or failed run; otherwise the last run."),
+            .always(
+                "run",
+                \.run,
+                "The run in progress or the failed run of this scheduled time; if there is "
+                    + "neither, its last run."
+            ),
         ])
     }
 
@@ -78,8 +84,8 @@ package struct BackfillStatusView: Payload {
         .always(
             "state",
             \.state,
-            "The overall state; `failed` if it finished and a scheduled time failed, was stopped "
-                + "by a pause or was not run."
+            "The backfill's overall state. A finished backfill is `failed` if any scheduled "
+                + "time failed, was stopped by a pause or was not run."
         ),
         .always("cancelled_by", \.cancelledBy, "The user who cancelled the backfill.", as: "ada"),
         .always("instants", \.total, "The number of scheduled times.", as: 30),

@@ -49,17 +49,22 @@ package struct BackfillRequest: Payload {
         .optional(
             "limit",
             \.limit,
-            "The maximum number of scheduled times, oldest first; without it, a long range is "
-                + "rejected.",
+            "Backfill at most this many scheduled times, oldest first. Without a limit, a "
+                + "range with too many is rejected.",
             as: 100,
             format: Int.wireFormat.described(as: .integer(1...maxLimit))
         ).rejectingNull,
         .defaulted(
             "again",
             \.isRerun,
-            "Also rerun scheduled times that have already run, or may have."
+            "Also rerun scheduled times that have already run, or for which no record says "
+                + "whether they ran."
         ).rejectingNull,
-        .defaulted("plan", \.isDryRun, "The same as the parameter `dry_run`.").rejectingNull,
+        .defaulted(
+            "plan",
+            \.isDryRun,
+            "Only report what would run, like the query parameter `dry_run`."
+        ).rejectingNull,
         .defaulted(
             "parallel",
             \.isParallel,
@@ -105,7 +110,8 @@ package struct BackfillView: Payload {
             .always(
                 "outcome",
                 \.outcome,
-                "The decision for this time; only `start` and `start-again` lead to a run."
+                "What the backfill does with this scheduled time; only `start` and "
+                    + "`start-again` lead to a run."
             ),
         ])
     }
@@ -161,7 +167,7 @@ package struct BackfillView: Payload {
         .optional(
             "serial",
             \.isSerial,
-            "For a chain: whether it runs these scheduled times one at a time."
+            "For a chain of jobs: whether each backfilled time finishes before the next starts."
         ),
         .defaulted(
             "paused_followers",

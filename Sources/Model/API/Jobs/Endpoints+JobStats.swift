@@ -57,7 +57,8 @@ package struct JobStatsView: Payload {
             .always(
                 "version",
                 \.version,
-                "The version since which durations changed; null for a change in the last week.",
+                "The job version with which run durations changed; null if the trend "
+                    + "instead compares the last week with earlier days.",
                 as: 7
             ),
             .always(
@@ -94,7 +95,7 @@ package struct JobStatsView: Payload {
         .defaulted(
             "omits_timers",
             \.omitsTimers,
-            "True if the job has timers, whose runs are not included."
+            "True if the job has timers, whose runs these statistics do not include."
         ),
     ])
 }

@@ -61,7 +61,13 @@ package struct JobCountView: Payload {
 
     package static let table = FieldTable<Self>(
         .fields(of: \.list),
-        [.optional("total", \.total, "With `filter`, `sort` or `count`: how many jobs match.")]
+        [
+            .optional(
+                "total",
+                \.total,
+                "How many jobs match; returned if the request has `filter`, `sort` or `count`."
+            )
+        ]
     )
 }
 
@@ -125,7 +131,7 @@ package struct JobSearchQuery: Payload {
                 "The fields to return for each job.",
                 as: ["name", "status.next"]
             ),
-            .optional("count", \.isCounted, "Adds `total` to the response."),
+            .optional("count", \.isCounted, "Also return the number of matching jobs, as `total`."),
         ],
         .fields(of: \.detail)
     )
@@ -164,7 +170,8 @@ package struct PauseRequest: Payload {
         .optional(
             "reason",
             \.reason,
-            "The reason for the pause; pauses with different reasons are independent.",
+            "The reason for the pause; a job can have several pauses with different "
+                + "reasons, and each can be ended separately.",
             as: "moving the disk"
         ),
         .optional("from", \.start, "When the pause starts, at most a year ahead; requires `until`.")

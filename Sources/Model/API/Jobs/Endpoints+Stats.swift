@@ -31,7 +31,11 @@ package struct StatsQuery: Payload {
                 as: 30,
                 format: .integer(in: 1...Limits.daysOfTotals)
             ),
-            .optional("day", \.day, "List each job's totals for this UTC day instead, in pages."),
+            .optional(
+                "day",
+                \.day,
+                "List the totals per job for this UTC day, instead of the totals per day."
+            ),
         ],
         .fields(of: \.page)
     )

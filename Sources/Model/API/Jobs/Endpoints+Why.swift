@@ -54,7 +54,11 @@ package struct VerdictView: Payload {
             .job(\.job),
             .always("uid", \.uid, "The job's uid."),
             .always("at", \.at, "The scheduled time being explained."),
-            .always("verdict", \.verdict, "The actual or expected outcome."),
+            .always(
+                "verdict",
+                \.verdict,
+                "What happened at this scheduled time, or is expected to happen."
+            ),
             .always("late_ms", \.lateMilliseconds, "How late the run started.", as: 12),
             .always(
                 "setting",
@@ -68,17 +72,30 @@ package struct VerdictView: Payload {
                 "The human-readable explanation, line by line.",
                 as: ["It ran."]
             ),
-            .always("mend", \.fixes, "Commands that may help.", as: ["rota job run report"]),
+            .always(
+                "mend",
+                \.fixes,
+                "Suggested commands, such as one that runs a missed scheduled time.",
+                as: ["rota job run report"]
+            ),
             .defaulted(
                 "text_coded",
                 \.codedLines,
                 "The lines of `text` with their reason codes, excluding the suggested commands."
             ),
-            .defaulted("mend_coded", \.remedies, "The commands in `mend`, in structured form."),
+            .defaulted(
+                "mend_coded",
+                \.remedies,
+                "The suggested commands of the field `mend`, each with its action and effect."
+            ),
         ],
         [
             .always("runs", \.runs, "All attempts for this scheduled time, oldest first."),
-            .always("skip", \.skip, "The skipped range that contains this scheduled time."),
+            .always(
+                "skip",
+                \.skip,
+                "If this scheduled time was skipped: the range of times skipped with it, and why."
+            ),
             .always("era", \.era, "The schedule that was in effect at that time."),
             .always("deleted", \.isDeleted, "Whether the job has since been deleted."),
             .always("before", \.before, "The scheduled time before this one."),
@@ -136,7 +153,11 @@ extension VerdictView {
             ),
             .timeZone(\.timeZone),
             .always("paused", \.isPaused, "Whether the job was paused."),
-            .always("until", \.until, "When this period ended; null if it is still current."),
+            .always(
+                "until",
+                \.until,
+                "When this schedule or pause state stopped applying; null if it still applies."
+            ),
         ])
     }
 
@@ -151,7 +172,12 @@ extension VerdictView {
 
         package static let table = FieldTable<Self>([
             .always("node", \.node, "The node's name."),
-            .always("rank", \.rank, "The node's position in this list, from 0.", as: 0),
+            .always(
+                "rank",
+                \.rank,
+                "The node's rank in the order in which nodes try to claim the job; 0 is first.",
+                as: 0
+            ),
             .always(
                 "obstacle",
                 \.ineligibility,

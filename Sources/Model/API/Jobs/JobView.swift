@@ -60,14 +60,15 @@ extension JobView {
             .defaulted(
                 "cut",
                 \.skippedByPause,
-                "In the response to a resume: the scheduled times at which the pause stopped the "
-                    + "chain."
+                "The scheduled times at which the job's chain stopped because the job was "
+                    + "paused; returned only when resuming it."
             ),
             .always("open_runs", \.openRuns, "The number of the job's runs in progress."),
             .optional(
                 "ping_started",
                 \.pingStart,
-                "When a start ping arrived, if no finish ping has followed yet."
+                "When the monitored external job reported its start, if it has not yet "
+                    + "reported its end."
             ),
             .always("last", \.last, "The latest run; if shards failed, one of the failed shards."),
             .optional(
@@ -79,13 +80,14 @@ extension JobView {
             .optional(
                 "holds_up",
                 \.blockedJobs,
-                "In the response to a pause: all jobs that depend on this one, directly or "
-                    + "indirectly.",
+                "All jobs that depend on this one, directly or indirectly; returned only "
+                    + "when pausing it.",
                 as: ["mail"]
             ),
             .preview(
                 \.preview,
-                "In the response to a save: the next scheduled times, and notes on the schedule."
+                "The next scheduled times, and notes on the schedule; returned only when "
+                    + "saving the job."
             ),
             .warnings(\.warnings),
             .coded("warnings", \.codedWarnings),
@@ -148,7 +150,7 @@ package struct PauseView: Payload {
             .always(
                 "reason",
                 \.reason,
-                "The reason, which can be used to end only this pause.",
+                "Why the job was paused; pass this reason when resuming to end only this pause.",
                 as: "moving the disk"
             ),
             .always(

@@ -61,7 +61,11 @@ extension VerdictView {
         package static let table = FieldTable<Self>([
             .always("action", \.action, "The kind of action that the command performs."),
             .always("command", \.command, "The command to run.", as: "rota job resume report"),
-            .optional("effect", \.effect, "The command's effect, unless it is obvious."),
+            .optional(
+                "effect",
+                \.effect,
+                "What the suggested command would do; omitted if obvious."
+            ),
         ])
     }
 }

@@ -27,14 +27,14 @@ package struct LogLineView: Payload {
         Field.defaulted(
             "t",
             \.writtenTime,
-            "When it was printed.",
+            "When the line was printed.",
             format: String.wireFormat.described(as: .instant)
         )
         .markedRequired,
         .always("s", \.stream, "The source: standard output, standard error, or a note from Rota."),
-        .always("l", \.text, "Its text, without the newline.", as: "1200 rows"),
+        .always("l", \.text, "The line's text, without the newline.", as: "1200 rows"),
         .optional("b", \.base64, "The line in base64, if it is not valid UTF-8.", as: "/w=="),
-        .defaulted("open", \.isOpen, "True if no newline followed."),
+        .defaulted("open", \.isOpen, "True if the line did not end with a newline."),
     ])
 }
 

@@ -100,7 +100,8 @@ package struct CrontabView: Payload {
             .always(
                 "action",
                 \.outcome,
-                "The action taken on the line's job; `note` or `refuse` if there is no job."
+                "What the import did with this line's job. `refuse` means that the line "
+                    + "cannot be imported, and `note` that it defines no job but has a note."
             ),
             .optional("job", \.job, "The name of its job.", as: "web1/echo"),
             .optional(

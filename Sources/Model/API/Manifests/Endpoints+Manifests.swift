@@ -43,8 +43,8 @@ package struct ApplyQuery: Payload {
             .defaulted(
                 "prune",
                 \.prunes,
-                "Delete objects missing from the manifests: those in `set`, or without `set`, jobs "
-                    + "that are in no set."
+                "Delete objects that the manifests no longer list. With `set`, this affects "
+                    + "only that set's objects; otherwise, only jobs that belong to no set."
             ),
             .defaulted(
                 "prune_kinds",
@@ -54,12 +54,14 @@ package struct ApplyQuery: Payload {
             ),
             .applySet(
                 \.marking.applySet,
-                "Put the objects into this set, and prune only within it."
+                "The name of a group (set) to put the applied objects in; `prune` then "
+                    + "deletes only objects of that group."
             ),
             .defaulted(
                 "take_over",
                 \.marking.takesOver,
-                "Take over objects that belong to other sets."
+                "Also apply objects that another manifest set manages, moving them out of "
+                    + "that set."
             ),
         ],
         .fields(of: \.dryRun)
@@ -131,7 +133,7 @@ package struct AppliedView: Payload {
         Field.dryRun(\.isDryRun).markedRequired,
         .applySet(
             \.applySet,
-            "The set named in the request; omitted by masters that do not support sets."
+            "The manifest set named in the request; omitted by masters that do not support sets."
         ),
         .always("results", \.results, "One result for each manifest and each pruned object."),
         .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),

@@ -41,7 +41,8 @@ package struct AudienceView: Payload {
             .always(
                 "after_ms",
                 \.waitMilliseconds,
-                "The delay after the first alert; 0 means immediately.",
+                "How long after an incident's first alert these recipients are notified, in "
+                    + "milliseconds.",
                 as: 900_000
             ),
             .always(
@@ -81,7 +82,8 @@ package struct ChannelUseView: Payload {
         .always(
             "offer",
             \.suggestedPolicy,
-            "A suggested first policy for the channel; null if one exists or none is suitable."
+            "A suggested alert policy that would use this channel; null if a policy already "
+                + "exists or none is suitable."
         ),
     ])
 }

@@ -111,10 +111,14 @@ package struct IncidentView: Payload {
                 as: ["node": "web1"]
             ),
             .defaulted("labels", \.labels, "The affected job's labels.", as: ["etl"]),
-            .always("count", \.count, "The number of consecutive occurrences."),
+            .always("count", \.count, "How many times in a row the problem has occurred."),
         ],
         [
-            .always("rounds", \.rounds, "The number of notification rounds so far."),
+            .always(
+                "rounds",
+                \.rounds,
+                "How many times notifications about this incident have gone out."
+            ),
             .always(
                 "policies",
                 \.policies,
@@ -124,19 +128,26 @@ package struct IncidentView: Payload {
             .defaulted(
                 "told",
                 \.notified,
-                "The recipients who were notified, and will be again when it is resolved."
+                "The recipients who were notified of the incident; they are also notified "
+                    + "when it is resolved."
             ),
             .defaulted(
                 "untold",
                 \.unnotified,
-                "The recipients whose message for this round has not been created yet."
+                "The recipients who are due to be notified, but whose message has not been "
+                    + "created yet."
             ),
             .defaulted(
                 "full",
                 \.isFull,
-                "Whether a recipient was left out because a limit was reached."
+                "Whether someone was not notified because the incident reached its "
+                    + "recipient limit."
             ),
-            .always("silence", \.silence, "The silence or acknowledgement that covers it."),
+            .always(
+                "silence",
+                \.silence,
+                "The silence or acknowledgement that mutes the incident, if any."
+            ),
             .defaulted("unstable", \.isUnstable, "Whether the incident is flapping."),
             .defaulted(
                 "paused",
@@ -147,14 +158,15 @@ package struct IncidentView: Payload {
             .optional(
                 "listed_as",
                 \.listedAs,
-                "The other incident that represents this job in the list of problems, if any.",
+                "The id of another incident of the same job, if the list of problems groups "
+                    + "this one under it.",
                 as: exampleID
             ),
             .optional(
                 "cause",
                 \.cause,
-                "The open incident that caused this one; its recipients are not also notified of "
-                    + "this one.",
+                "The id of the open incident that caused this one. Anyone notified of that "
+                    + "incident gets no separate alert for this one.",
                 as: exampleID
             ),
         ]
@@ -232,15 +244,15 @@ package struct SilenceView: Payload {
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The silence's id, used to end it.", as: "adfedd18d0"),
         .tenant(\.tenant),
-        .optional("subject", \.subject, "The jobs or nodes that it covers.", as: "etl/*"),
+        .optional("subject", \.subject, "The silenced jobs or nodes.", as: "etl/*"),
         .optional(
             "incident",
             \.incident,
             "For an acknowledgement: the incident that it covers.",
             as: IncidentView.exampleID
         ),
-        .optional("from", \.start, "When it begins, if it was planned."),
-        .always("until", \.until, "When it ends."),
+        .optional("from", \.start, "When the silence begins, if it was planned ahead."),
+        .always("until", \.until, "When the silence ends."),
         .always("by", \.author, "The user who created the silence.", as: "ada"),
         .always("reason", \.reason, "The reason for the silence.", as: "moving the disk"),
     ])
@@ -257,7 +269,8 @@ package struct QuietRequest: Payload {
         .optional(
             "for",
             \.length,
-            "The duration, from 1s to 90d; by default 1d for an incident, otherwise 1h.",
+            "How long to mute notifications, from 1s to 90d. The default is 1d for an "
+                + "acknowledgement and 1h for a silence.",
             as: "2h"
         ),
         .defaulted("reason", \.reason, "The reason for the silence.", as: "moving the disk"),
@@ -283,7 +296,8 @@ package struct SilenceRequest: Payload {
             .optional(
                 "from",
                 \.start,
-                "When the silence starts, at most a year ahead; `for` counts from then."
+                "When the silence starts, at most a year ahead; the duration in `for` is "
+                    + "counted from this time."
             ).rejectingNull,
         ],
         .fields(of: \.quiet)

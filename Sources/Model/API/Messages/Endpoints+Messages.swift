@@ -190,7 +190,7 @@ package struct FillingQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("run", \.run, "A run's id."),
+        .defaulted("run", \.run, "The id of the run whose values fill the template."),
         .optional("language", \.language, "The language, `en` or `zh`; `en` by default.", as: "zh"),
     ])
 }
@@ -205,7 +205,11 @@ package struct FillingRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .always("spec", \.spec, "The template.", as: ["title": "News of {{job}}"]),
-        .optional("run", \.run, "A run's id; without it, the values are examples."),
+        .optional(
+            "run",
+            \.run,
+            "The run whose values fill the template; if omitted, example values are used."
+        ),
         .optional("language", \.language, "The language, `en` or `zh`; `en` by default.", as: "zh"),
     ])
 }
@@ -259,7 +263,12 @@ package struct SimulationRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("name", \.name, "The saved policy that it would replace.", as: "nightly"),
+        .optional(
+            "name",
+            \.name,
+            "The name of the saved policy that the simulated one would replace.",
+            as: "nightly"
+        ),
         .always("spec", \.spec, "The policy."),
     ])
 }

@@ -43,7 +43,12 @@ extension MessageRequest: Payload {
     package static let wireExample: Value? = ["channel": "ops", "text": "The shop is open."]
 
     package static let table = FieldTable<Self>([
-        Field("channel", \.message.channel, .text(bytes: 127), help: "The channel that sends it."),
+        Field(
+            "channel",
+            \.message.channel,
+            .text(bytes: 127),
+            help: "The channel that sends the message."
+        ),
         Field("to", \.message.recipients, .names().templates(), help: "The recipients."),
         Field("title", \.title, .text(bytes: 500), help: "The message's title.")
             .read { !$0.has(\.message.template) },

@@ -70,7 +70,7 @@ package struct MessageView: Payload {
                 as: "9c41e07a5b3d28f6e1a0"
             ),
             .tenant(\.tenant),
-            .always("channel", \.channel, "The channel that sends it.", as: "ops"),
+            .always("channel", \.channel, "The channel that sends the message.", as: "ops"),
             .recipient(\.recipient),
             .always("created", \.created, "When the message was created."),
             .defaulted(
@@ -107,8 +107,12 @@ package struct MessageView: Payload {
             ),
             .defaulted("answer", \.response, "The response to the last attempt.", as: "HTTP 503"),
             .always("title", \.title, "The message's title.", as: "report has failed"),
-            .always("document", \.document, "The message's content, without its table."),
-            .always("rows", \.rows, "How many rows its table has.", as: 0),
+            .always(
+                "document",
+                \.document,
+                "The message's content, excluding any table of data that it contains."
+            ),
+            .always("rows", \.rows, "The number of rows in the message's table.", as: 0),
             .always("attempts", \.attempts, "All delivery attempts, oldest first."),
             .always("receipt", \.receipt, "The provider's delivery receipt."),
         ]
@@ -188,7 +192,7 @@ extension MessageView {
             .defaulted(
                 "request",
                 \.request,
-                "For a test: the request that was sent, without secrets.",
+                "For a channel's test message: the request sent to the provider, without secrets.",
                 as: "POST /"
             ),
         ])

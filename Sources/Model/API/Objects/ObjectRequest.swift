@@ -40,7 +40,11 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
                     "The object's name; required unless the path contains it.",
                     format: .ignoringWrongType
                 ),
-                .applySet(\.applySet, "Ignored; only `/v1/apply` changes the set."),
+                .applySet(
+                    \.applySet,
+                    "The object's manifest set; ignored here, since only `/v1/apply` can "
+                        + "change it."
+                ),
                 .sentSpec(\.spec, "The object's complete spec."),
                 .optional(
                     "tenant",
@@ -50,7 +54,8 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
                 .optional(
                     "version",
                     \.version,
-                    "The expected version, for a PUT without `If-Match`.",
+                    "The version that the object must still have for a PUT to succeed; an "
+                        + "alternative to `If-Match`.",
                     format: .ignoringWrongType
                 ),
             ],

@@ -39,8 +39,8 @@ package struct ObjectStatus: Payload {
         .defaulted(
             ObjectDocument.missingSecrets,
             \.missingSecrets,
-            "The fields whose encrypted values this cluster lacks; the object is unusable without "
-                + "them.",
+            "The secret fields that have no value in this cluster; the object is unusable "
+                + "until they are set.",
             as: ["url"]
         ),
         .optional("value_set", \.valueChangedAt, "When the encrypted value last changed."),

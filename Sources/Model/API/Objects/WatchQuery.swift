@@ -16,7 +16,12 @@ package struct WatchQuery: Payload {
 
     package static let table = FieldTable<Self>([
         .defaulted("watch", \.isWatching, "Stream changes instead of returning a page."),
-        .optional("since", \.since, "The `rev` after which the feed resumes.", as: "1.4172"),
+        .optional(
+            "since",
+            \.since,
+            "Stream the changes after this position: the `rev` of an earlier event or listing.",
+            as: "1.4172"
+        ),
         .optional(
             "mode",
             \.mode,

@@ -23,7 +23,12 @@ package struct HeadView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("head", \.head, "The highest id examined; pass it as `after` to get newer entries.")
+        .always(
+            "head",
+            \.head,
+            "The id of the newest audit entry that this request examined; pass it as "
+                + "`after` to get newer entries."
+        )
     ])
 }
 
@@ -46,7 +51,8 @@ package struct AuditQuery: Payload {
             .defaulted(
                 "action",
                 \.actions,
-                "Return only these actions; a noun such as `token` matches all of its actions.",
+                "Return only these actions; a prefix such as `token` matches every "
+                    + "`token.*` action.",
                 as: ["job.pause", "token"]
             ),
             .defaulted(
@@ -60,7 +66,7 @@ package struct AuditQuery: Payload {
             .optional(
                 "after",
                 \.after,
-                "Return only entries after this id, the `head` of an earlier response.",
+                "Return only entries newer than this id; pass the `head` of an earlier response.",
                 format: .integer(in: 0...Int.max)
             ),
         ]

@@ -121,7 +121,7 @@ package struct CallerView: Payload {
             ),
             .always("kind", \.kind, "The kind of caller."),
             .always("tenant", \.tenant, "The tenant that the request applies to.", as: "shop"),
-            .always("role", \.role, "The caller's role in that tenant."),
+            .always("role", \.role, "The caller's role in the request's tenant."),
         ],
         .fields(of: \.rights),
         [

@@ -78,7 +78,7 @@ package struct TokenView: Payload {
         .always("kind", \.kind, "Always `token`.", as: "token"),
         .always("id", \.id, "The token's id, used to revoke it.", as: "7d1e40b9c2a5"),
         .always("name", \.name, "A name for the token's owner or purpose.", as: "deploys"),
-        .always("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop"),
+        .always("tenant", \.tenant, "The token's tenant, or `*` for all.", as: "shop"),
         .always("role", \.role, "The token's role."),
         .always("app", \.app, "The application that the token is limited to.", as: "billing"),
         .always("expires", \.expires, "When the token expires."),
@@ -131,7 +131,13 @@ package struct TokenRequest: Payload {
             format: .text(bytes: StoredBodyCheck.tokenNameBytes)
         )
         .checked(checkName),
-        .optional("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop", format: shortText),
+        .optional(
+            "tenant",
+            \.tenant,
+            "The token's tenant, or `*` for all.",
+            as: "shop",
+            format: shortText
+        ),
         .optional(
             "role",
             \.role,
@@ -141,7 +147,8 @@ package struct TokenRequest: Payload {
         Field.optional(
             "app",
             \.app,
-            "Limits the token to one application's workers, or to the jobs `APP` and `APP/…`.",
+            "The application that the token is limited to: its workers for a worker token, "
+                + "otherwise the jobs named `APP` or `APP/…`.",
             as: "billing",
             format: shortText
         )

@@ -139,8 +139,9 @@ package struct UserView: Payload {
             .defaulted(
                 "ended",
                 \.ended,
-                "Which of `password`, `link` and `sessions` were revoked because the user gained "
-                    + "permissions.",
+                "The credentials (`password`, `link`, `sessions`) that were revoked when "
+                    + "the user gained permissions, in case someone less privileged had set them "
+                    + "up.",
                 as: ["link"]
             ),
             .defaulted("unchanged", \.isUnchanged, "True if the request changed nothing."),

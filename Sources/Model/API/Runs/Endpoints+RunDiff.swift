@@ -45,7 +45,8 @@ package struct RunDiffView: Payload {
             .always(
                 "name",
                 \.name,
-                "The value's name; empty for the version and the node.",
+                "The name of the parameter or result that differs; empty if `kind` is "
+                    + "`version` or `node`.",
                 as: "day"
             ),
             .always(
@@ -83,12 +84,13 @@ package struct RunDiffView: Payload {
         .always(
             "lines",
             \.lines,
-            "The last 50 lines that are not in the other run's log, ignoring numbers."
+            "The last 50 lines of this run's log that the other run's log lacks; lines that "
+                + "differ only in numbers count as equal."
         ),
         .always(
             "lines_complete",
             \.hasAllLines,
-            "False if more lines differ, or a log was not read in full."
+            "False if more log lines differ than `lines` shows, or a log was not read in full."
         ),
     ])
 }

@@ -73,7 +73,8 @@ package struct RunSearchView: Payload {
         .always(
             "unread",
             \.unread,
-            "The number of logs that were deleted or are on an unreachable node."
+            "The number of logs that were not searched, because they were deleted or are on "
+                + "an unreachable node."
         ),
         .always(
             "partial",

@@ -29,7 +29,7 @@ extension Endpoints {
     package static let cancelTriggers = Endpoint<String, BatchQuery, Nothing, CancelledView>(
         .delete,
         "/v1/jobs/{name}/triggers",
-        "Cancels a job's waiting starts; with a limit, one batch of them"
+        "Cancels a job's waiting starts; with `limit`, at most that many"
     )
     package static let cancelTrigger = Endpoint<String, Nothing, Nothing, CancelledView>(
         .delete,
@@ -48,7 +48,8 @@ package struct WaitQuery: Payload {
         .defaulted(
             "wait",
             \.wait,
-            "How long to wait for the run's id.",
+            "How long to wait for a node to start the run, so that the response can include "
+                + "its id.",
             as: "2s",
             format: .duration(in: .zero ... .seconds(60))
         )
@@ -101,7 +102,11 @@ package struct StartView: Payload {
         .optional("instant", \.scheduledTime, "The scheduled time that the run will have.")
             .markedRequired,
         .always("attempt", \.attempt, "The attempt number that the run will have."),
-        .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
+        .always(
+            "run",
+            \.run,
+            "The new run's id; null unless a node claims the run within the request's `wait` time."
+        ),
         .overlapWarnings(\.warnings),
     ])
 }
@@ -186,6 +191,11 @@ package struct CancelledView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The cancelled starts."),
-        .optional("left", \.left, "For a job: the number of starts still waiting.", as: 0),
+        .optional(
+            "left",
+            \.left,
+            "When cancelling a job's starts: how many are still waiting afterwards.",
+            as: 0
+        ),
     ])
 }

@@ -44,11 +44,16 @@ package struct RetryPlanView: Payload {
     package static let table = FieldTable<Self>([
         .always("instant", \.scheduledTime, "The scheduled time that all runs would have."),
         .always("jobs", \.jobs, "The jobs that would start immediately.", as: ["load"]),
-        .optional("attempt", \.attempt, "For a single job: the new attempt's number.", as: 2),
+        .optional(
+            "attempt",
+            \.attempt,
+            "When retrying a single job: the new attempt's number.",
+            as: 2
+        ),
         .optional(
             "parts",
             \.shards,
-            "For a single job: the number of shards that would run, if not all."
+            "When retrying a single job: how many of its shards would run; omitted if all would."
         ),
         .always(
             "following",
@@ -87,13 +92,14 @@ package struct MarkRequest: Payload {
         .optional(
             "job",
             \.job,
-            "Another job in the run's chain to mark instead, for the same scheduled time.",
+            "The job to mark as done, if not the run's own job. It must be in the same "
+                + "chain, and is marked for the run's scheduled time.",
             as: "load"
         ).rejectingNull,
         .optional(
             "reason",
             \.reason,
-            "The reason, stored with the new run record.",
+            "Why the work is being marked as done; stored in the run history.",
             as: "loaded by hand"
         ),
         .defaulted(
@@ -105,7 +111,8 @@ package struct MarkRequest: Payload {
         .defaulted(
             "force",
             \.isForced,
-            "Record the state even if the job's serial chain has since run another scheduled time."
+            "Mark the work as done even if the job's serial chain has since run another "
+                + "scheduled time, which may have overwritten data that this one needs."
         ),
     ])
 }

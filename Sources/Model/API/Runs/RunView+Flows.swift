@@ -80,9 +80,13 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("by", \.author, "Who marked the run.", as: "ada"),
+            .always("by", \.author, "Who manually marked the run as done.", as: "ada"),
             .always("state", \.state, "The state that was recorded."),
-            .always("run", \.run, "The id of the run that records the mark."),
+            .always(
+                "run",
+                \.run,
+                "The id of the run record that was created when the work was marked as done."
+            ),
         ])
     }
 

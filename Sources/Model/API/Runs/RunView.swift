@@ -105,25 +105,31 @@ package struct RunView: Payload {
                 "The fencing token, which increases with every run of the job.",
                 as: 41
             ),
-            .always("rev", \.revision, "The revision of the job that it runs."),
-            .always("node", \.node, "The node that has claimed it."),
+            .always("rev", \.revision, "The revision of the job definition that the run uses."),
+            .always("node", \.node, "The node that claimed the run."),
             .always("state", \.state, "The run's state.", as: "failed"),
             .always("claimed", \.claimed, "When the run started."),
-            .always("finished", \.finished, "When it ended."),
+            .always("finished", \.finished, "When the run ended."),
             .always("duration_ms", \.durationMilliseconds, "The run's duration.", as: 1_250),
-            .always("exit", \.exit, "How its task ended."),
+            .always("exit", \.exit, "The task's exit code, signal or HTTP status."),
             .always("reason", \.reason, "The reason for the outcome, if any.", as: ""),
             .coded("reason", \.ending),
             .always("kill", \.kill, "The request to kill the run, if any."),
             .always("lost", \.isLost, "Whether the run's node has lost its session in the store."),
         ],
         [
-            .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
+            .optional(
+                "pod",
+                \.pod,
+                "The run's Kubernetes Pod, as `CLUSTER/NAMESPACE/NAME`.",
+                as: "prod/shop/a-01m"
+            ),
             .optional("successor", \.successor, "The run that took over this run's Pod."),
             .optional(
                 "unconfirmed",
                 \.unconfirmedEnd,
-                "Why the run's work may still be running; omitted in lists."
+                "Why the task may still be running although the run is recorded as ended; "
+                    + "omitted in lists."
             ),
             .optional(
                 "trace_id",
@@ -182,8 +188,8 @@ package struct RunView: Payload {
             .optional(
                 "marked",
                 \.mark,
-                "Who manually marked this scheduled time as done; in lists, only on the mark's own "
-                    + "record."
+                "Who manually marked this scheduled time as done. Lists show this only on "
+                    + "the run record that the marking created."
             ),
         ]
     )

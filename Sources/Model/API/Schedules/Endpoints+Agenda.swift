@@ -28,7 +28,8 @@ package struct AgendaQuery: Payload {
         .optional(
             "to",
             \.to,
-            "The end of the range, exclusive: 1 day later by default, 31 at most."
+            "The end of the range, exclusive: by default 1 day after `from`, and at most 31 "
+                + "days after it."
         ),
         .jobTerms(\.terms),
     ])
@@ -88,7 +89,11 @@ package struct AgendaView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("from", \.from, "When the pause begins, or began for the first of its jobs."),
+            .always(
+                "from",
+                \.from,
+                "When the pause begins; if its jobs were paused at different times, the earliest."
+            ),
             .always("until", \.until, "When the pause ends."),
             .always("reason", \.reason, "The reason that was given.", as: "moving the disk"),
             .always("jobs", \.jobs, "The names of the paused jobs.", as: ["report"]),

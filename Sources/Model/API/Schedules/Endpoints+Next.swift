@@ -128,7 +128,11 @@ package struct UpcomingView: Payload {
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The upcoming starts, soonest first."),
         .always("jobs", \.jobs, "The number of jobs that the master has indexed so far."),
-        .always("complete", \.isComplete, "False if jobs not yet indexed may start before these."),
+        .always(
+            "complete",
+            \.isComplete,
+            "False if the master is still indexing jobs, so that the list may lack some starts."
+        ),
         .always("now", \.respondedAt, "The time of the master's response."),
     ])
 }
@@ -182,7 +186,11 @@ package struct StartLoadView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The intervals, in chronological order."),
-        .always("complete", \.isComplete, "False if there was no time to count all jobs."),
+        .always(
+            "complete",
+            \.isComplete,
+            "False if counting reached its time limit, so that some jobs are not included."
+        ),
     ])
 }
 

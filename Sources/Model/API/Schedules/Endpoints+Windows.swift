@@ -54,7 +54,11 @@ package struct WindowRequest: Payload {
     package static let table = FieldTable<Self>([
         .always("jobs", \.jobs, "Job names; a trailing `*` matches any suffix.", as: ["db/*"]),
         .optional("from", \.from, "When the window begins, within a year; now by default."),
-        .always("until", \.until, "When the window ends; a job due at that time starts."),
+        .always(
+            "until",
+            \.until,
+            "When the window ends; a job due at exactly that time runs normally."
+        ),
         .defaulted(
             "reason",
             \.reason,
@@ -66,7 +70,7 @@ package struct WindowRequest: Payload {
         .defaulted(
             "silence",
             \.silencesAlerts,
-            "Also silence the jobs and nodes that match `jobs`."
+            "During the window, also mute alerts for the jobs and nodes whose names match `jobs`."
         ),
     ])
 }
@@ -98,22 +102,41 @@ package struct WindowView: Payload {
             .always("id", \.id, "The window's id; empty in a dry run.", as: "5be0c1d2a7"),
             .always("state", \.state, "The window's current phase."),
             .always("by", \.author, "Who planned the window.", as: "ada"),
-            .always("starts", \.starts, "The number of starts it suppresses, counted at creation."),
-            .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
+            .always(
+                "starts",
+                \.starts,
+                "The number of scheduled runs that the window skips, as counted when it was "
+                    + "created."
+            ),
+            .always(
+                "silences",
+                \.silences,
+                "The ids of the silences that mute alerts during the window.",
+                as: ["adfedd18d0"]
+            ),
             .optional(
                 "paused",
                 \.paused,
-                "The paused jobs; returned only on creation.",
+                "The jobs that the window pauses; returned only when it is created.",
                 as: ["db/dump"]
             ),
-            .defaulted("warnings", \.warnings, "Effects on other jobs; returned only on creation."),
+            .defaulted(
+                "warnings",
+                \.warnings,
+                "Warnings about the window's effects on other jobs; returned only when it "
+                    + "is created."
+            ),
             .optional(
                 "behind",
                 \.jobsToCatchUp,
-                "The jobs still to be caught up.",
+                "The jobs that have yet to catch up the runs that the window skipped.",
                 as: ["db/dump"]
             ),
-            .optional("obstacle", \.catchUpFailure, "Why the last catch-up attempt was rejected."),
+            .optional(
+                "obstacle",
+                \.catchUpFailure,
+                "Why the last attempt to catch up the window's skipped runs was rejected."
+            ),
         ],
         .fields(of: \.plan)
     )

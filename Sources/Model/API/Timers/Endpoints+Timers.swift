@@ -30,7 +30,7 @@ extension Endpoints {
     package static let cancelTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
         .delete,
         "/v1/jobs/{name}/timers/{key}",
-        "Cancels a timer; 409 with the run if it has started"
+        "Cancels a timer; if it has already started, returns 409 and names its run"
     )
     package static let retryTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
         .post,
@@ -126,7 +126,7 @@ package struct TimerRequest: Payload {
         .optional(
             "in",
             \.delay,
-            "A delay instead of `at`, measured by the store's clock.",
+            "How long from now the timer is due, by the store's clock; an alternative to `at`.",
             as: "30m"
         ),
         .optional(
@@ -149,7 +149,8 @@ package struct TimerRequest: Payload {
         .optional(
             "not_after",
             \.latest,
-            "With `replace`: a deadline beyond which replacements cannot postpone the timer.",
+            "With `if_exists: replace`: the latest time to which setting the timer again "
+                + "can postpone it.",
             as: "2h"
         ),
     ])
@@ -177,7 +178,11 @@ package struct TimerItem: Payload {
     package static let table = FieldTable<Self>(
         [
             .always("key", \.key, "The timer's key.", as: "4711").markedRequired,
-            .defaulted("op", \.operation, "The operation; the other fields apply to `set`."),
+            .defaulted(
+                "op",
+                \.operation,
+                "What to do with the timer; only `set` uses fields other than `key`."
+            ),
         ],
         .fields(of: \.request)
     )

@@ -47,17 +47,22 @@ package struct TimerView: Payload {
         .job(\.job),
         .always("key", \.key, "The timer's key, chosen by the caller.", as: "4711"),
         .always("state", \.state, "The timer's current state."),
-        .always("due", \.due, "The time that it was set for."),
+        .always("due", \.due, "The time that the timer was set for."),
         .always(
             "at",
             \.at,
-            "When a waiting timer may start; otherwise, when it entered its state."
+            "For a waiting timer, when it may start; for any other, when it entered its "
+                + "current state."
         ),
-        .optional("not_after", \.latest, "The latest time to which a replacement can postpone it."),
+        .optional(
+            "not_after",
+            \.latest,
+            "The latest time to which setting the timer again can postpone it."
+        ),
         .optional(
             "next_due",
             \.nextDue,
-            "The due time of the replacement that follows the current run."
+            "If the timer was set again while running: when it is next due."
         ),
         .optional("payload", \.payload, "The payload that the task receives.", as: ["order": 4711]),
         .optional(
@@ -108,15 +113,17 @@ package struct TimerChangeView: Payload {
         .always(
             "result",
             \.result,
-            "The outcome; a cancel gives `started` if it came too late to prevent the run."
+            "What happened to the timer; `started` means that a cancellation came too late "
+                + "to prevent its run."
         ),
         .always("state", \.state, "The timer's current state; null if it does not exist."),
-        .always("due", \.due, "The time that it is set for."),
-        .always("run", \.run, "Its newest run, if it has started."),
+        .always("due", \.due, "The time that the timer is set for."),
+        .always("run", \.run, "The timer's latest run, if it has started."),
         .defaulted(
             "warnings",
             \.warnings,
-            "Warnings that an earlier run may still be running, or that the payload was compacted."
+            "Warnings that an earlier run may still be running, or that the payload's JSON "
+                + "was reformatted."
         ),
     ])
 }
@@ -147,7 +154,12 @@ package struct HookView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("result", \.result, "Only `accepted` starts the job."),
+        .always(
+            "result",
+            \.result,
+            "How the webhook request was handled: `accepted` starts the job, `repeated` is "
+                + "a duplicate, and `ignored` was filtered out."
+        ),
         .always("timer", \.key, "The key of the timer that starts the job.", as: "evt_1"),
     ])
 }

@@ -36,7 +36,7 @@ package struct ProblemView: Payload {
             .optional(
                 "values",
                 \.values,
-                "The values that the message names.",
+                "The values of the error message's placeholders.",
                 as: ["value": "5", "advice": "a duration"]
             ),
         ])
@@ -102,7 +102,7 @@ package struct ProblemView: Payload {
             .always("detail", \.detail, "What happened.", as: "There is no job reprot."),
             .reasonCode(\.code),
             .reasonValues(\.values),
-            .defaulted("hint", \.hint, "What to write or type next.", as: "rota job list"),
+            .defaulted("hint", \.hint, "A suggested fix or command.", as: "rota job list"),
             .defaulted("errors", \.errors, "The errors in the request body, up to 100."),
             .defaulted(
                 "request_id",
@@ -117,20 +117,37 @@ package struct ProblemView: Payload {
                 \.retryAfter,
                 "The number of seconds to wait before retrying."
             ),
-            .optional("new_tenant", \.newTenant, "The tenant that was not created.", as: "shop"),
+            .optional(
+                "new_tenant",
+                \.newTenant,
+                "The tenant that the request would have created, had it not been refused.",
+                as: "shop"
+            ),
             .optional("tenant", \.tenant, "The affected tenant.", as: "shop"),
             .optional("quota", \.quota, "The quota that is used up.", as: "jobs"),
             .optional("limit", \.limit, "The quota's limit."),
             .optional("used", \.used, "The quota's current usage."),
-            .optional("current", \.current, "With 412: the object as it is now."),
+            .optional(
+                "current",
+                \.current,
+                "On a version conflict (412): the object as it is now."
+            ),
             .optional(
                 "current_version",
                 \.currentVersion,
-                "With 412: the object's current version."
+                "On a version conflict (412): the object's current version."
             ),
             .optional("head", \.head, "For a change feed: the latest revision."),
-            .optional("lacking", \.membersWithoutKey, "The members that do not have the key yet."),
-            .optional("sealing", \.membersUsingKey, "The members that still encrypt with the key."),
+            .optional(
+                "lacking",
+                \.membersWithoutKey,
+                "For a refused key change: the members that do not have the encryption key yet."
+            ),
+            .optional(
+                "sealing",
+                \.membersUsingKey,
+                "For a refused key change: the members that still encrypt with the key."
+            ),
         ]
     )
 }

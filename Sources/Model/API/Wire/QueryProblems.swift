@@ -16,7 +16,7 @@ package final class QueryProblems: Catalogue {
     package let unknownValue = ProblemType<String, String, [String]>(
         "no-such-word",
         .badRequest,
-        "There is no {parameter} {word}.",
+        "The query parameter {parameter} does not accept the value {word}.",
         hint: "One of {words}"
     )
     package let notABoolean = ProblemType<String, String>(

@@ -45,11 +45,19 @@ extension Field where Owner: Payload {
 
     /// The field that gives the sentence in the field `name` as a structured reason.
     static func coded(_ name: String, _ path: Path<Reason?>) -> Self {
-        .optional("\(name)_coded", path, "`\(name)` with its code and values, if it has any.")
+        .optional(
+            "\(name)_coded",
+            path,
+            "The message in `\(name)` as a machine-readable reason code with values, if available."
+        )
     }
 
     /// The field that gives the sentences in the field `name` as a list of structured reasons.
     static func coded(_ name: String, _ path: Path<[Reason]>) -> Self {
-        .defaulted("\(name)_coded", path, "Each of `\(name)` with its code and values.")
+        .defaulted(
+            "\(name)_coded",
+            path,
+            "The messages in `\(name)` as machine-readable reason codes with values."
+        )
     }
 }

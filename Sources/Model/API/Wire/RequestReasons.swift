@@ -12,7 +12,13 @@ package final class RequestReasons: Catalogue {
         "range-invalid",
         "this is not a valid range; write two offsets, the smaller first"
     )
-    package let messageEmpty = PlainSentence("message-empty", "write a template, or title and text")
+    package let messageEmpty = PlainSentence(
+        "message-empty",
+        """
+        a message with a template cannot have its own title or text; write a template, or title \
+        and text
+        """
+    )
     package let tokenNameInvalid = PlainSentence(
         "token-name-invalid",
         "give the token a one-line name that says who uses it"

@@ -22,7 +22,8 @@ package struct DeclarationQuery: Payload {
         .defaulted(
             "build",
             \.build,
-            "The build number; only the highest running build takes effect.",
+            "The application's build number; if several builds are running, only the jobs "
+                + "declared by the highest apply.",
             as: 417,
             format: .integer(in: 0...1 << 53)
         ),
@@ -93,7 +94,8 @@ package struct DeclarationView: Payload {
             .always(
                 "kept",
                 \.kept,
-                "The fields that keep a value set by a user or by another process.",
+                "The declared fields that were not applied, because a user or another "
+                    + "process has set them differently.",
                 as: ["schedule"]
             ),
             .warnings(\.warnings),
@@ -113,6 +115,11 @@ package struct DeclarationView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("results", \.results, "One result per job."),
-        .optional("superseded_by", \.supersededBy, "A newer build that takes precedence.", as: 418),
+        .optional(
+            "superseded_by",
+            \.supersededBy,
+            "The number of a newer build of the app, whose declared jobs apply instead of these.",
+            as: 418
+        ),
     ])
 }

@@ -66,10 +66,15 @@ package struct PollRequest: Payload {
             .defaulted(
                 "free",
                 \.free,
-                "The number of runs it can accept now; capped at 1,000.",
+                "The number of runs that the worker can accept now; capped at 1,000.",
                 as: 4
             ),
-            .optional("slots", \.slots, "Its maximum concurrent runs; for display only.", as: 8),
+            .optional(
+                "slots",
+                \.slots,
+                "The worker's maximum number of concurrent runs; for display only.",
+                as: 8
+            ),
             .defaulted(
                 "wait_ms",
                 \.waitMilliseconds,
@@ -142,13 +147,14 @@ package struct OffersView: Payload {
             .optional(
                 "traceparent",
                 \.traceparent,
-                "Its W3C trace context.",
+                "The run's W3C trace context.",
                 as: "00-5b8aa5a2d2c872e8321cf37308d69df2-051581bf3cb55c13-01"
             ),
             .optional(
                 "deaf",
                 \.ifUnresponsive,
-                "Exit the process if a cancelled handler exceeds its grace period."
+                "With `exit`, the worker must exit if a cancelled handler is still running "
+                    + "after its grace period."
             ),
         ])
     }
@@ -197,7 +203,12 @@ package struct ReportRequest: Payload {
                 "After a failure: the delay before the next attempt, or -1 for no retry.",
                 as: 60_000
             ),
-            .defaulted("text", \.text, "New output.", as: "::progress 40 pages\n"),
+            .defaulted(
+                "text",
+                \.text,
+                "The run's output since the last report.",
+                as: "::progress 40 pages\n"
+            ),
             .defaulted(
                 "at",
                 \.offset,
@@ -243,7 +254,7 @@ package struct LeasesView: Payload {
             .always(
                 "go",
                 \.mayContinue,
-                "Whether the worker owns the run; if not, it must discard it."
+                "Whether the worker owns the run; if false, the worker must abandon the run."
             ),
             .optional("cancel", \.cancellation, "Why the handler must stop.", as: "killed by ada"),
             .optional(
@@ -255,10 +266,15 @@ package struct LeasesView: Payload {
             .optional(
                 "lease_ms",
                 \.leaseMilliseconds,
-                "The run's lease, if longer than the worker's.",
+                "How long the worker owns this run without reporting again, if longer than "
+                    + "the top-level `lease_ms`.",
                 as: 5_900
             ),
-            .defaulted("taken", \.isResultAccepted, "True if this report ended the run."),
+            .defaulted(
+                "taken",
+                \.isResultAccepted,
+                "True if the node accepted the reported result, which ended the run."
+            ),
         ])
     }
 
@@ -272,7 +288,7 @@ package struct LeasesView: Payload {
         .always(
             "beat_ms",
             \.heartbeatMilliseconds,
-            "The maximum time until the next report.",
+            "The worker must send its next report within this many milliseconds.",
             as: 1_800
         ),
         .always(

@@ -78,8 +78,18 @@ package struct WorkerView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "A worker, an executor of XXL-JOB, or a host that is drained."),
-        .always("app", \.app, "Its application; empty for a drain.", as: "billing"),
-        .always("name", \.name, "The name; for an executor, its address.", as: "web3/2117/8f3c"),
+        .always(
+            "app",
+            \.app,
+            "The worker's application; empty if the entry is a drained host.",
+            as: "billing"
+        ),
+        .always(
+            "name",
+            \.name,
+            "The name of the worker or host; for an XXL-JOB executor, its address.",
+            as: "web3/2117/8f3c"
+        ),
         .always("state", \.state, "The current state."),
         .optional("build", \.build, "The build of a worker's code.", as: 417),
         .optional("node", \.node, "The node that the worker last contacted."),
@@ -90,9 +100,14 @@ package struct WorkerView: Payload {
             as: ["close-month"]
         ),
         .optional("runs", \.runs, "The worker's active runs."),
-        .optional("slots", \.slots, "Its maximum concurrent runs, if reported.", as: 8),
+        .optional(
+            "slots",
+            \.slots,
+            "The worker's maximum number of concurrent runs, if reported.",
+            as: 8
+        ),
         .defaulted("app_paused", \.isAppPaused, "Whether its application is paused.", as: true),
-        .optional("seen", \.lastSeen, "When it was last seen."),
+        .optional("seen", \.lastSeen, "When the worker or executor last made contact."),
     ])
 }
 
@@ -105,7 +120,7 @@ package struct AppView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("name", \.name, "The application's name.", as: "billing"),
-        .always("jobs", \.jobs, "The names of all its jobs.", as: ["close-month"]),
+        .always("jobs", \.jobs, "The names of the app's jobs.", as: ["close-month"]),
     ])
 }
 

@@ -93,7 +93,7 @@ extension JobSpec {
         rows.map { ($0.field.name, $0.scope) }
     }
 
-    /// The ways the job starts; `manual` only if there is no other, as it bypasses the schedule.
+    /// The ways the job normally starts; `manual` is listed only if nothing else starts it.
     private var startKinds: [StartKind] {
         var kinds: [StartKind] = schedule != nil ? [.schedule] : isFollower ? [.follower] : []
         if timers != nil { kinds.append(hook == nil ? .timer : .webhook) }

@@ -110,7 +110,10 @@ extension FlowSpec: Document {
             help: "The priority of runs waiting for a pool slot; higher starts first."
         )
         .honored(by: .all, tasks: .all)
-        .adjusted("Only with `pool`. No slot is reserved for a timer with a priority above 0.") {
+        .adjusted(
+            "Only with `pool`. The pool does not hold slots free for timers, even if their "
+                + "priority is above 0."
+        ) {
             if $0.flow.priority > 0 { $1.starts = .allBut(.timer, .webhook) }
             if $0.flow.pool == nil { $1.starts = [] }
         }

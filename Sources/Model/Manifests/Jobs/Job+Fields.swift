@@ -52,7 +52,8 @@ extension Pause: Document {
             "parts",
             \.storedParts,
             .list(of: .document, count: 64),
-            help: "The individual pauses, unless this is a single pause by a user."
+            help:
+                "The overlapping pauses in effect; omitted if there is only one and a user set it."
         ),
     ])
 
@@ -69,7 +70,7 @@ extension Pause.Part: Document {
             "name",
             \.owner.name,
             .text(bytes: Limits.reasonBytes),
-            help: "The name of the app or window.",
+            help: "The name of the app or maintenance window that paused the job.",
             example: "billing"
         ),
         Field(
@@ -80,7 +81,12 @@ extension Pause.Part: Document {
             example: "new disks"
         ),
         Field("until", \.until, .instant, help: "When the pause expires."),
-        Field("catches_up", \.catchesUp, .flag, help: "Whether skipped times run afterwards."),
+        Field(
+            "catches_up",
+            \.catchesUp,
+            .flag,
+            help: "Whether the scheduled times skipped during the pause run after it ends."
+        ),
     ])
 }
 
@@ -108,7 +114,8 @@ extension Era: Document {
                 "keeps_delay",
                 \.keepsDelay,
                 .flag,
-                help: "Whether these times keep their old delay after a jitter edit."
+                help: "Whether times scheduled in this period keep their old jitter delay "
+                    + "after the job's `jitter` was changed."
             ),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }

@@ -10,7 +10,7 @@ extension Reasons {
 package final class JobReasons: Catalogue {
     package let parameterNeeded = Sentence<String>(
         "parameter-needed",
-        "{name} has no default; set it with -p {name}=VALUE"
+        "the parameter {name} has no default; set it with -p {name}=VALUE"
     )
     package let tooManyParameters = Sentence<Int>(
         "too-many-parameters",
@@ -18,19 +18,22 @@ package final class JobReasons: Catalogue {
     )
     package let backoffLimitTooLow = Sentence<String>(
         "backoff-limit-too-low",
-        "this is less than backoff; write {least} or more"
+        "backoff_limit is less than backoff; write {least} or more"
     )
     package let routeNotSelected = Sentence<String>(
         "route-not-selected",
-        "where.nodes excludes {member}, so no node could run the job; set only route or where.nodes"
+        """
+        where.nodes excludes {member}, the node that route names, so no node could run the job; \
+        set only route or where.nodes
+        """
     )
     package let shardsNeedExecutor = PlainSentence(
         "shards-need-executor",
-        "only an executor task has executors; write nodes or a number"
+        "shards: executors requires an XXL-JOB executor task; set shards to nodes or a number"
     )
     package let withinNotApplicable = PlainSentence(
         "within-not-here",
-        "this requires both schedule and after; remove it"
+        "the within field requires both schedule and after; remove it"
     )
     package let calendarOfFollower = PlainSentence(
         "calendar-of-follower",
@@ -69,7 +72,7 @@ package final class JobReasons: Catalogue {
     )
     package let parameterNeedsDefault = Sentence<String>(
         "parameter-needs-default",
-        "{name} would have no value when the job is due; write a default"
+        "the parameter {name} would have no value when the job is due; write a default"
     )
     package let inputUndeclared = Sentence<String, String>(
         "input-undeclared",
@@ -89,22 +92,31 @@ package final class JobReasons: Catalogue {
     )
     package let secretsOfApp = PlainSentence(
         "secrets-of-app",
-        "an application manages its own secrets; remove these"
+        """
+        this task runs in an application, which manages its own secrets; remove the job's secrets \
+        field
+        """
     )
     package let secretUndeclared = Sentence<String, String>(
         "secret-undeclared",
-        "{{secret.{name}}} is used but not declared; write {name}: secret:{secret}"
+        """
+        {{secret.{name}}} is used but not declared; write {name}: secret:{secret} in the job's \
+        secrets field
+        """
     )
     package let twoTimeZones = Sentence<String, String>(
         "two-time-zones",
         """
-        the schedule's prefix says {prefix}, time_zone says {zone}. Remove the prefix, or \
-        time_zone
+        the job has two time zones: the schedule's prefix says {prefix}, time_zone says {zone}. \
+        Remove the prefix, or time_zone
         """
     )
     package let shiftWithoutDays = PlainSentence(
         "shift-without-days",
-        "@every has no day to shift from; remove shift, or write the fields of a cron expression"
+        """
+        calendar.shift moves runs to another day, which an @every interval does not support; \
+        remove shift, or use a cron expression
+        """
     )
     package let dstWithoutClock = Sentence<String>(
         "dst-without-clock",
@@ -123,7 +135,7 @@ package final class JobReasons: Catalogue {
     )
     package let secretValueEmpty = PlainSentence(
         "secret-value-empty",
-        "this is empty; leave it out to keep the value"
+        "the secret's value is empty; omit the field to keep the stored value"
     )
     package let notAMapping = PlainSentence("not-a-mapping", "this is not a mapping")
     package let storedTokenNameInvalid = Sentence<Int>(
@@ -134,7 +146,10 @@ package final class JobReasons: Catalogue {
     )
     package let zoneInEntry = PlainSentence(
         "zone-in-entry",
-        "an entry must be a single schedule without a zone; set time_zone for all entries"
+        """
+        in a list of schedules, an entry must be a single schedule without a zone; set time_zone \
+        for all entries
+        """
     )
     package let calendarUseEmpty = PlainSentence(
         "calendar-use-empty",
@@ -149,7 +164,10 @@ package final class JobReasons: Catalogue {
     )
     package let nameNeedsTimers = Sentence<String>(
         "name-needs-timers",
-        "only a job with timers has a {name}; add timers to it"
+        """
+        the task uses the placeholder {name}, which only a job with timers has; add the timers \
+        field to the job
+        """
     )
     package let timersOfOtherTask = Sentence<String>(
         "timers-of-other-task",
@@ -161,25 +179,34 @@ package final class JobReasons: Catalogue {
     )
     package let routeOfTimers = PlainSentence(
         "route-of-timers",
-        "timers are spread over the nodes; write spread, or name a node"
+        """
+        a job with timers cannot use sticky or round-robin routing, because timers are spread over \
+        the nodes; write spread, or name a node
+        """
     )
     package let overlapOfTimers = PlainSentence(
         "overlap-of-timers",
-        "timers run concurrently; to limit them, give the job a pool"
+        """
+        overlap does not apply, because timers run concurrently; to limit them, give the job a \
+        pool
+        """
     )
     package let deadlineOfTimers = PlainSentence(
         "deadline-of-timers",
-        "this is for a schedule; for timers, write timers.deadline"
+        """
+        this deadline applies only to scheduled runs, and the job has no schedule; for timers, \
+        write timers.deadline
+        """
     )
     package let hookFieldNeedsToken = PlainSentence(
         "hook-field-needs-token",
-        "header and key only apply with verify: token; remove them"
+        "a webhook's header and key only apply with verify: token; remove them"
     )
     package let daysNeedCalendar = Sentence<String>(
         "days-need-calendar",
         """
         a job has no field "{name}". To leave out days, write calendar.except (see rota calendar \
-        import); for exit codes, shell.skip
+        import); to count exit codes as skipped, write shell.skip
         """
     )
 }
