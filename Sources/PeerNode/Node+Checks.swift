@@ -26,7 +26,7 @@ extension NodeContext {
     func checkResults() async -> [CheckResult] {
         let session: CheckResult =
             await dispatcher.isTrusted
-            ? .ok(.session, "it has a session and can claim runs")
+            ? .ok(.session, "the node has a session in the store and can claim runs")
             : .fail(
                 .session,
                 Reasons.checks.noSession(),

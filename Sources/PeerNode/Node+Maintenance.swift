@@ -125,8 +125,8 @@ extension NodeContext {
 }
 
 extension JobSpec {
-    /// How long timers in `state` are kept; `nil`, or indefinitely, for expired ones while the job
-    /// accepts timers.
+    /// How long timers in `state` are kept; expired ones are kept indefinitely (`nil`) while the
+    /// job accepts timers.
     func retention(ofTimersIn state: TimerState) -> Duration? {
         state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }

@@ -1,4 +1,4 @@
-// A node's session across restarts: saving it, resuming it, and closing its orphaned runs.
+// Saves and resumes a node's session (its proof of life in the store), and closes orphaned runs.
 
 internal import LockLease
 internal import Membership

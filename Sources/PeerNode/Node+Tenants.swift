@@ -78,8 +78,8 @@ extension NodeContext {
         if wanted != settings.ownTags(offering: published) {
             let fields: KeyValuePairs = [
                 "effect": """
-                the host rule is enforced but too large to advertise, so other members wait \
-                for this node needlessly
+                the host rule is enforced but too large to advertise, so other nodes may wait \
+                for this node to claim runs that it does not accept
                 """,
                 "next": "give the node fewer or shorter tags or tenants",
             ]

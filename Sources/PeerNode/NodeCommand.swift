@@ -166,7 +166,9 @@ package enum NodeCommand {
         where tags[own] != nil {
             throw MemberError("--tag \(own)= is reserved; use another key")
         }
-        guard tags.count < 32 else { throw MemberError("More than 31 tags; leave some out") }
+        guard tags.count < 32 else {
+            throw MemberError("More than 31 tags were given with --tag; leave some out")
+        }
         return tags
     }
 }

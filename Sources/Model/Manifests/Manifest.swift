@@ -136,7 +136,10 @@ extension Manifest.Subject {
         case (.renamedFrom, .object(.job)):
             return field(
                 name,
-                "The job's former name. That job is renamed, unless the new name already exists."
+                """
+                The job's former name. The job with that name is renamed to `name`, unless a job \
+                called `name` already exists.
+                """
             )
         case (.version, .tenant), (.set, .tenant), (.pause, _), (.tenantDefaults, _),
             (.renamedFrom, _):

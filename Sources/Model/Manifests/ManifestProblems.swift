@@ -19,7 +19,7 @@ package final class ManifestProblems: Catalogue {
     )
     package let forOtherTenant = Sentence<String?, String>(
         "for-other-tenant",
-        "it is for [[{theirs}||an invalid tenant]], but the request is for {tenant}"
+        "the manifest is for [[{theirs}||an invalid tenant]], but the request is for {tenant}"
     )
     package let manifestOfOtherTenant = ProblemType<Reason>(
         "manifest-of-other-tenant",
@@ -33,11 +33,11 @@ package final class ManifestProblems: Catalogue {
     )
     package let calendarNotPausable = PlainSentence(
         "calendar-not-pausable",
-        "a calendar cannot be paused; remove this"
+        "a calendar cannot be paused; remove this pause field"
     )
     package let versionNotANumber = PlainSentence(
         "version-no-number",
-        "version must be the number that GET returns, or be omitted"
+        "version must be the object's version number, as the API returns it, or be omitted"
     )
     package let namedTwice = Sentence<[String]>("named-twice", "duplicate manifest for {names}")
     package let nameInvalid = ProblemType<String>(
@@ -56,7 +56,7 @@ package final class ManifestProblems: Catalogue {
     package let wouldPruneAll = ProblemType<String, String>(
         "would-prune-all",
         .fieldInvalid,
-        "No manifest defines a {kind}, so every {kind} would be deleted.",
+        "No manifest defines a {kind}, so every {kind} would be deleted by pruning.",
         hint: "Add manifests for the {kinds} to keep; to delete them anyway: rota {kind} rm"
     )
     package let noManifestOfKind = Sentence<String>(
@@ -81,19 +81,25 @@ package final class ManifestProblems: Catalogue {
         "chain-circle",
         .fieldInvalid,
         "These jobs form a cycle: {jobs/ after }",
-        hint: "Remove one of these dependencies from the after field"
+        hint: """
+            Break the cycle: in the after field of one of these jobs, remove the job that it waits \
+            for
+            """
     )
     package let chainBroken = ProblemType<String, String>(
         "chain-broken",
         .fieldInvalid,
-        "{job} runs after {before}, which would not exist",
+        "{job} runs after {before}, which would not exist after this change",
         hint: "Add or keep {before}, or remove it from the after field of {job}"
     )
     package let chainForked = ProblemType<String, [String], [String]>(
         "chain-forked",
         .fieldInvalid,
         "{job} depends on chains with different first jobs: {way/ after }, but {other_way/ after }",
-        hint: "Give {job} a schedule; it then waits for the latest scheduled run of each"
+        hint: """
+            Give {job} a schedule; it then waits for the latest scheduled run of each job in its \
+            after field
+            """
     )
     package let chainTooLong = ProblemType<String, Int>(
         "chain-too-long",
@@ -120,8 +126,8 @@ package final class ManifestProblems: Catalogue {
     package let inOtherSet = Sentence<String, String>(
         "in-other-set",
         """
-        it is in the set {present}; give yours another name, or move it into {set} with \
-        --take-over
+        an object of this name already exists in the set {present}; use another name in your \
+        manifest, or move the existing object into {set} with --take-over
         """
     )
 }

@@ -10,11 +10,14 @@ extension Problems {
 package final class RenameProblems: Catalogue {
     package let formerNameWrong = Sentence<String>(
         "rename-former-name-wrong",
-        "this is {value}; write the name that the job had before"
+        "{value} is not a valid former name; write the name that the job had before"
     )
     package let formerNameInUse = Sentence<String>(
         "rename-former-name-in-use",
-        "another manifest also names {job}; apply the rename first, and reuse the name afterwards"
+        """
+        the former name {job} is also used by another manifest; apply the rename first, and reuse \
+        the name afterwards
+        """
     )
     package let bothExist = Sentence<String, String>(
         "rename-both-exist",
@@ -32,13 +35,19 @@ package final class RenameProblems: Catalogue {
     package let declaredByCode = ProblemType<String, String>(
         "rename-declared-by-code",
         .conflict,
-        "{job} is declared by the code of {app}, which would bring the old name back.",
+        """
+        {job} is declared by the code of {app}, which would recreate the job under its old name \
+        after a rename.
+        """,
         hint: "Remove the job from the code first"
     )
     package let ofOtherScheduler = ProblemType<String>(
         "rename-of-other-scheduler",
         .conflict,
-        "{job} was created through another scheduler's API, whose clients rely on the old name."
+        """
+        {job} was created through another scheduler's API, whose clients rely on its name, so it \
+        cannot be renamed.
+        """
     )
     package let inWindow = ProblemType<String, String>(
         "rename-in-window",
@@ -59,11 +68,14 @@ package final class RenameProblems: Catalogue {
     )
     package let inSet = Sentence<String, String>(
         "rename-in-set",
-        "change the name in its manifest too, or applying the set {set} will recreate {old}"
+        "change the name in the job's manifest too, or applying the set {set} will recreate {old}"
     )
     package let followerInSet = Sentence<String, String>(
         "rename-follower-in-set",
-        "the manifest of {job} in the set {set} has to use the new name too"
+        """
+        the downstream job {job} runs after the renamed job, so its manifest in the set {set} has \
+        to use the new name too
+        """
     )
     package let addressChanges = Sentence<String, String>(
         "rename-address-changes",
@@ -83,13 +95,14 @@ package final class RenameProblems: Catalogue {
     )
     package let leavesRecords = Sentence<String>(
         "rename-leaves-records",
-        "existing messages, rejected requests and audit entries stay under {old}"
+        "existing messages, rejected requests and audit entries stay under the old name {old}"
     )
     package let oldNameReused = Sentence<String>(
         "rename-old-name-reused",
         """
-        the former job {old} was renamed, so this job is new; if they are meant to be one, remove \
-        {old} and write the new name in its manifest
+        an earlier job named {old} was renamed, so this manifest creates a second job under the \
+        old name; if you meant the renamed job, delete the new job {old} and put the renamed job's \
+        current name in this manifest
         """
     )
     package let doneAlready = Sentence<String, String>(

@@ -55,8 +55,8 @@ package final class WarningReasons: Catalogue {
     package let cannotDecrypt = Sentence<[String]>(
         "seal-unopened",
         """
-        its {fields/ and } cannot be decrypted here, so it sends nothing; write {fields/ and } in \
-        its manifest, or file:PATH, and apply it again
+        its {fields/ and } cannot be decrypted here, so this channel sends nothing; write {fields/ \
+        and } in its manifest, as plain text or as file:PATH, and apply it again
         """
     )
     package let clientFieldsLeftOut = Sentence<[String]>(
@@ -72,17 +72,23 @@ package final class WarningReasons: Catalogue {
     )
     package let tenantSettingsKept = PlainSentence(
         "tenant-settings-kept",
-        "the tenant's settings differ but were not changed: only its admins may change them"
+        """
+        the tenant's settings differ from the manifest but were not changed: only its admins may \
+        change them
+        """
     )
     package let setMayUndo = Sentence<String>(
         "set-may-undo",
-        "it is in the set {set}, whose next apply may undo this"
+        """
+        this object is managed by the manifests of the set {set}, so the next rota apply of that \
+        set may undo this change
+        """
     )
     package let policyMissesTimers = Sentence<String, String>(
         "policy-misses-timers",
         """
-        "{settings}" does not apply to timers, such as those of {job}; "when: timers" reports \
-        those that fail or are late
+        the policy's setting "{settings}" does not apply to timers, such as those of {job}; "when: \
+        timers" reports those that fail or are late
         """
     )
     package let statusIncomplete = Sentence<Reason>(
@@ -91,7 +97,7 @@ package final class WarningReasons: Catalogue {
     )
     package let timersAlsoDeleted = Sentence<Int>(
         "timers-go-too",
-        "its waiting, running and failed timers are permanently deleted with it: {count}"
+        "the job's waiting, running and failed timers are permanently deleted with it: {count}"
     )
     package let lostRunMayBeAlive = Sentence<RunID, String, NodeName>(
         "lost-run-may-be-alive",
@@ -102,7 +108,10 @@ package final class WarningReasons: Catalogue {
     )
     package let lostRunSucceeded = Sentence<RunID>(
         "lost-run-succeeded",
-        "the node of the lost run {run} later reported its success, so its work is now done again"
+        """
+        the node of the lost run {run} later reported its success, so the new run repeats work \
+        that is already done
+        """
     )
     package let startCancelled = Sentence<Instant, String>(
         "start-withdrawn",
@@ -114,13 +123,16 @@ package final class WarningReasons: Catalogue {
     package let startsStillWait = Sentence<Int, String>(
         "starts-still-wait",
         """
-        nothing more is scheduled, but its waiting starts will still run: {count}; to cancel them: \
-        rota job cancel {job}
+        nothing more is scheduled for this job, but its waiting starts will still run: {count}; to \
+        cancel them: rota job cancel {job}
         """
     )
     package let secretWithoutValue = Sentence<String>(
         "secret-without-value",
-        "the secret has no value here, so anything that uses it fails; rota secret set {secret}"
+        """
+        the secret has no value in this cluster, so anything that uses it fails; set one: rota \
+        secret set {secret}
+        """
     )
     package let ignoredByTask = Sentence<String, String>(
         "ignored-by-task",
@@ -164,7 +176,10 @@ package final class WarningReasons: Catalogue {
     )
     package let useTimersKeep = PlainSentence(
         "keep-timers-by-keep",
-        "keep limits only the logs of timers; for their records, write timers.keep"
+        """
+        the job's keep field limits only the logs of timers; to set how long the timers themselves \
+        are kept, write timers.keep
+        """
     )
     package let linesHideFailure = PlainSentence(
         "lines-hide-failure",
@@ -183,8 +198,8 @@ package final class WarningReasons: Catalogue {
     package let shebangIgnored = Sentence<String>(
         "first-line-ignored",
         """
-        its #! line is ignored, and {shell} runs it; write a path that starts with /, end the \
-        lines with LF, and leave shell.shell out
+        the command's #! line is ignored, and {shell} runs it; for that line to take effect, write \
+        a path that starts with /, end the lines with LF, and leave shell.shell out
         """
     )
     package let semicolonHidesFailure = PlainSentence(
@@ -201,8 +216,8 @@ package final class WarningReasons: Catalogue {
     package let shebangOneArgument = Sentence<String>(
         "first-line-one-argument",
         """
-        its #! line passes "{argument}" as one argument; move the options to a line with set, or \
-        use #!/usr/bin/env -S
+        the script's #! line passes "{argument}" as one argument; move the options to a set \
+        command inside the script, or use #!/usr/bin/env -S
         """
     )
     package let numberInJSON = Sentence<String, String, String>(
@@ -232,7 +247,10 @@ package final class WarningReasons: Catalogue {
     )
     package let timersReserveNoSlot = PlainSentence(
         "timers-keep-no-place",
-        "with a priority, timers do not yield to other jobs, but no pool slot is reserved for them"
+        """
+        priority applies only partly to timers: they do not yield to other jobs waiting in the \
+        pool, but no pool slot is reserved for them
+        """
     )
     package let nameNeedsFilling = Sentence<String, String>(
         "name-needs-filling",
@@ -241,8 +259,8 @@ package final class WarningReasons: Catalogue {
     package let shebangNeedsRelease = Sentence<[String]>(
         "first-line-needs-release",
         """
-        nodes before release 0.4.0 ignore its #! line and use /bin/sh; update {members}, or write \
-        it as shell.script
+        nodes before release 0.4.0 ignore the command's #! line and use /bin/sh; update {members}, \
+        or write the command as shell.script
         """
     )
 }

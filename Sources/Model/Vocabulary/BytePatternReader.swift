@@ -118,7 +118,7 @@ struct BytePatternReader {
         // Lazy and greedy repetitions match the same inputs.
         if accept("?") { usesNewerSyntax = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
-        throw validationError("this is repeated already; put it in a group to repeat it again")
+        throw validationError("one repetition operator follows another; use a group, as in (a+)*")
     }
 
     private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
@@ -128,7 +128,7 @@ struct BytePatternReader {
                 return .repeated(atom, minimum: minimum, maximum: maximum)
             }
         }
-        throw validationError("write counts such as {3}, {2,} or {2,5}")
+        throw validationError("invalid repeat count; write counts such as {3}, {2,} or {2,5}")
     }
 
     /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.

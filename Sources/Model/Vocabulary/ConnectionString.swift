@@ -32,8 +32,11 @@ package struct ConnectionString: Hashable, Sendable {
         guard !pairs.contains(where: { Self.passwordKeys.contains($0.key) }) else {
             throw ValidationError(
                 detail:
-                    "anyone who can read the job would see the password, and it could be parsed as "
-                    + "further keys; remove it, and write password: {{secret.NAME}}"
+                    """
+                    anyone who can read the job would see the password in the connection string, \
+                    and a driver could misread parts of it as other settings; remove it, and write \
+                    password: {{secret.NAME}}
+                    """
             )
         }
     }

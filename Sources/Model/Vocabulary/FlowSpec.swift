@@ -13,7 +13,8 @@ package struct FlowSpec: Hashable, Sendable {
     package var isSerial = false
     /// How long after the end of a run the next may start.
     package var cooldown: Duration?
-    /// The extra time that a task may run without the store, which also delays its takeover.
+    /// The extra time that a task may run while its node cannot reach the store; other nodes wait
+    /// that much longer before they declare the run lost.
     package var outageGrace = Duration.zero
     package var shards: Sharding?
     package var pool: String?

@@ -18,14 +18,15 @@ package struct JitterChange: Hashable, Sendable {
     /// The last scheduled time that has the former jitter.
     package var through: Instant { former.until + Self.activationDelay }
 
-    /// Whether forgetting this change at `now` could move a run that is still to start.
+    /// Whether this change must be kept at `now`, as it may still decide a waiting run's delay.
     package func isPending(at now: Instant) -> Bool {
         former.keepsDelay && now <= through + max(former.rules.jitter, newJitter)
     }
 }
 
 extension Job {
-    /// The time up to which the history may have gaps; `nil` if no old era was dropped.
+    /// The time up to which the job's past schedules (``eras``) may be incomplete, because only a
+    /// limited number are kept; `nil` if that limit has not been reached.
     package var uncertainThrough: Instant? {
         guard eras.count >= JobSpec.eraLimit else { return nil }
         return (eras.first { !$0.keepsDelay } ?? eras[0]).until

@@ -64,7 +64,8 @@ extension JobSpec {
     /// Whether the schedule has a cycle or an anchor, which releases before 0.4.0 cannot parse.
     package var hasCycleOrAnchor: Bool { rules.bounds.anchor != nil || intervals.contains(.cycle) }
 
-    /// Anchors an interval at the first day, unless that would move the times of the `former` spec.
+    /// Makes an interval count from the first day by default, unless the `former` spec has the same
+    /// schedule and counts it from 1970.
     package mutating func chooseAnchor(replacing former: Self?) {
         guard canBeAnchored else { return }
         if let former, former.lacksAnchor, former.schedule == schedule {

@@ -61,7 +61,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         case .handlerSilent: "stop or restart the application's process; rota worker list shows it"
         case .serverSilent:
             "check on that server whether the work is still running, and stop it there"
-        case .survivedKill: "check on \(node) what they are blocked on: ps -eo pid,stat,wchan,cmd"
+        case .survivedKill:
+            "check on \(node) what the run's processes are blocked on: ps -eo pid,stat,wchan,cmd"
         }
     }
 }

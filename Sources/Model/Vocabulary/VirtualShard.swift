@@ -25,7 +25,7 @@ package struct VirtualShard: Hashable, Comparable, Sendable {
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.number < rhs.number }
 
-    /// `nodes` in the order in which they go first, the same on every machine.
+    /// Returns `nodes` in the order in which they try to claim, the same on every machine.
     ///
     /// - SeeAlso: Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", 1998.
     package func ranked(_ nodes: [NodeName]) -> [NodeName] {

@@ -32,22 +32,22 @@ package final class NodeProblems: Catalogue {
     package let runnerSilent = PlainProblemType(
         "runner-silent",
         .unavailable,
-        "The runner is not responding."
+        "This node's runner, the process that executes its tasks, is not responding."
     )
     package let noCopiesHere = PlainProblemType(
         "no-copies-here",
         .notFound,
-        "This node does not keep log copies."
+        "This node does not keep copies of other nodes' logs."
     )
     package let logPageMalformed = PlainProblemType(
         "log-page-malformed",
         .badRequest,
-        "The body is not a valid log page, or job= is missing."
+        "The body is not a valid log page, or the query parameter job is missing."
     )
     package let logPageImpossible = PlainProblemType(
         "log-page-impossible",
         .badRequest,
-        "The log page is inconsistent."
+        "The log page was not copied, because its offsets do not match its content."
     )
     package let noSuchLog = ProblemType<String>("no-such-log", .notFound, "{why}")
     package let logsUnavailable = ProblemType<String>("logs-unavailable", .unavailable, "{why}")
@@ -59,13 +59,13 @@ package final class NodeProblems: Catalogue {
     package let reportTooLarge = ProblemType<Int>(
         "report-too-large",
         .tooLarge,
-        "The report has {bytes} bytes; the limit is 1 MiB.",
+        "The worker's report has {bytes} bytes; the limit is 1 MiB.",
         hint: "Send less text at a time"
     )
     package let declaredJobsOnly = PlainProblemType(
         "node-takes-only-code",
         .badRequest,
         "A node accepts only jobs declared by an app's code: write ?from=APP.",
-        hint: "rota apply, which sends manifests to a master"
+        hint: "rota apply for all other jobs, which sends manifests to a master"
     )
 }

@@ -159,7 +159,7 @@ package actor Completions {
         }
         let outcome = try await store.timers(TimerOrder(.finish(ends), of: job), posting: [])
         for (end, verdict) in zip(ends, outcome.ends) {
-            // Stale ends are not logged: most were only sent in case the run had been forgotten.
+            // Ends of runs that were already closed are not logged: most were sent as a precaution.
             if !end.completion.state.isSuccessful, case .recorded = verdict {
                 logOutcome(verdict, of: end.completion)
             }
@@ -197,8 +197,8 @@ package actor Completions {
                 ]
             )
         case .stale(let state):
-            // The run was closed while this node was cut off, so its outcome is only recorded
-            // alongside.
+            // The run was closed while this node was cut off, so its outcome is only added as a
+            // note.
             log.warning(
                 "run.ended-too-late",
                 ["run": run, "ours": completion.state.rawValue, "verdict": state.rawValue]

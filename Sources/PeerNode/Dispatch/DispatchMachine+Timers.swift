@@ -200,7 +200,7 @@ extension DispatchMachine {
             if isOpen(attempt.run) {
                 if let order = attempt.kill { actions.append(.kill(order)) }
             } else if nonce != timers.queues.claim(of: job)?.nonce {
-                // If the run has ended here meanwhile, its real completion is ahead of this one and
+                // If the run has just ended here, its real completion reaches the store first and
                 // wins. See `ForgottenRuns` for when a run has definitely not begun.
                 let isUnstarted =
                     attempt.claimedAt < timers.firstResponseTime

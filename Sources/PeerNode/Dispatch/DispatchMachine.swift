@@ -423,7 +423,7 @@ package struct DispatchMachine: Sendable {
         openRuns[grant.run] = OpenRun(
             session: order.session,
             retries: order.spec.retries,
-            // An order does not record whether its job has followers, so assume that it does.
+            // An order does not say whether other jobs run after this one, so assume that some do.
             lane: .flows(tenant: order.name.tenant),
             timer: grant.cause.timer
         )

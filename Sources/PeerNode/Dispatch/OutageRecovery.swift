@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Gives all nodes a moment to record the runs that have ended during an outage.
 ///
-/// The store still counts those as running, and would skip their jobs' due times for overlap.
+/// The store still counts those as running, and would skip their jobs' next runs as overlapping.
 struct OutageRecovery: Sendable {
     /// The delay before claiming, several times the retry interval of ``Completions``.
     private static let delay = Duration.seconds(2)

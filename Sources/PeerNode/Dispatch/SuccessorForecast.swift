@@ -87,7 +87,8 @@ struct SuccessorForecast: Sendable {
     private var entries: [RunID: Entry] = [:]
     /// The number of waiting starts for each job; `nil` until the store has reported it.
     private var waiting: [UID: Int]?
-    /// The starts that were their job's only waiting one, and may be running on this node by now.
+    /// Due starts that are the only entry in their job's `waiting` count, so that a run is not
+    /// mistaken for its own successor.
     private var due: Set<RunKey> = []
     /// First jobs of chains that have just started, whose survey needs no read of the store.
     private var unsurveyed: Set<UID> = []
@@ -253,8 +254,8 @@ struct SuccessorForecast: Sendable {
                 at: now
             )
         case .ownJob(let queues):
-            // This node may see an advanced cursor before it sees the starts that were queued with
-            // it.
+            // The cursor (the last scheduled time handled) may have passed starts that are queued
+            // but not yet seen here, so a job that queues ignores its advance.
             var decided = entry.grant.cause == .catchUp ? key.scheduledTime : entry.cursorAtStart
             if !queues, let cursor = scheduler.cursor(of: key.job), cursor > entry.cursorAtStart {
                 decided = cursor

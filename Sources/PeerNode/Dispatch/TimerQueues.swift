@@ -56,7 +56,7 @@ struct TimerQueues: Sendable {
 
     /// Estimates the store's clock from its last reading.
     ///
-    /// The estimate errs ahead, since the response to an early claim corrects it.
+    /// The estimate may be ahead, which is harmless: the response to an early claim corrects it.
     func clock(at now: Moment) -> Instant {
         clockSample.map { $0.clock + $0.at.duration(to: now.monotonic) } ?? now.wall
     }

@@ -1,4 +1,4 @@
-// The command line of the runner, which is `rota-node` in another mode.
+// The command line of the runner, the separate `rota-node` process that executes tasks.
 
 internal import CommandTable
 internal import HostSetup

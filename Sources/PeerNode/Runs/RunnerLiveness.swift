@@ -1,4 +1,4 @@
-// Liveness detection for a node's runner.
+// Liveness detection for a node's runner, the process that executes its tasks.
 
 /// Counts the node's checks since its runner last sent anything; pure.
 ///

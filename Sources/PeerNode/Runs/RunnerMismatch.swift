@@ -4,7 +4,8 @@ internal import API
 internal import MemberAPI
 internal import Vocabulary
 
-/// Why a runner cannot be relied on to keep tenants apart as the node's host rule says.
+/// Why the runner, the process that executes a node's tasks, may not isolate tenants as the host's
+/// owner requires in the host rule.
 enum RunnerMismatch: Equatable, Sendable {
     /// The runner is of release 0.2.0 or earlier, which does not support `tenant` and `serve`
     /// lines.

@@ -1,4 +1,4 @@
-// How long the sessions of other nodes have been over.
+// How long ago other nodes' sessions, their proofs of life in the store, ended.
 
 internal import Vocabulary
 

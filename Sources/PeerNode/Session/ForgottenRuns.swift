@@ -105,7 +105,7 @@ struct ForgottenRuns: Sendable {
                 ?? RunEnding(Reasons.endings.unknownToNode(), unconfirmedEnd: .nodeSilent),
             retryDelay: .zero
         )
-        // A record does not show whether its job has followers, so assume that it does.
+        // A record does not say whether other jobs run after this one, so assume that some do.
         completion.lane = .flows(tenant: record.name.tenant)
         finish(Completions.Item(session: session, completion: completion))
     }

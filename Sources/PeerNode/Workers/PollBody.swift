@@ -5,7 +5,7 @@ internal import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// A single document, streamed because only then does the server notice if a waiting worker dies.
+/// The runs offered to a polling worker, streamed so that the server notices if it disconnects.
 final class PollBody: HTTPBodyStream {
     private let offers: Mutex<AsyncStream<[Value]>?>
     private let hangUp: @Sendable () -> Void

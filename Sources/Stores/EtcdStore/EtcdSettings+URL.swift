@@ -36,7 +36,9 @@ extension EtcdSettings {
             }
         }
         guard isEncrypted || identity == HTTPIdentity() else {
-            throw Self.invalid("ca, cert and key need encryption; write etcds:// or tls=true")
+            throw Self.invalid(
+                "the options ca, cert and key need encryption; write etcds:// or tls=true"
+            )
         }
         guard keyFile == nil || certificateFile != nil else {
             throw Self.invalid("the key option requires the cert option")

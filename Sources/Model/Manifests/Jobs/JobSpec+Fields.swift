@@ -1,4 +1,4 @@
-// The fields of a job.
+// The fields of a job; `honored` names the kinds of start and task for which a field has an effect.
 
 package import Fields
 internal import Messages
@@ -220,7 +220,7 @@ extension JobSpec: Document {
                 """
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
-        .adjusted("With `shards: nodes`, applies to every kind of start.") {
+        .adjusted("With `shards: nodes`, it also applies to runs that no schedule started.") {
             if $0.flow.shards == .nodes { $1.starts = .all }
         }
         .rejectedElsewhere {
@@ -264,11 +264,17 @@ extension JobSpec: Document {
     ]
 
     private static let placementFields: [ScopedField<Self>] = [
-        Field("where", \.selector, .document, schedulingTraits, help: "Which nodes may run it.")
-            .known(
-                as: "selector"
-            )
-            .honored(by: .all, tasks: .all),
+        Field(
+            "where",
+            \.selector,
+            .document,
+            schedulingTraits,
+            help: "Which nodes may run the job."
+        )
+        .known(
+            as: "selector"
+        )
+        .honored(by: .all, tasks: .all),
         Field(
             "route",
             \.route,
@@ -291,7 +297,7 @@ extension JobSpec: Document {
             \.keep,
             .document,
             [.tenantDefault, .declarableByCode],
-            help: "How much of its history is kept."
+            help: "How much of the job's run history and logs is kept."
         )
         .honored(by: .all, tasks: .all)
         .adjusted("For timers and webhooks, it limits only the logs.") {
@@ -332,8 +338,10 @@ extension JobSpec: Document {
             \.hook,
             .document,
             help:
-                "Lets signed requests to `/hooks/TENANT/JOB` start the task, as timers "
-                + "that are due at once.",
+                """
+                Lets signed requests to `/hooks/TENANT/JOB` start the task. Each request creates a \
+                timer that is due immediately.
+                """,
             example: ["verify": "github", "secret": "github-hook"]
         )
         .honored(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),

@@ -17,7 +17,7 @@ extension Format<[String: SecretReference]> {
         ) { name, _ in
             ShellTask.validationError(ofVariable: name)
                 ?? environment[name].map { _ in
-                    "the environment sets \(name) as well; write one of the two"
+                    "\(name) is both a secret and an environment variable; write one of the two"
                 }
         }
         let path = Shape.phrase(forms: ["secret:NAME", "file:PATH"], pattern: "^(secret:|file:/)")

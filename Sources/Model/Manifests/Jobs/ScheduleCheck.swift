@@ -76,7 +76,7 @@ struct ScheduleCheck {
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
         }.first
-        // Nor is it known from which time (anchor) the job's interval will be counted.
+        // The time from which an interval counts (its anchor) is chosen later, so try both.
         var anchored = bounds
         anchored.anchor = bounds.anchor ?? .firstDay
         if let schedule,

@@ -67,7 +67,12 @@ extension HTTPTask: Document {
             else { return }
             members.report(\.fallbacks, Reasons.tasks.fallbackUnencrypted(plain))
         },
-        Field("tls", \.files, .document, help: "Files on the node for an encrypted connection."),
+        Field(
+            "tls",
+            \.files,
+            .document,
+            help: "The certificate and key files on the node to use for HTTPS."
+        ),
         Field(
             "redirects",
             \.redirectLimit,

@@ -17,7 +17,9 @@ extension JobSpec {
         guard let task = spec.task.messageTask else { return }
         let query = members.location[TaskKind.sql.rawValue]
         if task.needsRows, !members.has(\.task.sqlTask) {
-            query.report(Reasons.validation.fieldMissing("where the message's rows come from"))
+            query.report(
+                Reasons.validation.fieldMissing("the query that supplies the message's rows")
+            )
         }
         if task.query?.once == true { query.report(Reasons.tasks.onceWithMessage()) }
     }

@@ -3,7 +3,8 @@
 internal import Fields
 internal import Vocabulary
 
-// Callers pass the key path, because one made here would not equal the one that other code uses.
+// Callers pass the key path, because one formed on the protocol would not equal the concrete
+// type's.
 extension ProgramTask where Self: Document {
     static func environmentField(_ path: Field<Self>.Path<[String: String]>) -> Field<Self> {
         Field(

@@ -66,10 +66,12 @@ extension TaskFile {
                 + advice
         }
         guard !interpreter.contains(where: { $0.utf8.contains(UInt8(ascii: "\r")) }) else {
-            return "its #! line ends in CR LF, as on Windows; save it with LF line endings"
+            return "the script's #! line ends in CR LF, as on Windows; save it with LF line endings"
         }
         guard interpreter.first?.utf8.first == UInt8(ascii: "/") else {
-            return "its #! line needs a path that starts with /, as in #!/usr/bin/env python3"
+            return """
+                the script's #! line needs a path that starts with /, as in #!/usr/bin/env python3
+                """
         }
         return nil
     }

@@ -14,15 +14,24 @@ package final class TaskReasons: Catalogue {
     )
     package let podWithoutContainers = PlainSentence(
         "pod-without-containers",
-        "this needs containers with valid names; write the spec of a Pod"
+        """
+        the Pod's spec needs a list of containers with valid names; write the spec of a Pod as in \
+        Kubernetes
+        """
     )
     package let podFieldIndexed = PlainSentence(
         "pod-field-indexed",
-        "a Pod has no such field; write the whole list, or use rota job edit"
+        """
+        a list in a Pod's spec cannot be changed by index; write the whole list, or use rota job \
+        edit
+        """
     )
     package let podRestarts = PlainSentence(
         "pod-restarts",
-        "each attempt has a Pod of its own; remove restartPolicy, and write retries"
+        """
+        restartPolicy must be Never, because Rota creates a new Pod for each attempt; remove \
+        restartPolicy, and write retries in the job instead
+        """
     )
     package let podHasNode = PlainSentence(
         "pod-has-node",
@@ -46,8 +55,8 @@ package final class TaskReasons: Catalogue {
     package let uuidHidden = PlainSentence(
         "uuid-hidden",
         """
-        the uuid was hidden on export, and there is no existing job to take it from; export as an \
-        operator, or generate a new one with uuidgen
+        ping.uuid is only a placeholder, because the uuid was hidden on export, and there is no \
+        existing job to take it from; export as an operator, or generate a new one with uuidgen
         """
     )
     package let fileBesideManifest = PlainSentence(
@@ -61,8 +70,8 @@ package final class TaskReasons: Catalogue {
     package let credentialExposed = PlainSentence(
         "credential-exposed",
         """
-        anyone who can read the job would see this; write {{secret.NAME}}, and declare NAME under \
-        secrets
+        anyone who can read the job would see this credential; write {{secret.NAME}}, and declare \
+        NAME under secrets
         """
     )
     package let fallbackUnencrypted = Sentence<String>(
@@ -71,15 +80,15 @@ package final class TaskReasons: Catalogue {
     )
     package let twoAuthorizations = PlainSentence(
         "two-authorizations",
-        "headers has Authorization as well; write one of the two"
+        "credentials and an Authorization header are both set; write one of the two"
     )
     package let keyWithoutCertificate = PlainSentence(
         "key-without-certificate",
-        "key requires certificate; set both"
+        "tls.key requires tls.certificate; set both"
     )
     package let credentialsIncomplete = PlainSentence(
         "credentials-incomplete",
-        "write user and password, or token alone"
+        "the credentials are incomplete or mixed; write user and password, or token alone"
     )
     package let userHasColon = PlainSentence(
         "user-has-colon",
@@ -95,11 +104,17 @@ package final class TaskReasons: Catalogue {
     )
     package let onceWithMessage = PlainSentence(
         "once-with-message",
-        "with once, a retry would have no rows to send; remove once"
+        """
+        sql.once cannot be used with message, because a retry would skip the statement and have no \
+        rows to send; remove once
+        """
     )
     package let scheduleOfPing = PlainSentence(
         "schedule-of-ping",
-        "pings start this job; write ping.period or ping.schedule instead"
+        """
+        a ping job cannot have a schedule, because it only records incoming pings; to say when \
+        they are expected, write ping.period or ping.schedule instead
+        """
     )
     package let alertOnlyName = Sentence<String>(
         "name-of-alerts",
@@ -107,7 +122,7 @@ package final class TaskReasons: Catalogue {
     )
     package let onceWithoutTransaction = PlainSentence(
         "once-without-transaction",
-        "once requires a transaction; remove once or transaction: false"
+        "once requires a transaction; remove either once or the setting transaction: false"
     )
     package let sqlValueTooLong = Sentence<Int>(
         "sql-value-too-long",
@@ -127,7 +142,10 @@ package final class TaskReasons: Catalogue {
     )
     package let commandTooLong = Sentence<Int>(
         "command-too-long",
-        "this has more than {limit} bytes; put long text into input"
+        """
+        the command line has more than {limit} bytes; put long text into the input field, which \
+        the task reads as standard input
+        """
     )
     package let noSuccessfulExit = PlainSentence(
         "no-successful-exit",

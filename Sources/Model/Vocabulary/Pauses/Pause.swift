@@ -43,8 +43,8 @@ package struct Pause: Hashable, Sendable {
     /// Whether one of the parts belongs to `owner`.
     package func isHeld(by owner: Owner) -> Bool { parts.contains { $0.owner == owner } }
 
-    /// Returns the longest pause in force at `time`; `present` counts as begun whatever the
-    /// clock says.
+    /// Returns the longest pause in force at `time`; `present`, the job's current pause, applies
+    /// even before its `since`.
     package static func inForce(_ present: Self?, planned: [Self], at time: Instant) -> Self? {
         var longest = present.flatMap { time <= $0.end ? $0 : nil }
         for pause in planned.map(\.activated) where pause.since < time && time <= pause.end {

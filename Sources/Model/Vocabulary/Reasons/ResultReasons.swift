@@ -31,7 +31,10 @@ package final class ResultReasons: Catalogue {
     )
     package let resultsTooLargeForStore = PlainSentence(
         "results-too-large-for-store",
-        "is not passed on, since the copies for all later jobs are too large for the store"
+        """
+        is not passed on, since each downstream job gets a copy of the results, and together these \
+        are too large for the store
+        """
     )
     package let shardResultsTooLarge = PlainSentence(
         "part-results-too-large",

@@ -87,7 +87,7 @@ package struct TimerLanes: OptionSet, Hashable, Sendable {
     package func has(_ keyHash: TimerHash) -> Bool { contains(Self(lane: keyHash.lane)) }
 }
 
-/// Distinguishes the runs of one claim of timers from those of any other.
+/// A random number in a timer's run ID that identifies the claim request that won the run.
 package struct ClaimNonce: Hashable, Sendable {
     package let rawValue: UInt64
 

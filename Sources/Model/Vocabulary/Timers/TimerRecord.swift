@@ -133,7 +133,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var next: TimerPlan?
     /// Whether a cancel arrived too late to prevent the start, and now prevents further attempts.
     package var isStopped = false
-    /// Whether the timer came due during a lost part of the store's history.
+    /// Whether the timer came due in a period whose records the store lost, as by a restore.
     package var mayHaveRun = false
     /// Identifies the request that set the timer, so that repeating it changes nothing.
     package var requestStamp: UInt64 = 0
