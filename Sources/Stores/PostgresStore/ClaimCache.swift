@@ -4,8 +4,7 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// A cache of the jobs that this store instance has advanced, of sessions, and of the server's
-/// clock.
+/// A cache of the job rows that this process last wrote, of sessions, and of the server's clock.
 ///
 /// The cache is never trusted. A claim decided from it counts only if each job's row version
 /// (`turn`) is unchanged and the session is alive, which the write statements enforce. It must also

@@ -135,8 +135,8 @@ final class ConnectionState: Sendable {
         } catch { throw StoreError(error, at: url, isCommitSent: false) }
         throw .unavailable(
             """
-            \(connection.endpoint) has few connections left for this user. Raise its CONNECTION \
-            LIMIT
+            \(connection.endpoint) has few connections left for this user, so Rota opens no more. \
+            Raise the database user's CONNECTION LIMIT
             """
         )
     }

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// The row in which a write is counted; a single shared row would serialize all commits.
+/// The row that counts a write, so that lost data shows; one shared row would serialize commits.
 enum WriteCounter: Equatable {
     case session(SessionID)
     /// The session's row, for a call that only a live session may make.
@@ -167,7 +167,7 @@ struct DeltaWriter {
         if !cursors.isEmpty {
             add(Self.moveCursor, "job_move", cursors.map { $0.move(in: turns[$0.uid]) })
         }
-        // Runs and triggers that change while their job's own row stays as it is.
+        // Also raise the row version (`turn`) of jobs of which only runs or triggers changed.
         var jobs = Set(delta.runs.put.map(\.value.record.key.job))
         jobs.formUnion(delta.triggers.put.map(\.value.trigger.key.job))
         jobs.formUnion(delta.triggers.removed.compactMap { before.pending[$0]?.trigger.key.job })
@@ -243,8 +243,7 @@ struct DeltaWriter {
         )
     }
 
-    /// Writes run details, which most runs lack, outside the row types that older releases also
-    /// send.
+    /// Writes the optional run details separately, since the fixed row types lack that column.
     ///
     /// The reason is written with them, because a late report changes both on a closed run.
     private mutating func putRunDetails() {

@@ -25,7 +25,7 @@ extension LaneClient {
     func sweep(_ steps: [Step]) throws(StoreError) -> [Rows] {
         guard let results = try sweepUnlessLocked(steps) else {
             throw .unavailable(
-                "\(url.address): maintenance was blocked by a lock, and will continue later"
+                "\(url.address): a database lock blocked the store's cleanup; it will resume later"
             )
         }
         return results

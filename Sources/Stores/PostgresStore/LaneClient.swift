@@ -132,7 +132,6 @@ final class LaneClient {
         }
     }
 
-    /// Runs a single read statement.
     func read(_ sql: String, _ parameters: [Parameter] = []) throws(StoreError) -> Rows {
         try read([Step(sql, parameters)])[0]
     }

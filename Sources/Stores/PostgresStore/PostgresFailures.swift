@@ -46,7 +46,7 @@ extension StoreError {
             self = .incompatible(
                 """
                 \(address): authentication failed for \(user): \(detail). Correct the password in \
-                the URL or in PGPASSFILE, or pg_hba.conf on the server
+                the URL or in PGPASSFILE, or allow the user in the server's pg_hba.conf
                 """
             )
         case .invalidDatabase:

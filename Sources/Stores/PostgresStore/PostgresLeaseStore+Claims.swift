@@ -195,7 +195,7 @@ extension PostgresLeaseStore {
             outcomes = reader.outcomes(of: items, runs: runs)
             guard outcomes != nil else {
                 throw StoreError.unavailable(
-                    "request ID \(id) was already used with different items"
+                    "request ID \(id) was already used to claim other runs"
                 )
             }
         } else {

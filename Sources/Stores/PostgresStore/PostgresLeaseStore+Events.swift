@@ -1,4 +1,4 @@
-// The feed of run events, ordered so that no event appears later with a lower number.
+// Reads run events in order, holding back those that an uncommitted event might still precede.
 
 package import LockLease
 internal import Platform
@@ -27,7 +27,7 @@ extension PostgresLeaseStore {
                 since.duration(to: SystemClock.monotonic) >= settings.callTimeout * 2
             else { return [] }
             throw .unavailable(
-                "events are blocked by an open transaction of server process \(writer.process)"
+                "cannot read run events: PostgreSQL process \(writer.process) has not committed"
             )
         }
         guard end.epoch == position.epoch else { return nil }

@@ -33,7 +33,7 @@ extension PostgresLeaseStore {
         return found.sorted { $0.id > $1.id }
     }
 
-    /// Removes the failures that a newer run has followed, or that are no longer kept.
+    /// Deletes the `failure` rows whose run is no longer its job's newest, or was pruned.
     func prunePastFailures() throws(StoreError) {
         guard try hasFailureTable() else { return }
         let sql = """

@@ -156,7 +156,7 @@ extension PostgresError {
     static let concurrentCommit = Self(
         kind: .refused,
         code: .serializationFailure,
-        message: "a claim was committed concurrently",
+        message: "another transaction claimed a run at the same time",
         work: "updating runs"
     )
 }

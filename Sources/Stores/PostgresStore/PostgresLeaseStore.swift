@@ -1,4 +1,4 @@
-// The networked store on PostgreSQL: lanes, transactions, and how a call is decided.
+// The networked store on PostgreSQL: its worker threads (lanes), transactions and locks.
 
 package import LockLease
 internal import Platform

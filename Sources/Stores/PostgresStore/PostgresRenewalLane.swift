@@ -1,4 +1,4 @@
-// Renewals on their own thread, which has priority for connections.
+// Renews node sessions (heartbeats) on a dedicated thread, which has priority for connections.
 
 internal import LockLease
 internal import Platform

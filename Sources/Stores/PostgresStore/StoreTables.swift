@@ -21,8 +21,8 @@ struct StoreTables {
             throw .incompatible(
                 """
                 the schema \(schema) of \(server.url.address) contains no store, but this member \
-                used one before. Correct the URL or restore the dump; for a new cluster, empty the \
-                --data folder
+                has used a Rota store before. Correct the URL or restore the database from a \
+                backup; to start a new cluster, empty this member's --data folder
                 """
             )
         }
@@ -34,7 +34,7 @@ struct StoreTables {
         try migrate()
         try server.query(.commit)
         guard let space = try schemaOID() else {
-            throw .unavailable("the schema \(schema) was dropped just now")
+            throw .unavailable("the schema \(schema) was dropped while Rota was setting it up")
         }
         return space
     }
@@ -105,7 +105,7 @@ struct StoreTables {
         throw .incompatible(
             """
             the schema \(schema) of \(server.url.address) holds tables that are not Rota's \
-            (\(names)). Name another with ?schema= in the URL
+            (\(names)). Choose an empty schema with ?schema= in the store's URL
             """
         )
     }

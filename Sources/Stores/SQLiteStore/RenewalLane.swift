@@ -1,4 +1,4 @@
-// Renewals on a thread and a connection of their own.
+// Renews node sessions (heartbeats) in SQLite, on a dedicated thread and connection.
 
 internal import LockLease
 internal import Platform

@@ -52,7 +52,7 @@ extension StoreFile {
         for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
         if var kept = try recordedOutcome(id) {
             guard let outcomes = kept.outcomes(of: items, runs: runs) else {
-                throw .unavailable("request ID \(id) was already used with different items")
+                throw .unavailable("request ID \(id) was already used to claim other runs")
             }
             return outcomes
         }

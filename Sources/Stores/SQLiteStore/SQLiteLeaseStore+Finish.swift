@@ -1,4 +1,4 @@
-// Finishing runs: loading the runs, their jobs, and any triggers waiting for a free slot.
+// Records the results that a node reports for its runs, in the SQLite store.
 
 package import LockLease
 package import Vocabulary

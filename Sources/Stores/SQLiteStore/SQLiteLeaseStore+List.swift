@@ -82,7 +82,7 @@ extension StoreFile {
             guard key.kind == .job else { continue }
             let uid = object.uid
             guard try load(job: uid, into: &model) != nil || object.isDeleted else {
-                throw .corrupt("\(path): \(key) is in the job list but has no cursor")
+                throw .corrupt("\(path): \(key) exists, but its run state record is missing")
             }
             try loadTriggers(where: "uid=?", [.text(uid.text)], into: &model)
         }

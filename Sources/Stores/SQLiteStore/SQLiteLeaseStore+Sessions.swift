@@ -1,4 +1,4 @@
-// Opening, expiring and closing sessions, and taking over the runs of dead ones.
+// Sessions, the leases that nodes renew to prove they are alive, and the runs that dead ones leave.
 
 package import LockLease
 internal import SQLite

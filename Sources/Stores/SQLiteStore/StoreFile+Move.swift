@@ -16,8 +16,8 @@ extension SQLiteLeaseStore {
             throw .incompatible(
                 """
                 \(path) is in use; nothing was changed. Stop all members, and run this again: \
-                systemctl stop rota-node rota-master. To let long runs end first: \
-                rota node drain NAME
+                systemctl stop rota-node rota-master. To let running tasks finish before you stop \
+                a node, use: rota node drain NAME
                 """
             )
         }

@@ -107,7 +107,7 @@ final class StoreFile {
         )
     }
 
-    /// Updates the store's counters; a raised beat already counts as a write, which saves a page.
+    /// Updates the store's counters; a heartbeat is already counted in its session's row.
     private func countWrite() throws(StoreError) {
         let steps = [!hasRaisedBeat, hasMovedTriggers, hasMovedKills]
         guard steps.contains(true) else { return }
@@ -179,7 +179,6 @@ final class StoreFile {
         try withStoreErrors { try connection.next(sql, row: row) }
     }
 
-    /// The first row of a statement, if any.
     func first<Result>(
         _ sql: String,
         _ values: [SQLValue] = [],
@@ -209,10 +208,8 @@ final class StoreFile {
         }
     }
 
-    /// Records that the current transaction has changed something.
     func recordChange() { changed += 1 }
 
-    /// Runs a script of several statements.
     func execute(_ script: String) throws(StoreError) {
         try withStoreErrors { try connection.execute(script) }
     }

@@ -12,7 +12,7 @@ package func openMoveSource(path: String) throws(StoreError) -> any MoveSource {
 
 /// Opens the store that a cluster moves to, which connects on its first call.
 package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget {
-    // No session depends on these calls, and some of them count or remove a whole history.
+    // A long timeout is safe, as no heartbeat waits here, and some calls count or delete all runs.
     let timeout = Duration.seconds(120)
     switch try StoreURL(url) {
     case .sqlite:

@@ -36,7 +36,7 @@ package struct Certificate: Equatable, Sendable {
     package static func all(in pem: String) throws(CertificateError) -> [Certificate] {
         let parts = pem.split(separator: heading, omittingEmptySubsequences: false).dropFirst()
         guard !parts.isEmpty else {
-            throw CertificateError(description: "the line \(heading) is missing")
+            throw CertificateError(description: "no PEM certificate: \(heading) is missing")
         }
         return try parts.map { part throws(CertificateError) in try Certificate(pem: heading + part)
         }

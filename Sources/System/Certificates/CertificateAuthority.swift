@@ -22,7 +22,7 @@ package struct CertificateAuthority: Sendable {
             })
         else {
             throw CertificateError(
-                description: "the key does not match any of the certificate authorities"
+                description: "the private key matches none of the CA certificates"
             )
         }
         certificate = own
@@ -120,7 +120,7 @@ package struct CertificateAuthority: Sendable {
     ) throws(CertificateError) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: 64)
         var count = bytes.count
-        try GnuTLS.check("identify a key", unsafe read(&bytes, &count))
+        try GnuTLS.check("compute a certificate's key ID", unsafe read(&bytes, &count))
         return Array(bytes[..<count])
     }
 

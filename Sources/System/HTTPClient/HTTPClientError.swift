@@ -80,7 +80,10 @@ extension HTTPClientError: CustomStringConvertible {
         case .connectTimedOut(let time):
             "\(url): no connection within \(Self.text(time)); check the address and the firewall"
         case .forbiddenAddress(let address):
-            "\(url): this node may not reach \(address); the host's address rule denies it"
+            """
+            \(url): this node may not reach \(address); task-addresses, alert-addresses or the \
+            built-in list of denied networks blocks it
+            """
         case .timedOut(let time):
             """
             \(url): no complete response within \(Self.text(time)); allow more time or request \

@@ -77,7 +77,7 @@ internal import Vocabulary
     }
 }
 
-/// Where a C callback collects pairs while its caller waits.
+/// Collects the name-value pairs that libmicrohttpd passes to a C callback.
 private final class PairList {
     var pairs: [(name: String, value: String)] = []
 }

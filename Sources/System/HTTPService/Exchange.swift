@@ -61,7 +61,6 @@ final class Exchange: Sendable {
         return .YES
     }
 
-    /// Handles a chunk of the request body.
     func receive(_ bytes: UnsafeRawBufferPointer) -> MHD_Result {
         state.withLock { state in
             switch state.phase {

@@ -25,7 +25,7 @@ extension HTTPServiceError: CustomStringConvertible {
             "\(address) is not an address of this machine; set --listen to one that `ip address` "
                 + "shows"
         case .cannotListen(let address, let port, let reason):
-            "cannot listen on \(Self.join(address, port)): \(reason); choose another with --listen"
+            "cannot listen on \(Self.join(address, port)): \(reason); change --listen"
         case .settings(let errors): errors.joined(separator: "\n")
         }
     }

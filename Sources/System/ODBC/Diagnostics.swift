@@ -30,14 +30,13 @@ struct Diagnostics {
         let records = read()
         guard !records.isEmpty else {
             guard !wasCancelled else {
-                return ODBCError(work: work, state: "HY008", "it was cancelled")
+                return ODBCError(work: work, state: "HY008", "the statement was cancelled")
             }
-            return ODBCError(work: work, state: "HY000", "the driver gave no reason")
+            return ODBCError(work: work, state: "HY000", "the ODBC driver gave no reason")
         }
         return ODBCError(work: work, records: records)
     }
 
-    /// Reads up to eight diagnostic records.
     func read() -> [ODBCError.Record] {
         var records: [ODBCError.Record] = []
         for number in 1...Self.recordLimit {

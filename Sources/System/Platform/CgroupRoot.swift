@@ -40,7 +40,7 @@ package struct CgroupRoot: Equatable, Sendable {
             )
         else { throw SystemError(code: ENOENT, while: "find a cgroup2 file system") }
         guard !ServiceManager.isPresent || Self.isDelegated(own) else {
-            throw SystemError(code: EPERM, while: "use \(own), which is not delegated")
+            throw SystemError(code: EPERM, while: "use cgroup \(own) without Delegate=yes")
         }
         self.own = own
         home = occupancy == .alone ? try Self.vacate(own) : own

@@ -69,7 +69,7 @@ extension Socket {
                 )
             }
             if sent < 0, errno == EINTR { continue }
-            // The first one was refused; the others are tried without it.
+            // The kernel rejected the first remaining address, so skip it.
             if sent <= 0 { failures += 1 }
             done += max(1, Int(sent))
         }

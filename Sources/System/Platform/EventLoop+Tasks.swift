@@ -51,8 +51,8 @@ private actor LoopActor {
     }
 
     func run(_ work: @Sendable () async -> Void) async {
-        // Swift 6.3 leaves out the hop to an actor if only a call follows; `work` would begin
-        // on the caller's thread.
+        // Without this check, Swift 6.3 optimizes away the switch to this actor, and `work` would
+        // begin on the caller's thread.
         loop.preconditionIsolated()
         await work()
     }

@@ -1,4 +1,4 @@
-// Lines of bytes both ways over one stream socket.
+// Sends and receives newline-delimited messages over one stream socket.
 
 internal import Glibc
 internal import Synchronization

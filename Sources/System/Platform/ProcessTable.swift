@@ -41,7 +41,7 @@ extension ProcessEntry {
 package enum ProcessTable {
     /// Every process that is visible; those that end meanwhile may be left out.
     ///
-    /// What cannot be read, for want of descriptors say, is left out too.
+    /// Processes that cannot be read, as when descriptors run out, are left out too.
     package static func snapshot() -> [ProcessEntry] { processIDs.compactMap(entry(of:)) }
 
     /// Like ``snapshot()``, but `nil` if descriptors or memory run out while reading.

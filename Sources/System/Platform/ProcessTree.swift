@@ -59,8 +59,8 @@ package struct ProcessTree: Equatable, Sendable {
         for number in signal.numbers { kill(-session, number) }
     }
 
-    /// Deduplicates `members` and puts parents first, or a shell whose child is killed would run
-    /// its next command.
+    /// Deduplicates `members` and puts parents first, so that a shell cannot run its next command
+    /// when its child is killed.
     package static func signalOrder(of members: [ProcessEntry]) -> [ProcessEntry] {
         Dictionary(members.map { ($0.processID, $0) }) { $0.startTime > $1.startTime ? $0 : $1 }
             .values.sorted { ($0.startTime, $0.processID) < ($1.startTime, $1.processID) }

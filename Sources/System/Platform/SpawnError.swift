@@ -41,10 +41,11 @@ extension SpawnError: CustomStringConvertible {
             long text into the task's standard input
             """
         case .invalidString(let what):
-            "\(what). Remove it: the kernel cannot pass it to a process"
+            "\(what). Correct it: the kernel cannot pass such a string to a process"
         case .outOfProcesses:
             """
-            the process limit was reached (EAGAIN). Raise the task's limit, TasksMax or `ulimit -u`
+            the process limit was reached (EAGAIN). Raise the task's processes limit, or the \
+            node's TasksMax (systemd) or `ulimit -u`
             """
         case .outOfDescriptors:
             "this node is out of file descriptors. Raise LimitNOFILE or `ulimit -n`"
@@ -56,7 +57,7 @@ extension SpawnError: CustomStringConvertible {
             \(niceness)
             """
         case .limitRefused(let error):
-            "\(error). Remove the limit"
+            "\(error). Remove that limit from the job"
         case .cgroupRefused(let path, let error):
             "\(error). Check who may write to \(path)"
         case .forbidden(let sentence):
@@ -103,7 +104,7 @@ extension SpawnError {
         case (CLINUX_STEP_PROGRAM, E2BIG): self = .tooLarge(bytes: command.sizeInBytes)
         case (CLINUX_STEP_PROCESS, _), (CLINUX_STEP_PROGRAM, _):
             self = .system(failure("start \(program)"))
-        default: self = .system(failure("start \(program), step \(result.step)"))
+        default: self = .system(failure("start \(program) (process setup step \(result.step))"))
         }
     }
 }

@@ -48,7 +48,7 @@ package enum Terminal {
     package static func readHidden() throws(SystemError) -> [UInt8] {
         var original = termios()
         guard unsafe tcgetattr(STDIN_FILENO, &original) == 0 else {
-            throw .last(while: "hide the input")
+            throw .last(while: "turn off the terminal's echo")
         }
         var hidden = original
         hidden.c_lflag &= ~tcflag_t(ECHO)

@@ -97,7 +97,7 @@ extension Connection {
                 close()
                 throw PostgresError(
                     kind: .lost,
-                    message: "the server behind the pooler was restarted or replaced",
+                    message: "PostgreSQL was restarted or replaced behind the connection pooler",
                     work: .waiting
                 )
             }

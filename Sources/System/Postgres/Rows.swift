@@ -24,7 +24,6 @@ package final class Rows {
         unsafe Int(String(cString: PQcmdTuples(handle))) ?? 0
     }
 
-    /// Transforms every row with `row`.
     package func map<Result, Failure>(
         _ row: (Row) throws(Failure) -> Result
     ) throws(Failure) -> [Result] {

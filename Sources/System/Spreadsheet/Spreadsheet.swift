@@ -19,7 +19,7 @@ package enum Spreadsheet {
         // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that others cannot
         // open.
         guard let file = unsafe tmpfile() else {
-            throw Failure(description: "cannot create a temporary file")
+            throw Failure(description: "cannot create a temporary file for the Excel export")
         }
         defer { unsafe fclose(file) }
         guard let book = unsafe workbook_new("/proc/self/fd/\(fileno(file))") else {
@@ -55,7 +55,7 @@ package enum Spreadsheet {
         var bytes = [UInt8](repeating: 0, count: unsafe ftell(file))
         unsafe rewind(file)
         guard unsafe fread(&bytes, 1, bytes.count, file) == bytes.count else {
-            throw Failure(description: "cannot read the temporary file")
+            throw Failure(description: "cannot read the temporary file of the Excel export")
         }
         return bytes
     }

@@ -88,7 +88,7 @@ extension EtcdGateway {
             from: revisions.lowerBound,
             within: Self.historyTimeout
         )
-        guard let call else { return .broken("could not authenticate") }
+        guard let call else { return .broken("could not authenticate to etcd") }
         let (responses, continuation) = AsyncStream<WatchResponse>.makeStream()
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { [client] in

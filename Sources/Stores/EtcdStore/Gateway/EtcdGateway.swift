@@ -198,8 +198,8 @@ final class EtcdGateway: Sendable {
         guard isOurs else {
             throw .refused(
                 """
-                \(endpoint) belongs to the etcd cluster \(header.cluster), but the others belong \
-                to \(cluster ?? 0). List members of one cluster only
+                \(endpoint) belongs to the etcd cluster \(header.cluster), but the other endpoints \
+                in the store's URL belong to \(cluster ?? 0). List members of one cluster only
                 """
             )
         }

@@ -47,14 +47,16 @@ extension GatewayError {
         case .notTrusted:
             self = .refused("\(why). Specify etcd's certificate authority with ?ca=FILE")
         case .unusableCertificate:
-            self = .refused("\(why). Check that the files in the URL exist and belong together")
+            self = .refused(
+                "\(why). Check that the cert= and key= files in the store's URL exist and match"
+            )
         case .tooLarge: self = .responseTooLarge(why)
         // With TLS 1.3, etcd refuses a certificate after the handshake, and its alert may be lost.
         case .broken where isEncrypted:
             self = .lost(
                 """
                 \(why). If this persists and etcd has --client-cert-auth, use ?cert=FILE&key=FILE \
-                to give an unexpired certificate that it trusts
+                in the store's URL to give an unexpired certificate that etcd trusts
                 """
             )
         case .timedOut, .tooManyRedirects, .broken, .cancelled: self = .lost(why)
@@ -129,8 +131,9 @@ extension GatewayError {
         if mentions("use of closed network connection", "connection closed") {
             return .notDone(
                 """
-                \(detail). If etcd requires client certificates, its own certificate must allow \
-                clientAuth as well as serverAuth, because its gateway connects with it
+                \(detail). If etcd requires client certificates, etcd's server certificate must \
+                allow clientAuth as well as serverAuth, because its JSON gateway uses it as a \
+                client
                 """
             )
         }

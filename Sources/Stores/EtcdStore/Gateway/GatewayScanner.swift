@@ -102,7 +102,7 @@ struct GatewayScanner {
 
     /// Parses a string for display; escapes are not decoded, but just lose their backslash.
     mutating func text() throws(GatewayParseError) -> String {
-        // Go writes the arrow between two addresses with this escape.
+        // Go's JSON encoder escapes the `>` of `local->remote` in network errors.
         String(decoding: try rawText(), as: UTF8.self).replacing("\\u003e", with: ">").filter {
             $0 != "\\"
         }

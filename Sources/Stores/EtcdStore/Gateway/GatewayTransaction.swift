@@ -122,7 +122,7 @@ extension EtcdTransaction {
         }
     }
 
-    /// Nests `operations` in levels of at most `width` each, so that any number of them fits.
+    /// Nests `operations` so that any number of them counts as at most `width` toward etcd's limit.
     ///
     /// Unconditional nested transactions always run, so grouping changes nothing but the count.
     static func grouped(_ operations: [KeyOperation], width: Int) -> [KeyOperation] {

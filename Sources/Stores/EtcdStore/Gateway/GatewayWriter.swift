@@ -52,7 +52,6 @@ struct GatewayWriter {
         bytes.append(UInt8(ascii: "\""))
     }
 
-    /// `items` with commas in between.
     private mutating func list<Item>(_ items: [Item], _ each: (inout Self, Item) -> Void) {
         write("[")
         for (index, item) in items.enumerated() {

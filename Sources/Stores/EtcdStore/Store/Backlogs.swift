@@ -1,4 +1,4 @@
-// Reads all waiting starts from etcd, without fetching a long backlog again and again.
+// Reads all triggers (starts waiting to be claimed) from etcd, without refetching long backlogs.
 
 internal import LockLease
 internal import Vocabulary

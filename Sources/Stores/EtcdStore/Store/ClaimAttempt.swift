@@ -1,4 +1,4 @@
-// The progress of one claim: which items have an outcome, and what is stored for a retry.
+// The progress of a claim (a request for the right to start runs), and its record for retries.
 
 internal import LockLease
 internal import Vocabulary
@@ -84,8 +84,7 @@ struct ClaimAttempt {
         )
     }
 
-    /// Adopts the wins that are evident from an earlier attempt's runs; other items are decided
-    /// again.
+    /// Marks items as won if an earlier attempt created their runs; others are decided again.
     mutating func recover(_ recovered: [ClaimOutcome]?) {
         guard let recovered else { return }
         for (index, outcome) in zip(open, recovered) {

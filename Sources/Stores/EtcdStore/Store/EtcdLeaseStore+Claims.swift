@@ -162,7 +162,7 @@ extension EtcdLeaseStore {
         }
         var shared: [KeyOperation] =
             isRecoverable ? [] : [.put(dedupKeys[0], attempt.dedupRecord(with: decided).bytes)]
-        // However many rounds it takes, a claim is one renewal.
+        // A claim also renews the node's session, but only with its first write.
         if attempt.dedupKey == nil { shared.append(.touch(keys.liveSession(attempt.session))) }
         if let pulses = slice.pulseWrite(to: model) { shared.append(pulses) }
         if slice.isInFlow {

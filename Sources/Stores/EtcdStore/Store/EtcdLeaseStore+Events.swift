@@ -59,8 +59,8 @@ struct ClaimsValue {
     }
 }
 
-/// Each transaction overwrites the previous events, and etcd's history keeps them in order, so they
-/// need no numbering or pruning, and writers never conflict.
+/// Reads events from etcd's history: each transaction overwrites the same keys, so events need no
+/// numbering or pruning, and writers never conflict.
 extension EtcdLeaseStore {
     package func eventHead() async throws(StoreError) -> EventPosition {
         try await ready()

@@ -1,4 +1,4 @@
-// Closing runs in etcd: when their node reports them, is found dead, or closes its session.
+// Closes runs in etcd when their node reports a result, is found dead, or ends its session (lease).
 
 package import LockLease
 package import Vocabulary

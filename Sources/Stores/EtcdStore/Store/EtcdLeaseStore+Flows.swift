@@ -174,6 +174,6 @@ enum WriteScope {
 }
 
 extension EtcdSlice {
-    /// Whether flow rules have loaded extra data, so that writes must be made in groups.
+    /// Whether the call involves a chain, shards or a pool, whose jobs must be written together.
     var isInFlow: Bool { model.facts?.loaded.isEmpty == false }
 }

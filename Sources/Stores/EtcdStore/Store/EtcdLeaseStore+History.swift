@@ -1,4 +1,4 @@
-// The store's identity and history position, and the acceptance of a restored store.
+// Identifying the store, and putting it back into service after a restore from a backup.
 
 package import LockLease
 internal import Vocabulary
@@ -88,7 +88,7 @@ extension EtcdLeaseStore {
 
     // MARK: Accepting
 
-    /// Puts a restored store into service, beginning a new epoch of its history.
+    /// Puts a restored store into service, starting an epoch (a period of history) above `past`.
     ///
     /// No etcd transaction could hold all jobs, so this takes several steps. The first ends every
     /// session and blocks new ones, so nothing can be claimed until the last step begins the epoch.

@@ -26,7 +26,7 @@ extension EtcdLeaseStore {
         let revision = update.written
         if let changes = try await runChanges(since: update.state, through: revision) {
             guard changes.seen == revision else {
-                throw .unavailable("the etcd server that was queried for changes is lagging")
+                throw .unavailable("cannot update the index of runs: the etcd member is lagging")
             }
             let old = try await records(
                 Array(changes.replaced),
@@ -106,7 +106,7 @@ extension EtcdLeaseStore {
                 )
             )
             guard response.isSuccess, let revision = response.header.revision else {
-                throw .unavailable("another node has taken over the index of runs")
+                throw .unavailable("another node has taken over updating etcd's index of runs")
             }
             update.written = revision
         }

@@ -36,7 +36,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Applies `writes` to `model`, unless the call changed nothing in `slice`, the data it read.
+    /// Applies `writes` to `model`, but only if `model` differs from `slice`, the data read.
     func post(
         _ writes: [LedgerWrite],
         _ slice: inout EtcdSlice,

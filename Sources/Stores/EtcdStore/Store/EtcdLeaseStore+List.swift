@@ -1,4 +1,4 @@
-// The job list in etcd: commits, their history, and the current state.
+// The job list (all job and other definitions) in etcd: its commits, and its head, the newest one.
 
 package import LockLease
 package import Vocabulary
@@ -88,7 +88,7 @@ extension EtcdLeaseStore {
         for (uid, response) in zip(jobs, reading.responses) {
             try decoding("job \(uid)") { try slice.add(job: uid, response) }
             guard slice.model.jobs[uid] != nil else {
-                throw .corrupt("etcd, prefix \(settings.prefix): job \(uid) has no cursor")
+                throw .corrupt("etcd, prefix \(settings.prefix): job \(uid) has no state record")
             }
         }
         let deleted = Set(

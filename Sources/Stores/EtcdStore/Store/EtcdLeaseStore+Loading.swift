@@ -71,8 +71,8 @@ extension EtcdLeaseStore {
         slice.model.objects[name] = try decoding("\(name)") { try ObjectRecord(entry.value) }
     }
 
-    /// Returns the ids of a job's open runs, from its cursor or, if there are too many for that,
-    /// from the index of all open runs.
+    /// Returns the ids of a job's unfinished runs, from its run state (cursor) or, if there are too
+    /// many for that, from the index of all open runs.
     func openRuns(
         of uid: UID,
         in slice: EtcdSlice,
@@ -138,7 +138,7 @@ extension EtcdLeaseStore {
         return slice
     }
 
-    /// Starts a slice with the current head of the job list.
+    /// Starts a slice with the head of the job list: the position of its newest commit.
     func readHead() async throws(StoreError) -> EtcdSlice {
         let reading = try await read([.one(keys.head)])
         var slice = try slice(head: reading.responses[0])

@@ -6,8 +6,8 @@ internal import Vocabulary
 
 /// A pulse is the sum of a number in ``StoreKeys/counters`` and the version of a fallback key.
 ///
-/// A commit that loses the race for the number writes the fallback key instead of failing. It still
-/// touches the counters, by which 0.2.0 members detect conflicts; they read only the number.
+/// If another writer changed the number first, a commit writes the fallback key instead of failing.
+/// It also rewrites the counters key, because members running 0.2.0 use it to detect conflicts.
 extension EtcdLeaseStore {
     package func pulse() async throws(StoreError) -> StorePulse {
         try await ready()

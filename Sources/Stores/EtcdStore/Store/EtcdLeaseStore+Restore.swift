@@ -1,4 +1,4 @@
-// Restoring a backup's runs and skips into etcd.
+// Restores a backup's finished runs and skipped scheduled times into etcd.
 
 package import LockLease
 internal import Vocabulary
@@ -18,7 +18,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Writes `past`, or returns `false` if one of its jobs was created concurrently.
+    /// Writes the backed-up records, or returns `false` if one of their jobs was just created.
     private func write(past: [RunEvent]) async throws(StoreError) -> Bool {
         var slice = slice()
         try await load(jobs: past.jobs, into: &slice)

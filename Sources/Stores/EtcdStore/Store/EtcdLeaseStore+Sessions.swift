@@ -17,7 +17,7 @@ extension EtcdLeaseStore {
             ])
             guard reading.responses[2].entries.isEmpty else {
                 throw .unavailable(
-                    "the store was restored, and accepting its history is still in progress"
+                    "the store was restored or moved, and is still being put into service"
                 )
             }
             if let entry = reading.responses[0].entries.first {

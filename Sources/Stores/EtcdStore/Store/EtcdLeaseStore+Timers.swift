@@ -27,7 +27,7 @@ extension EtcdLeaseStore {
         guard let (first, second) = halves else { preconditionFailure("one item is never split") }
         var outcome = try await timers(first, posting: writes)
         guard outcome.blocker == nil else { return outcome }
-        // Post the ledger writes only once, with the first change.
+        // Apply the accompanying key-value writes only once, with the first change.
         let unposted = outcome.hasChanged ? [] : writes
         do throws(StoreError) {
             outcome.append(try await timers(second.following(outcome), posting: unposted))

@@ -142,7 +142,6 @@ package actor EtcdLeaseStore: LeaseStore {
         }
     }
 
-    /// Reads the latest state of one key.
     func entry(_ key: EtcdKey) async throws(StoreError) -> KeyEntry? {
         try await read([.one(key)]).responses[0].entries.first
     }
@@ -240,8 +239,8 @@ final class StoreReachability: Sendable {
         if let why = outageReason.withLock({ $0 }) {
             throw .unavailable(
                 """
-                etcd was unavailable and has not been verified again by reading the store's ID: \
-                \(why)
+                etcd was unavailable, and is not used while the store's identity has not been \
+                verified again. The original error: \(why)
                 """
             )
         }

@@ -44,7 +44,7 @@ struct Housekeeping {
         return old.last?.revision
     }
 
-    /// Records how full etcd is.
+    /// Sets the quota warning if etcd is at least half full.
     mutating func measure(_ status: GatewayStatus, quota: Int64) {
         let quota = status.quota > 0 ? status.quota : quota
         let percent = quota > 0 ? status.size * 100 / quota : 0

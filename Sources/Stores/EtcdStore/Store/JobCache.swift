@@ -47,7 +47,6 @@ struct JobCache {
         return (known.run, job.stored)
     }
 
-    /// Caches a job that was read.
     mutating func remember(_ stored: EtcdSlice.StoredJob, of uid: UID) {
         guard stored.gate != nil, stored.cursor != nil else {
             jobs[uid] = nil
@@ -116,7 +115,7 @@ struct JobCache {
         calendars[key] = nil
     }
 
-    /// Evicts every entry that could have caused a whole transaction to fail.
+    /// Evicts the jobs, `session` and all calendars, any of which may be stale after a conflict.
     mutating func forget(_ uids: [UID], session: SessionID?) {
         for uid in uids { jobs[uid] = nil }
         calendars = [:]

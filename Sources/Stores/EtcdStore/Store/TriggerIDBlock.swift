@@ -1,4 +1,4 @@
-// Allocates trigger ids in etcd without a counter that all commits would contend on.
+// Allocates ids for triggers (pending runs) in etcd, without a counter that all commits contend on.
 
 internal import LockLease
 
@@ -8,14 +8,14 @@ internal import LockLease
 struct TriggerIDBlock {
     /// The number of ids in a block, more than one etcd transaction can use.
     static let blockSize: Int64 = 100_000
-    /// The start of the upper half of an epoch's ids; members running 0.2.0 use the lower half.
+    /// Skips the lower half of each epoch's ids, which members running 0.2.0 use; an epoch is the
+    /// period between two restores of the store.
     private static let offset = StoreHistory.firstNumber(ofEpoch: 1) / 2
 
     /// The most recently allocated id, or the one just before the block.
     private(set) var last: Int64 = 0
     private var end: Int64 = 0
 
-    /// Creates an empty block.
     init() {}
 
     /// Creates the block with the sequence number `number` in `epoch`.
@@ -37,14 +37,14 @@ extension EtcdLeaseStore {
     func reserveTriggerIDs(for count: Int64) async throws(StoreError) {
         guard count <= TriggerIDBlock.blockSize else {
             throw .tooLarge(
-                "\(count) starts are too many for one commit. Split it into smaller ones"
+                "etcd cannot queue \(count) runs at once. Split the request into smaller ones"
             )
         }
         let found = try await sendPreparation([
             .put(keys.triggerBlocks, []), .read(.one(keys.triggerBlocks)), .read(.one(keys.head)),
         ])
         guard found.count == 2, let entry = found[0].entries.first else {
-            throw .unavailable("etcd did not return a block of trigger IDs")
+            throw .unavailable("cannot reserve IDs for queued runs: incomplete etcd response")
         }
         triggerIDs = TriggerIDBlock(block: entry.version, in: try epoch(found[1]))
     }

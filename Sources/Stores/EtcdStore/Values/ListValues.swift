@@ -1,4 +1,4 @@
-// Objects, commits and the store's own keys as bytes.
+// The binary encoding of job list commits, store metadata and node sessions in etcd.
 
 internal import LockLease
 internal import Vocabulary
@@ -28,7 +28,7 @@ extension ChangeBatch {
     }
 }
 
-/// The head of the job list, which every commit compares and rewrites.
+/// The position of the job list's newest commit, and the epoch, which rises with each restore.
 struct HeadValue: Equatable {
     var epoch: UInt32 = 1
     var head = Position.start

@@ -1,4 +1,4 @@
-// The lists in the run index, and the index's progress.
+// The etcd index that lists runs by tenant, node and failure, and how up to date it is.
 
 internal import LockLease
 internal import Vocabulary
@@ -10,7 +10,7 @@ enum RunList {
     /// The runs with a state in ``RunState/failures``, for one tenant or for all.
     case failures(String?)
 
-    /// The list that has all runs of `filter` and probably the fewest others, if there is one.
+    /// Returns the most selective list that contains every run matching `filter`, if any.
     static func covering(_ filter: RunFilter) -> Self? {
         if !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures) {
             return .failures(filter.tenant)
