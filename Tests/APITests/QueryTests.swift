@@ -43,7 +43,7 @@ import Vocabulary
     @Test(arguments: [
         ("limit=0", "limit=0 is not a whole number from 1 to 1000."),
         ("limit=many", "limit=many is not a whole number from 1 to 1000."),
-        ("size=small,huge", "There is no size huge."),
+        ("size=small,huge", "The query parameter size does not accept the value huge."),
         ("heavy=yes", "heavy=yes is not a Boolean; write heavy=1, or leave it out."),
         (
             "from=today",

@@ -96,7 +96,7 @@ private struct Car: Document, Equatable {
                 #"#/car/sets there is no field "sets": did you mean seats?"#,
                 "#/car/name this is missing; write one",
                 #"#/car/paint this is "pink"; write red, green or blue"#,
-                "#/car/drivers/1 this is a duplicate",
+                "#/car/drivers/1 this is a duplicate of an earlier entry in the list",
                 "#/car/warm_up no need",
             ]
         )
@@ -106,7 +106,8 @@ private struct Car: Document, Equatable {
         #expect(faults(of: ["name": "a"]) == ["#/car it is not on offer"])
         #expect(
             faults(of: ["name": "a", "price": 0, "rent": 0]) == [
-                "#/car/rent the car has price as well; write one of the two"
+                "#/car/rent the car has price as well, which cannot be combined with this field; "
+                    + "write one of the two"
             ]
         )
     }

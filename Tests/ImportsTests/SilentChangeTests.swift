@@ -79,7 +79,7 @@ import Vocabulary
         ("containers: [{command: [sleep, 0.5]}]", "list of strings"),
         ("containers: [{command: [a], args: --dry-run}]", "list of strings"),
         ("containers: [{command: [a], env: [{name: A, value: 0.5}]}]", "in quotes"),
-        ("containers: [{command: [a]}], initContainers: [{name: b}]", "one task"),
+        ("containers: [{command: [a]}], initContainers: [{name: b}]", "several containers"),
     ])
     func `in a container`(pod: String, words: String) throws {
         #expect(try ImportKind.kubernetes.job(in: cronJob(pod)).refusal?.contains(words) == true)

@@ -51,8 +51,10 @@ struct `Members as a master tells of them` {
         #expect(items.allSatisfy { $0["state"] == "alive" })
         let told = items[2]["troubles"]?.array?.compactMap(\.string) ?? []
         #expect(told[0] == "its job list is out of date")
-        #expect(told[1].hasPrefix("its job list is ") && told[1].hasSuffix(" revisions behind"))
-        #expect(told[2] == "its time zone data is 1999a, not \(ZoneInfoFiles.version)")
+        #expect(told[1].hasPrefix("the member's job list is "))
+        #expect(told[1].hasSuffix(" behind this master's"))
+        let ours = ZoneInfoFiles.version
+        #expect(told[2] == "its time zone data is version 1999a, but this master has \(ours)")
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
@@ -102,7 +104,8 @@ struct `Members as a master tells of them` {
         #expect(refused.status == 409)
         #expect(
             refused.document["detail"]?.string
-                == "Cannot forget n1 while it is in the cluster; stop it first."
+                == "Cannot forget n1 (withhold the new key from it) while it is in the cluster; "
+                + "stop it first."
         )
         #expect(try await recipients() == ["m1", "n1"])
 

@@ -97,7 +97,7 @@ import Vocabulary
         #expect(await desk.done(try line("disabled: true")).output.contains("stays active"))
         #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == nil)
         await desk.done("job pause a --for 1h")
-        #expect(await desk.rota(try line(host: "b")).output.contains("its pause expires"))
+        #expect(await desk.rota(try line(host: "b")).output.contains("current pause expires"))
         try await desk.yard.end()
     }
 

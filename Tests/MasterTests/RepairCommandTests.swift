@@ -83,7 +83,7 @@ extension ClusterYard {
             await desk.done("run retry load")
             try await chain.pass(.succeeded)
             let last = await desk.done("run tree load").output.split(separator: "\n").last ?? ""
-            #expect(last.contains("not-run") && last.contains("it ran before the retry"))
+            #expect(last.contains("not-run") && last.contains("before the chain was retried"))
         }
     }
 
@@ -137,7 +137,9 @@ extension ClusterYard {
             ]
             let refusal = await desk.rota("run mark \(run) succeeded --utc").errors
             #expect(
-                refusal.contains("2020-01-02T02:00:00Z has since run in the serial chain of load"),
+                refusal.contains(
+                    "2020-01-02T02:00:00Z, ran after this one in the serial chain of load"
+                ),
                 "\(refusal)"
             )
             await desk.done("run mark \(run) succeeded --force")

@@ -154,7 +154,7 @@ extension ChainDesk {
                 "mark \(old) succeeded",
             ] {
                 let refusal = await desk.rota("run \(line)").errors
-                try #require(refusal.contains("has since run in the serial chain"), "\(line)")
+                try #require(refusal.contains("ran after this one in the serial chain"), "\(line)")
             }
             await desk.done("run retry \(runs[3])")
         }

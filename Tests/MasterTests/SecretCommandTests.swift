@@ -48,7 +48,7 @@ import Vocabulary
             #expect(await rota("secret add db", given: [98], desk).code == .conflict)
             let described = await rota("secret set db description=Bank -q", given: [98], desk)
             #expect(
-                described.code == .done && described.errors.contains("The value was not changed")
+                described.code == .done && described.errors.contains("value was not changed")
             )
             #expect(await value(desk) == "a")
             let set = await rota("secret set db -o json", given: [99], desk).document

@@ -208,7 +208,9 @@ struct `Single sign-on` {
         let claims: [String: Value] = ["aud": ["rota", "other"], "groups": ["it"]]
         #expect(try await provider.signIn(Browser(yard), claims).status == 403)
         #expect(
-            try await refusals(yard) == [["reason: The provider's ID token has an invalid aud."]]
+            try await refusals(yard) == [
+                ["reason: The single sign-on provider's ID token has an invalid aud claim."]
+            ]
         )
         try await yard.end()
     }

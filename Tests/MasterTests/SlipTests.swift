@@ -55,7 +55,7 @@ import Vocabulary
                 )
             }
             let past = await desk.done("job add past --at yesterday --shell true")
-            #expect(past.errors.contains("That time is in the past"))
+            #expect(past.errors.contains("The time in --at is in the past"))
             let coming = await desk.done("job add coming --at 2h --shell true")
             #expect(!coming.errors.contains("is in the past"))
         }

@@ -280,7 +280,7 @@ import Vocabulary
             await desk.done("timer set order waiting --in 1h")
             let said = await errors()
             #expect(
-                said.contains("job/order: its waiting, running and failed timers")
+                said.contains("job/order: the job's waiting, running and failed timers")
                     && said.contains("permanently deleted with it: 2\n")
             )
             #expect(try await timers.yard.names() == ["order"])

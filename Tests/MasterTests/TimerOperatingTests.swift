@@ -52,7 +52,7 @@ import Vocabulary
             let verdict = await timers.desk.done(
                 "why order --timer \(running == ["a"] ? "b" : "a")"
             )
-            #expect(verdict.output.contains("timers may use 1 of the tenant's quota running=2"))
+            #expect(verdict.output.contains("only 1 of the slots in the tenant's quota running=2"))
         }
     }
 

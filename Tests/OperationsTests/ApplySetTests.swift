@@ -117,7 +117,7 @@ extension ManifestKind {
             try await apply([job("b"), job("a")], SetAssignment("shop"))
         }
         #expect(problem?.errors.map(\.pointer) == ["#/items/1/name"])
-        #expect(problem?.errors.first?.detail.hasPrefix("it is in the set bank;") == true)
+        #expect(problem?.errors.first?.detail.contains("already exists in the set bank;") == true)
         #expect(await set(of: .job, "b") == "gone")
         let steps = try await apply([job("a")], SetAssignment("shop", takesOver: true))
         #expect(steps.map(\.diff) == [["set: bank → shop"]])
@@ -148,7 +148,11 @@ extension ManifestKind {
             let sample = kind.sample("a")
             let edited = sample.with(["spec": sample["spec"]?.with(["description": "x"]) ?? .null])
             let warnings = try await apply([edited]).flatMap(\.warnings).map(\.text)
-            #expect(warnings == ["it is in the set shop, whose next apply may undo this"])
+            let expected = """
+                this object is managed by the manifests of the set shop, so the next rota apply \
+                of that set may undo this change
+                """
+            #expect(warnings == [expected])
             #expect(try await apply([sample], SetAssignment("shop")).flatMap(\.warnings) == [])
         }
         #expect(await sets(of: "a") == ["shop"])
@@ -182,7 +186,7 @@ extension ManifestKind {
         let problem = await #expect(throws: Problem.self) {
             try await apply([job("a")], SetAssignment("shop"), pruning: Self.kinds)
         }
-        #expect(problem?.detail == "The policy ops uses the channel ops.")
+        #expect(problem?.detail == "The policy ops uses the channel ops. Nothing was deleted.")
     }
 
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])

@@ -134,7 +134,9 @@ extension Workshop {
         let problem = await #expect(throws: Problem.self) {
             try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
         }
-        #expect(problem?.detail == "The release of m2 does not support the channels quota.")
+        #expect(
+            problem?.detail == "The Rota release running on m2 does not support the channels quota."
+        )
         try await operations.tenants.update(["quotas": ["jobs": 1]], as: admin)
     }
 

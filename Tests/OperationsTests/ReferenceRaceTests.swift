@@ -32,7 +32,7 @@ import Vocabulary
                 throw .concurrentChange
             }
         }
-        #expect(problem?.detail == "The job late uses the pool db.")
+        #expect(problem?.detail == "The job late uses the pool db. Nothing was deleted.")
     }
 
     @Test func `is only warned of if today's rules refuse it, and it stays as it is`() async throws

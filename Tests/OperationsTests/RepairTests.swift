@@ -103,7 +103,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await operations.runs.start("a", parameters: ["shop": "osaka"], as: ada)
         }
-        #expect("\(problem as Any)".contains("is also passed to b"))
+        #expect("\(problem as Any)".contains("is also passed to the downstream job b"))
         #expect(await shop.waiting().isEmpty)
     }
 

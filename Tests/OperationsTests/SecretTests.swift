@@ -183,7 +183,7 @@ extension Workshop {
                 .once
             )
         }
-        #expect(refusal?.detail.hasSuffix(" a uses the secret db.") == true)
+        #expect(refusal?.detail.hasSuffix(" a uses the secret db. Nothing was deleted.") == true)
     }
 
     @Test func `gets the value of its own tenant, and of no other`() async throws {

@@ -218,7 +218,9 @@ extension Workshop {
         let changed = user.with(["spec": user["spec"]?.with(["owner": "li"]) ?? .null])
         for manifests in [kept, kept + [changed]] {
             let problem = await workshop.problem(of: manifests, pruning: [kind])
-            #expect(problem?.detail == "The job old uses the \(kind.rawValue) old.")
+            #expect(
+                problem?.detail == "The job old uses the \(kind.rawValue) old. Nothing was deleted."
+            )
         }
     }
 

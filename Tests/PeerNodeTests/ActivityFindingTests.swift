@@ -11,9 +11,9 @@ import Testing
         ])
         #expect(
             findings.map(\.detail) == [
-                #"its background work "prune, windows" keeps failing: wrong password"#,
-                #"its background work "self-check" does not finish"#,
-                #"its "pulse, renew" calls to the store keep failing: wrong password"#,
+                #"the member's background work "prune, windows" keeps failing: wrong password"#,
+                #"the member's background work "self-check" does not finish"#,
+                #"the member's "pulse, renew" calls to the store keep failing: wrong password"#,
             ]
         )
     }

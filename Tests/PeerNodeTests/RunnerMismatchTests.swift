@@ -145,9 +145,9 @@ final class RunnerLagTests: Sendable {
 
     @Test func `the doctor names an older runner, and fails one that takes no runs`() {
         let node = NodeName("n1")
-        let words = "its runner stays on an older release until it is idle"
+        let words = "the node's runner process stays on an older release until it is idle"
         let fix = "rota node drain n1, and undrain it afterwards"
-        let effect = "; it accepts no new runs, since it would not isolate tenants"
+        let effect = "; the node accepts no new runs, since that runner would not isolate tenants"
         let findings = [false, true].map {
             RunnerMismatch.olderRelease.checkResult(at: node, refusesRuns: $0)
         }

@@ -24,7 +24,7 @@ import Vocabulary
         let fake = fake(answering: "")
         #expect(await fake.rota(line: "apply -f jobs.yaml --set shop --prune --yes") == .failed)
         #expect(fake.calls.count == 1)
-        #expect(fake.errors.contains("does not support apply sets"))
+        #expect(fake.errors.contains("too old to support --set"))
     }
 
     @Test(arguments: ["", "My Shop"], ["apply -f jobs.yaml", "export"])

@@ -182,7 +182,7 @@ import Vocabulary
         #expect(much.output == "x1\n")
         #expect(
             much.errors == """
-                (5000 lines match across all streams; of the first 2, 1 is on this stream)
+                (5000 lines match across all streams; of the first 2, 1 is on the selected stream)
                   To see all matches: rota run logs \(id) --stderr | grep -F -e x
 
                 """

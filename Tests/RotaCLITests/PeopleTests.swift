@@ -85,7 +85,7 @@ import Testing
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)
         })
         #expect(await fake.rota(line: "user set ada --cluster-role admin") == .done)
-        #expect(fake.errors.contains("fewer permissions may have set them up: password, sessions."))
+        #expect(fake.errors.contains("someone less privileged set them up: password, sessions."))
         #expect(fake.output.hasSuffix("\nhttp://m1/welcome\n"))
     }
 }

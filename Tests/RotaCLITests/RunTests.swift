@@ -140,7 +140,7 @@ import Vocabulary
     @Test func `taking back starts ends although further ones keep coming`() async {
         let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
-        #expect(fake.errors.contains("2 more arrived meanwhile and are still waiting"))
+        #expect(fake.errors.contains("2 more starts arrived during the cancellation"))
         #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
     }
 
@@ -241,7 +241,7 @@ import Vocabulary
         )
         let broken = FakeWorld(answer: { _ throws(APITransportError) in throw .cut("reset") })
         #expect(await broken.rota("run", "logs", id) == .unreachable)
-        #expect(broken.transcript.contains("The response was cut off"))
+        #expect(broken.transcript.contains("The master's response was cut off"))
     }
 
     @Test func `logs are read page by page, from a run or a job's newest`() async throws {

@@ -71,9 +71,9 @@ import Vocabulary
         #expect(body?["items"]?.array?.compactMap { $0["name"]?.string } == ["a", "b", "c", "d"])
         #expect(
             fake.errors == """
-                Not read, so --prune will delete the jobs they define: /jobs/5.yml.txt, \
-                /jobs/old/6.yaml~
-                Not read: /jobs/notes.md
+                Not read for lack of a manifest extension, so --prune will delete the jobs they \
+                define: /jobs/5.yml.txt, /jobs/old/6.yaml~
+                Not read, because the names do not end in .yaml, .yml or .json: /jobs/notes.md
 
                 """
         )
