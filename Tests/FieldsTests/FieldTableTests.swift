@@ -91,7 +91,7 @@ private struct Car: Document, Equatable {
         ]
         #expect(
             faults(of: value) == [
-                #"#/car/a~1b there is no field "a/b": it may have "#
+                #"#/car/a~1b there is no field "a/b": valid fields are "#
                     + Car.table.names.joined(separator: ", "),
                 #"#/car/sets there is no field "sets": did you mean seats?"#,
                 "#/car/name this is missing; write one",

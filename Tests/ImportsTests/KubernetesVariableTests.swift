@@ -31,8 +31,8 @@ import Vocabulary
 
     @Test func `cannot grow beyond what a job may hold`() {
         let doubled = [("A", "x")] + Array(repeating: ("A", "$(A)$(A)"), count: 22)
-        #expect(job(doubled, []).refusal?.contains("more than 1048576 bytes") == true)
+        #expect(job(doubled, []).refusal?.contains("exceed 1048576 bytes") == true)
         let repeated = job(Array(doubled.prefix(16)), Array(repeating: "$(A)", count: 40))
-        #expect(repeated.refusal?.contains("more than 1048576 bytes") == true)
+        #expect(repeated.refusal?.contains("exceed 1048576 bytes") == true)
     }
 }

@@ -138,7 +138,7 @@ struct `What a master says needs somebody` {
         let why = try await yard.ask("GET", "/v1/jobs/west/why").document["text"]?.array ?? []
         #expect(
             why.compactMap(\.string).contains {
-                $0.contains("not: n1 has no time zone America/Los_Angeles: install tzdata")
+                $0.contains("not eligible: n1 has no time zone America/Los_Angeles: install tzdata")
             },
             "\(why)"
         )

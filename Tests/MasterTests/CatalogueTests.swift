@@ -49,7 +49,7 @@ import Workers
     @Test func `hold every reason that the sources declare`() throws {
         let sources = URL(filePath: #filePath + "/../../../Sources").standardized
         let paths = try FileManager.default.subpathsOfDirectory(atPath: sources.path)
-        let type = "(?:Plain(?:Refusal|Sentence)|(?:Refusal|Sentence)<[^>]+>)"
+        let type = "(?:Plain(?:ProblemType|Sentence)|(?:ProblemType|Sentence)<[^>]+>)"
         let declaration = try NSRegularExpression(
             pattern: #"(?m)^ *[a-z].* \#(type)\(\s*"([^"]+)""#
         )

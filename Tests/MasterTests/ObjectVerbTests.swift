@@ -67,7 +67,7 @@ import Vocabulary
                 }
                 let again = await desk.rota("\(kind) edit a --from-saved")
                 #expect(
-                    again.errors.contains("You and another user both changed 1 member of \(kind)/a")
+                    again.errors.contains("You and another user both changed 1 field of \(kind)/a")
                 )
                 // A channel is replaced after a question.
                 let refusal: ExitCode = kind == "channel" ? .refused : .conflict

@@ -129,7 +129,7 @@ import Vocabulary
             stuck.at = at(minute)
             let lines = WhyReport(stuck).lines
             #expect(lines.filter { $0 == "nodes     no node is eligible to run it" }.count == 1)
-            #expect(lines.contains("          not: n1 is draining"))
+            #expect(lines.contains("          not eligible: n1 is draining"))
         }
     }
 

@@ -1,3 +1,4 @@
+import TestSupport
 import StoreFixtures
 import HTTPService
 import LockLease
@@ -125,8 +126,11 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
         for stream in site.streams { stream.cancel() }
         #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
-        site.answers.withLock { $0 = [] }
-        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+        // The task that produced a response may hold it for a moment longer.
+        try await requireEventually {
+            site.answers.withLock { $0 = [] }
+            return await site.ask("/feed", as: reader("a"), times: 9) == 8
+        }
     }
 
     @Test func `cannot be taken from a tenant by naming it`() async {

@@ -44,14 +44,14 @@ import Vocabulary
         var task = MessageTask(channel: "ops", template: ["text": text(1)])
         task.recipients = ["{{row.n}}"]
         #expect(outcome(task, rows: 20, limit: 100 << 10) == "20")
-        #expect(outcome(task, rows: 30, limit: 100 << 10).contains("more than 100KB"))
+        #expect(outcome(task, rows: 30, limit: 100 << 10).contains("exceed 100KB"))
     }
 
     @Test func `counts what is filled into recipients, though little of it is kept`() {
         var task = MessageTask(channel: "ops", template: ["text": "hello"])
         task.recipients = Array(repeating: "{{parameters.a}}", count: 30)
         #expect(outcome(task, limit: 200 << 10) == "1")
-        #expect(outcome(task, limit: 100 << 10).contains("more than 100KB"))
+        #expect(outcome(task, limit: 100 << 10).contains("exceed 100KB"))
     }
 
     @Test func `adds up over the parts of a document while it is filled`() throws {

@@ -77,9 +77,9 @@ import Vocabulary
             (["command": "true", "environment": ["A": "[{{after.load.n}}]"]], "can be any text"),
             (
                 ["command": "true", "environment": ["A": "{{afer.load.n}}"]],
-                "is not a known placeholder"
+                "is not expanded here"
             ),
-            (["command": "true", "environment": ["A": "{{timer}}"]], "is not a known placeholder"),
+            (["command": "true", "environment": ["A": "{{timer}}"]], "is not expanded here"),
             (["command": "true", "environment": ["A": "{{job}}"]], "set fill_names"),
             ("echo {{instant}}", "use the variable ROTA_SCHEDULED_AT"),
         ] as [(Value, String)]

@@ -51,23 +51,11 @@ private struct Furnisher {
                 try await post(kind.key(id), "1")
                 try await operations.messageLog.withdraw([id], of: tenant)
             }
-        case .ping:
-            try await apply(.job, "beat", ["ping": ["period": "1d", "uuid": .string(uuid)]])
-            let job = try await operations.editor.job("beat", tenant: tenant).record
-            try await operations.pings.ping(job, .start, id: "", body: "", as: admin)
+        case .ping: try await addPing()
         case .origin:
-            _ = try await operations.foreignJobs.putForeignJob(
-                "taken",
-                ["shell": "true"],
-                original: [:],
-                as: admin
-            )
-        case .totals:
-            try await operations.tenants.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
-            try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
-            try await apply(.job, "next", ["shell": "true", "after": "pooled"])
-            _ = try await run("pooled")
-            try await shop.store.addUpRuns()
+            let jobs = operations.foreignJobs
+            _ = try await jobs.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
+        case .totals: try await addTotals()
         case .workerCode: try await declareJob()
         case .timerRetry:
             let job = try await operations.editor.job("plain", tenant: tenant).record
@@ -104,6 +92,20 @@ private struct Furnisher {
             .nodeProfile:
             #expect(kind.owner == .cluster)
         }
+    }
+
+    private func addPing() async throws {
+        try await apply(.job, "beat", ["ping": ["period": "1d", "uuid": .string(uuid)]])
+        let job = try await operations.editor.job("beat", tenant: tenant).record
+        try await operations.pings.ping(job, .start, id: "", body: "", as: admin)
+    }
+
+    private func addTotals() async throws {
+        try await operations.tenants.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
+        try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
+        try await apply(.job, "next", ["shell": "true", "after": "pooled"])
+        _ = try await run("pooled")
+        try await shop.store.addUpRuns()
     }
 
     private func declareJob() async throws {

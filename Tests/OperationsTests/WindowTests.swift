@@ -89,7 +89,7 @@ extension Workshop {
             try await shop.addWindow(["web"]) { $0.silencesAlerts = false }
         }
         let cases: [(String, (inout WindowRequest) -> Void)] = [
-            ("write 1 to 50 names", { $0.jobs = [] }),
+            ("list 1 to 50 job names", { $0.jobs = [] }),
             ("No job matches d*b", { $0.jobs.append("d*b") }),
             ("requires a later end time", { $0.until = Workshop.hour(1) }),
             ("at most 28 days", { $0.until = Workshop.hour(700) }),

@@ -125,7 +125,7 @@ import Vocabulary
             files: ["/jobs/b.yaml": "{name: b, spec: {shell: x}}"]
         )
         #expect(await fake.rota(line: "apply -f /jobs") == .failed)
-        #expect(fake.calls.isEmpty && fake.errors.contains("/jobs/b.yaml is a manifest, and"))
+        #expect(fake.calls.isEmpty && fake.errors.contains("/jobs/b.yaml is a manifest, but"))
     }
 
     @Test func `need no manifest for a script alone`() async throws {

@@ -47,7 +47,7 @@ import Vocabulary
     {
         let fake = FakeWorld(files: ["/a.yaml": cronJobs.joined(separator: "---\n")])
         #expect(await fake.rota(line: "job import kubernetes /a.yaml --plan") == .failed)
-        #expect(fake.output.split(separator: "\n").last?.contains("1 paused for them") == true)
+        #expect(fake.output.split(separator: "\n").last?.contains("1 paused for review") == true)
         await fake.rota(line: "job import kubernetes /a.yaml --plan -o yaml")
         await fake.rota(line: "job import kubernetes /a.yaml --plan --without-image")
         #expect(fake.calls.isEmpty)

@@ -50,7 +50,10 @@ import Vocabulary
     @Test(arguments: [
         ("/good --prune-kind policy", "No manifest defines a policy, so every policy would be"),
         ("/good/tenant.yaml --prune", "No manifest defines a job, so every job would be"),
-        ("/good -f /pools --prune-kind pool", "/good/a.yaml: job/a: spec: this names pool/db, "),
+        (
+            "/good -f /pools --prune-kind pool",
+            "/good/a.yaml: job/a: spec: this refers to pool/db, "
+        ),
     ])
     func `refuses to prune what a master would not`(words: String, fault: String) async {
         #expect(await fake.rota(line: "apply --check -f \(words)") == .failed)

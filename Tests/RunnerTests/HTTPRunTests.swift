@@ -124,8 +124,8 @@ import Vocabulary
         ])
         for (path, words) in [
             ("down", "redirects from https to unencrypted http"),
-            ("away", "leads POST to another server"),
-            ("round", "more than 3 redirects"), ("file", "HTTP 302 leads"),
+            ("away", "redirects POST to another server"),
+            ("round", "more than 3 redirects"), ("file", "HTTP 302 redirects to an invalid"),
         ] {
             let post = task("https://a.example/\(path)") {
                 $0.method = "POST"
@@ -184,7 +184,7 @@ extension HTTPRunnerTests {
         let http = RoutedHTTP(["https://a.example/start": (202, "/jobs/7")])
         for (outcome, why) in [
             (CallbackOutcome(succeeded: true), nil),
-            (CallbackOutcome(succeeded: false, message: "no\nspace"), "failed: no space"),
+            (CallbackOutcome(succeeded: false, message: "no\nspace"), "failure: no space"),
         ] as [(CallbackOutcome, String?)] {
             let trial = HTTPTrial(asynchronous(), http, callback: Self.here)
             try await requireEventually { !trial.notes.isEmpty }

@@ -57,7 +57,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("program /opt/jobs/", "bin/sendmail` into it"), ("serve bank", "`serve shop`"),
+        ("program /opt/jobs/", "bin/sendmail` to it"), ("serve bank", "`serve shop`"),
         ("user backup", "does not allow tasks as the user"),
     ])
     func `is not started against the rule, and may be once that is fixed`(

@@ -103,7 +103,7 @@ import Vocabulary
 
     @Test func `takes one release of time zone data for jobs with a zone, and never two`() {
         let mixed = members { $0[0].zoneData = "2026b" }
-        #expect(lines(mixed, spec(zoned))[0] == "a: has tzdata 2026b where 2026a counts")
+        #expect(lines(mixed, spec(zoned))[0] == "a: has tzdata 2026b, but the cluster uses 2026a")
         #expect(lines(mixed, spec())[0] == "a: in")
         // Nobody whom the job admits has what most have: then what most of these have.
         let split = members {
@@ -120,7 +120,7 @@ import Vocabulary
         }
         #expect(
             lines(split, few).prefix(3) == [
-                "a: in", "b: in", "c: has tzdata 2025z where 2026b counts",
+                "a: in", "b: in", "c: has tzdata 2025z, but the cluster uses 2026b",
             ]
         )
         let silent = members { $0[3].zoneData = "" }

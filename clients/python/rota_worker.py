@@ -193,7 +193,7 @@ def _read(response: http.client.HTTPResponse) -> _Object:
         answer = json.load(response)
         if isinstance(answer, dict) and (response.status == 200 or "detail" in answer):
             return answer
-    raise ValueError(f"HTTP {response.status}, and no answer of a node")
+    raise ValueError(f"HTTP {response.status}, but not from a Rota node")
 
 
 class Timers:
@@ -253,7 +253,7 @@ class Timers:
                 raise Refused(complaint, response.status)
             result: str = answer["items"][0]["result"]
             if result == "over-quota":
-                raise Refused("the tenant keeps as many timers as it may", 403)
+                raise Refused("the tenant has reached its quota of timers", 403)
             return result
         raise ConnectionError(f"the timer may or may not be changed; call again. {complaint}")
 

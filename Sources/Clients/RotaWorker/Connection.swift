@@ -59,7 +59,7 @@ public struct Connection: Sendable {
         let response = try await client.send(call)
         guard let document = try? JSONDecoder().decode(JSON.self, from: Data(response.body)),
             case .object = document, response.status == 200 || document["detail"] != nil
-        else { throw WorkerError("HTTP \(response.status), and no answer of a node") }
+        else { throw WorkerError("HTTP \(response.status), but not from a Rota node") }
         guard response.status == 200 else {
             throw Refusal(
                 status: response.status,

@@ -116,7 +116,7 @@ public struct Timers: Sendable {
                 let result = items.first?["result"]?.text
             else { throw WorkerError("the response from \(url) has no result for the timer") }
             guard result != "over-quota" else {
-                throw WorkerError("the tenant keeps as many timers as it may")
+                throw WorkerError("the tenant has reached its quota of timers")
             }
             return result
         }

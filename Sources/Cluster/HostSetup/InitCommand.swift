@@ -140,7 +140,7 @@ package enum InitCommand {
             var file = FileStore.exists(path)
                 ? ContextFile(try FileStore.read(path)) : ContextFile()
         else {
-            throw MemberError("\(path) is not a valid rota context file. Move or delete it")
+            throw MemberError("\(path) is not a valid context file. Move or delete it")
         }
         let name = file.add(context, like: "local")
         try FileStore.makeFolder(folders.configuration, mode: 0o700)

@@ -78,7 +78,7 @@ struct ReferencePage {
             [
                 notice, "# Manifest", "A manifest says what one thing is to be: a \(pages).",
                 table(["field", "of", "takes", "meaning"], rows),
-                "A manifest may also have what the API's answers have, which is passed over: "
+                "A manifest may also have what the API's answers have, which is ignored: "
                     + "\(passedOver.map(\.code).listed(with: "and")).",
             ] + page.sections.flatMap { page.blocks(of: $0, nil) }
         return blocks.joined(separator: "\n\n") + "\n"
@@ -233,7 +233,7 @@ extension FieldTrait {
         case .secret:
             (
                 "secret",
-                "it may name a file on the nodes, or be [sealed](../jobs/messages.md#channels)."
+                "it may name a file on the nodes, or be [encrypted](../jobs/messages.md#channels)."
             )
         case .scheduling, .writableInApp, .keepsEncryptedValues: nil
         }

@@ -57,9 +57,9 @@ import Vocabulary
 
     @Test func `what could hide a rule from its reader is refused`() throws {
         for (text, expected) in [
-            ("# ours\ruser backup", "invisible character U+000D"),
-            ("# ours\u{2028}user backup", "invisible character U+2028"),
-            ("\u{200B}user backup", "invisible character U+200B"),
+            ("# ours\ruser backup", "this line contains the invisible character U+000D"),
+            ("# ours\u{2028}user backup", "this line contains the invisible character U+2028"),
+            ("\u{200B}user backup", "this line contains the invisible character U+200B"),
             ("user backup program rsync", "program is on the same line as user"),
             ("user backup limit memory 1GB", "limit is on the same line as user"),
             ("user backup /usr/bin/rsync", "\"/usr/bin/rsync\" is not a valid user name"),

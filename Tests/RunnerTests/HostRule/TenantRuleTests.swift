@@ -141,7 +141,7 @@ import Vocabulary
     @Test(arguments: [
         ("serve", "serve has no value; write names of tenants, such as serve shop bank"),
         ("serve shop,bank", "\"shop,bank\" is not a valid tenant name"),
-        ("serve " + (0..<99).map { "team\($0)" }.joined(separator: " "), "more than 400 bytes"),
+        ("serve " + (0..<99).map { "team\($0)" }.joined(separator: " "), "exceed the 400 bytes"),
         ("tenant shop", "tenant is \"shop\"; write tenant shop user rota-shop, or"),
         ("tenant shop users a", "tenant is \"shop users a\""),
         ("tenant * user a", "\"*\" is not a valid tenant name"),

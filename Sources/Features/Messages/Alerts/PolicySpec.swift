@@ -98,7 +98,8 @@ extension PolicySpec: Document {
             "jobs",
             \.jobs,
             .names(),
-            help: "Only the jobs with one of these names, in which `*` stands for anything.",
+            help:
+                "Only the jobs with one of these names, in which a trailing `*` matches any suffix.",
             example: "billing/*"
         ),
         Field("owner", \.owner, .shortText, help: "Only the jobs of this owner.", example: "ada"),

@@ -148,7 +148,7 @@ public final class Connection {
             }
             complaint = ((Wire.Problem) Binding.bind(answer, Wire.Problem.class, "answer")).text();
         } catch (RuntimeException error) {
-            throw failure(request, "HTTP " + status + ", and no answer of a node", error);
+            throw failure(request, "HTTP " + status + ", but not from a Rota node", error);
         }
         throw new Refused(status, complaint);
     }

@@ -152,7 +152,7 @@ public final class Timers {
         Wire.TimerResults results = connection.get().send(request, 10_000, Wire.TimerResults.class);
         String result = results.items().get(0).result();
         if (result.equals("over-quota")) {
-            throw new Refused(403, "the tenant keeps as many timers as it may");
+            throw new Refused(403, "the tenant has reached its quota of timers");
         }
         return result;
     }
