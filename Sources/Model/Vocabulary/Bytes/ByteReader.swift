@@ -6,9 +6,9 @@
 /// others are for stored values: they repair invalid UTF-8, and ignore a number's bits beyond 64.
 @usableFromInline
 package struct ByteReader {
-    private let bytes: [UInt8]
-    private let end: Int
-    package private(set) var offset: Int
+    @usableFromInline let bytes: [UInt8]
+    @usableFromInline let end: Int
+    @usableFromInline package internal(set) var offset: Int
 
     package init(_ bytes: [UInt8], in range: Range<Int>? = nil) {
         self.bytes = bytes
@@ -18,19 +18,19 @@ package struct ByteReader {
 
     package var isAtEnd: Bool { offset == end }
 
-    package func makeError(_ kind: UnreadableValue.Kind) -> UnreadableValue {
+    @usableFromInline package func makeError(_ kind: UnreadableValue.Kind) -> UnreadableValue {
         UnreadableValue(offset: offset, kind: kind)
     }
 
     // MARK: Fixed lengths
 
-    package mutating func byte() throws(UnreadableValue) -> UInt8 {
+    @inlinable package mutating func byte() throws(UnreadableValue) -> UInt8 {
         guard offset < end else { throw makeError(.truncated) }
         defer { offset += 1 }
         return bytes[offset]
     }
 
-    @usableFromInline package mutating func flag() throws(UnreadableValue) -> Bool {
+    @inlinable package mutating func flag() throws(UnreadableValue) -> Bool {
         switch try byte() {
         case 0: false
         case 1: true
@@ -39,14 +39,14 @@ package struct ByteReader {
     }
 
     /// Advances by `length` bytes, and returns their range.
-    package mutating func skip(_ length: UInt64) throws(UnreadableValue) -> Range<Int> {
+    @inlinable package mutating func skip(_ length: UInt64) throws(UnreadableValue) -> Range<Int> {
         let start = offset
         offset += try available(length)
         return start..<offset
     }
 
     /// Reads an eight-byte big-endian number.
-    package mutating func fixed() throws(UnreadableValue) -> UInt64 {
+    @inlinable package mutating func fixed() throws(UnreadableValue) -> UInt64 {
         var value: UInt64 = 0
         for index in try skip(8) { value = value << 8 | UInt64(bytes[index]) }
         return value
@@ -56,19 +56,19 @@ package struct ByteReader {
         Digest(high: try fixed(), low: try fixed())
     }
 
-    package mutating func text(length: UInt64) throws(UnreadableValue) -> String {
+    @inlinable package mutating func text(length: UInt64) throws(UnreadableValue) -> String {
         String(decoding: bytes[try skip(length)], as: UTF8.self)
     }
 
     /// Checks a length, or a count of items of at least one byte each, against the remaining bytes.
-    @usableFromInline func available(_ count: UInt64) throws(UnreadableValue) -> Int {
+    @inlinable func available(_ count: UInt64) throws(UnreadableValue) -> Int {
         guard count <= UInt64(end - offset) else { throw makeError(.truncated) }
         return Int(count)
     }
 
     // MARK: Lenient reading
 
-    @usableFromInline package mutating func unsigned() throws(UnreadableValue) -> UInt64 {
+    @inlinable package mutating func unsigned() throws(UnreadableValue) -> UInt64 {
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while shift < 64 {
@@ -81,15 +81,17 @@ package struct ByteReader {
     }
 
     /// Reads a signed number in zigzag and LEB128 encoding.
-    package mutating func number() throws(UnreadableValue) -> Int64 {
+    @inlinable package mutating func number() throws(UnreadableValue) -> Int64 {
         Int64(zigzag: try unsigned())
     }
 
-    package mutating func data() throws(UnreadableValue) -> [UInt8] {
+    @inlinable package mutating func data() throws(UnreadableValue) -> [UInt8] {
         Array(bytes[try skip(unsigned())])
     }
 
-    package mutating func text() throws(UnreadableValue) -> String { try text(length: unsigned()) }
+    @inlinable package mutating func text() throws(UnreadableValue) -> String {
+        try text(length: unsigned())
+    }
 
     @inlinable
     package mutating func optional<Item>(
@@ -127,7 +129,7 @@ package struct ByteReader {
 
     // MARK: Strict reading
 
-    package mutating func unsigned(
+    @inlinable package mutating func unsigned(
         _ what: StaticString,
         upTo limit: UInt64 = .max
     ) throws(UnreadableValue) -> UInt64 {
@@ -147,7 +149,7 @@ package struct ByteReader {
         return value
     }
 
-    package mutating func number(
+    @inlinable package mutating func number(
         _ what: StaticString,
         within bound: Int64 = .max
     ) throws(UnreadableValue) -> Int64 {
@@ -158,7 +160,7 @@ package struct ByteReader {
         return value
     }
 
-    package mutating func count(
+    @inlinable package mutating func count(
         _ what: StaticString,
         upTo limit: Int = .max
     ) throws(UnreadableValue) -> Int {
@@ -167,7 +169,7 @@ package struct ByteReader {
     }
 
     /// Skips a length-prefixed block, and returns its range.
-    package mutating func range(
+    @inlinable package mutating func range(
         _ what: StaticString,
         upTo limit: Int = .max
     ) throws(UnreadableValue) -> Range<Int> {
@@ -186,14 +188,14 @@ package struct ByteReader {
         Self(bytes, in: try range(what, upTo: limit))
     }
 
-    package mutating func data(
+    @inlinable package mutating func data(
         _ what: StaticString,
         upTo limit: Int = .max
     ) throws(UnreadableValue) -> [UInt8] {
         Array(bytes[try range(what, upTo: limit)])
     }
 
-    package mutating func text(
+    @inlinable package mutating func text(
         _ what: StaticString,
         upTo limit: Int = .max
     ) throws(UnreadableValue) -> String {
@@ -206,7 +208,7 @@ package struct ByteReader {
 }
 
 extension Int64 {
-    fileprivate init(zigzag raw: UInt64) {
+    @inlinable init(zigzag raw: UInt64) {
         self = Int64(bitPattern: raw >> 1) ^ -Int64(bitPattern: raw & 1)
     }
 }

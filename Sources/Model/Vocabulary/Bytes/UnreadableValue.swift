@@ -3,7 +3,7 @@
 /// The bytes cannot be decoded: they are too short, too long, or in a foreign format.
 @usableFromInline
 package struct UnreadableValue: Error, Equatable, Sendable {
-    package enum Kind: Equatable, Sendable {
+    @usableFromInline package enum Kind: Equatable, Sendable {
         case malformed
         case truncated
         case outOfRange(String, value: String)
