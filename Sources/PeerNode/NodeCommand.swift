@@ -1,5 +1,6 @@
 // The command line of `rota-node`.
 
+internal import MemberAPI
 package import CommandTable
 internal import Gossip
 internal import HTTPClient
@@ -51,11 +52,24 @@ package enum NodeCommand {
             case "join": try await JoinCommand.run(invocation, as: .node)
             case RunnerCommand.name: try await RunnerCommand.run(invocation)
             case "doctor":
-                await LocalDoctor.run(invocation, as: .node) {
+                await LocalDoctor.run(invocation, as: .node, ownChecks: checkLogStore) {
                     try settings($0, MemberOptions($0)).member
                 }
             default: try await run(invocation)
             }
+        }
+    }
+
+    /// Signs in to a shared log store anew, since the runner may have done so with an old password.
+    private static func checkLogStore(_ given: Invocation) async throws -> [CheckResult] {
+        guard let url = try settings(given, MemberOptions(given)).logStore, case .postgres = url
+        else { return [] }
+        do throws(LogError) {
+            _ = try await url.reader().lengths(of: [RunID("")])
+            return []
+        } catch {
+            let failure = Reasons.checks.logStoreFails("\(error)")
+            return [.fail(.runner, failure, fix: "check the URL in log-store-file or log-store")]
         }
     }
 

@@ -4,7 +4,7 @@ internal import API
 package import CommandTable
 internal import Documents
 internal import LockLease
-internal import MemberAPI
+package import MemberAPI
 package import Membership
 internal import Platform
 internal import StoreOpening
@@ -21,17 +21,22 @@ package enum LocalDoctor {
         visibility: .hidden
     )
 
-    /// Prints the findings; `read` checks the settings.
+    /// Prints the findings; `read` checks the settings, and `ownChecks` what only `program` has.
     package static func run(
         _ invocation: Invocation,
         as program: MemberProgram,
+        ownChecks: (Invocation) async throws -> [CheckResult] = { _ in [] },
         read: (Invocation) throws -> MemberSettings
     ) async -> Int32 {
         let items: [Encoded<FindingView>]
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
                 guard let user = user(of: given) else { return notSetUp(program) }
-                return try await user.impersonate { try await examine(read(given), program) }
+                return try await user.impersonate {
+                    let settings = try read(given)
+                    return try await examine(settings, program)
+                        + ownChecks(given).views(of: settings.name.text)
+                }
             }
         } catch {
             let fix =

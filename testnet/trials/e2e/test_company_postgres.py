@@ -15,10 +15,11 @@ SETTINGS = "SELECT name, setting FROM pg_settings WHERE name <> 'application_nam
 DROP_ALL = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename='cron'"
 
 
-def local_doctor(cluster: CompanyCluster) -> str:
+def local_doctor(cluster: CompanyCluster, more: str = "") -> str:
     words = (cluster.folder / "n1/command").read_text().split("\0")
     names = "name", "data", "store-file", "listen", "cluster-key-file"
-    (settings := cluster.folder / "node.conf").write_text("".join(f"{name} = {words[words.index('--' + name) + 1]}\n" for name in names))
+    settings = cluster.folder / "node.conf"
+    settings.write_text(more + "".join(f"{name} = {words[words.index('--' + name) + 1]}\n" for name in names))
     return subprocess.check_output([PROGRAMS / "rota-node", "doctor", "--config", settings], text=True)
 
 
@@ -84,8 +85,10 @@ def test_a_node_needs_few_connections_and_takes_a_new_password() -> None:
 
         psql(cluster.admin, "ALTER ROLE cron PASSWORD 'second'")
         assert "password authentication failed" in local_doctor(cluster)
+        old_url = cluster.store_url
         cluster.set_password("second")
-        assert "password authentication failed" not in local_doctor(cluster)
+        assert "password authentication failed" in local_doctor(cluster, f"log-store = {old_url}\n")
+        assert "password authentication failed" not in local_doctor(cluster, f"log-store = {cluster.store_url}\n")
         psql(cluster.admin, DROP_ALL)
         eventually(lambda: cluster.session.get(f"{cluster.url}/readyz").ok)
         cluster.await_work()
