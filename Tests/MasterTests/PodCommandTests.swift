@@ -58,7 +58,7 @@ import Vocabulary
         let expected: Value = ["cluster": "prod", "labels": ["app": "a"], "spec": spec]
         #expect(try await desk.get("jobs/a")["spec"]?["pod"] == expected)
         for (edit, words) in [
-            "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "set retries",
+            "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
             "pod.spec.containers[0].image=b": "whole list", "pod.namespace=../a": "a name of",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }

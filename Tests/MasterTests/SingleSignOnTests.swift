@@ -181,7 +181,7 @@ struct `Single sign-on` {
         #expect(page.status == 403 && page.text.contains("too many groups"))
         #expect(page.text.contains("oidc-groups-claim = roles"))
         #expect(
-            try await provider.signIn(Browser(yard), [:]).text.contains("/userinfo answers 401")
+            try await provider.signIn(Browser(yard), [:]).text.contains("/userinfo returned 401")
         )
         #expect(try await who(ada)["roles"] == ["shop": "operator"])
         #expect(try await refusals(yard).count == 2)

@@ -20,8 +20,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("at 1970-01-01T04:34:09.349Z", "at 04:34:09"),
-        ("at 1970-01-02T04:34:09Z", "at 1970-01-02 04:34:09"),
+        ("at 1970-01-01T04:34:09.349Z", "at 04:34:09Z"),
+        ("at 1970-01-02T04:34:09Z", "at 1970-01-02 04:34:09Z"),
         ("--from 1970-01-01T04:34:09.349Z", "--from 1970-01-01T04:34:09.349Z"),
         ("@at 1970-01-01T04:34:09Z", "@at 1970-01-01T04:34:09Z"),
     ])
@@ -40,8 +40,8 @@ import Vocabulary
     }
 
     @Test func `has milliseconds only in short delays`() {
-        let delays = [263_565, 1_250].map { Duration.milliseconds($0).roundedForDisplay }
-        #expect(delays.map(DurationText.format) == ["4m23s", "1s250ms"])
+        let delays = [263_565, 250].map { Duration.milliseconds($0).roundedForDisplay }
+        #expect(delays.map(DurationText.format) == ["4m24s", "250ms"])
     }
 
     @Test func `can be filtered by a column's former name`() throws {

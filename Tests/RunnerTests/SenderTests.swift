@@ -76,7 +76,9 @@ private final class Provider: Sendable {
         #expect(bot.bodies.count == 2)
     }
 
-    @Test(arguments: [(202, "triggered and resolved"), (500, "resolve it manually")])
+    @Test(arguments: [
+        (202, "triggered and resolved"), (500, "the test alert could not be resolved"),
+    ])
     func `resolves what a test has triggered at PagerDuty`(status: Int, words: String) async throws
     {
         let pager = try Provider { ($0["event_action"] == "resolve" ? status : 202, [:]) }

@@ -88,7 +88,9 @@ package enum RotaProgram {
             let words =
                 error.isUsage
                 ? usage(error, of: path) : error.text(styler: styler, verbosity: verbosity)
-            let text = error.document(in: OutputFormat(invocation)) ?? words
+            let width = world.terminal.isTerminal(.errors) ? world.terminal.width : nil
+            let text =
+                error.document(in: OutputFormat(invocation)) ?? words.wrapped(to: width, indent: 2)
             world.printError(text)
             return error.code
         }

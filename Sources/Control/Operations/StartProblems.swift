@@ -28,7 +28,7 @@ package final class StartProblems: Catalogue {
         first one over the limit is number {number}, at {next}. Shorten the range, or set a limit \
         of up to {max}.
         """,
-        hint: "--limit {max}, or --to {next}"
+        hint: "--limit {max}, or a --to before {next}"
     )
     package let backfillTimeInvalid = Sentence<String>(
         "backfill-end-no-instant",

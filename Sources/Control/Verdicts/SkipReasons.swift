@@ -51,7 +51,7 @@ package final class SkipReasons: Catalogue {
     )
     package let afterNotMet = PlainSentence(
         "after-not-met",
-        "its upstream jobs did not end as its after setting requires"
+        "its upstream jobs did not have the outcome that it needs"
     )
     package let notStartedInTime = Sentence<Duration, Reason>(
         "not-started-in-time",
@@ -79,7 +79,7 @@ package final class SkipReasons: Catalogue {
     )
     package let overlapQueueFull = Sentence<Reason>(
         "overlap-queue-full",
-        "{rival} and one more was queued; overlap=queue queues only one run"
+        "{rival} and another was waiting; overlap=queue lets only one run wait"
     )
     package let overlapLimit = Sentence<Int?, String>(
         "overlap-limit",

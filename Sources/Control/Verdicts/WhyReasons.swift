@@ -46,7 +46,7 @@ package final class WhyReasons: Catalogue {
     )
     package let scheduleEnded = Sentence<Instant, Bool>(
         "schedule-ended",
-        "that schedule applied until {until}[[{is_guessed}; earlier edits are not kept]]"
+        "in effect until {until}[[{is_guessed}; earlier edits are not kept]]"
     )
     package let pausedSince = Sentence<Instant, Instant?, String>(
         "paused-since",
@@ -150,12 +150,12 @@ package final class WhyReasons: Catalogue {
         "the job has since been edited, at {at}"
     )
     package let attempt = Sentence<
-        Int, RunID, NodeName, Duration, String, String?, String?, String?, String?, Reason?
+        Int, RunID, NodeName, Duration, String?, String, String?, String?, String?, Reason?
     >(
         "attempt",
         """
-        {attempt} {run} on {node}, {delay} after it was due ({cause}[[ {part}|| from {origin}]]): \
-        [[{state}||running]][[, {exit}]][[: {why}]]
+        {attempt} {run} on {node}, {delay} after it was due ([[shard {part}||cause: {cause}, \
+        {origin}||cause: {cause}]]): [[{state}||running]][[, {exit}]][[: {why}]]
         """
     )
     package let otherGoesFirst = Sentence<NodeName, Reason?>(

@@ -19,8 +19,10 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var entries: [VerdictView.Line] = []
     /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
+    private let resumeCommand: String
 
     package init(_ facts: WhyFacts) {
+        resumeCommand = "rota job resume \(facts.name)"
         add(.due, Self.due(facts))
         if let until = facts.effective.until {
             add(.era, Reasons.why.scheduleEnded(until, facts.effective.isGuessed))
@@ -58,7 +60,7 @@ package struct WhyReport: Equatable, Sendable {
         let isPaused = entries.contains { $0.topic == .paused } && !isUndeclared
         let lacksResume = isPaused && !remedies.contains { $0.action == .resume }
         let found = entries.filter { $0.topic != .next }.map {
-            $0.text + ($0.topic == .paused && lacksResume ? "    fix: rota job resume" : "")
+            $0.text + ($0.topic == .paused && lacksResume ? "    fix: \(resumeCommand)" : "")
         }
         return found + remedies.map { "fix       \($0.text)" }
             + entries.filter { $0.topic == .next }.map(\.text)
@@ -346,8 +348,8 @@ package struct WhyReport: Equatable, Sendable {
             run.id,
             run.node,
             facts.at.duration(to: run.claimedAt).roundedForDisplay,
-            run.cause.word,
             run.cause.isShard ? run.key.shard.description : nil,
+            run.cause.word,
             run.cause.isShard ? nil : run.cause.detail,
             end.isOpen ? nil : end.rawValue,
             run.exit?.description,

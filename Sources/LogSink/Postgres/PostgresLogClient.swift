@@ -122,7 +122,7 @@ extension LogError {
             self = .misconfigured(
                 """
                 log: \(detail): the server rejected \(user). Correct the password in the URL or in \
-                PGPASSFILE, or pg_hba.conf on the server
+                PGPASSFILE, or allow the user in the server's pg_hba.conf
                 """
             )
         case .invalidDatabase:

@@ -51,7 +51,11 @@ struct YAMLAdvice {
             "a mapping opened with `{` lacks a comma or its closing brace here"
         case "found unknown escape character": "this is not a valid escape"
         case "did not find expected <document start>": "a second value starts here"
-        case "found unexpected document indicator": "a document starts inside a quoted string"
+        case "found unexpected document indicator":
+            """
+            a line starts with `---` or `...` inside a quoted string; close the quote, or indent \
+            the line
+            """
         case "block sequence entries are not allowed in this context":
             "a list cannot start on the line of its key"
         case "found incompatible YAML document": "this YAML version is not supported"

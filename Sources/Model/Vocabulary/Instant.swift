@@ -44,9 +44,9 @@ extension Duration {
         return seconds * 1_000 + attoseconds / 1_000_000_000_000_000
     }
 
-    /// This duration without its milliseconds if it is ten seconds or more, for use in a sentence.
+    /// This duration rounded to seconds, unless it is less than one, for use in a sentence.
     package var roundedForDisplay: Self {
-        self < .seconds(10) ? self : .seconds(components.seconds)
+        self < .seconds(1) ? self : .seconds((milliseconds + 500) / 1_000)
     }
 
     /// Seconds as a floating-point number, for metrics and for people.

@@ -63,6 +63,7 @@ enum RunnerCommand {
         )
     }
 
+    /// Sets up a runner under systemd, which is outdated once its binary or settings change.
     private static func service(_ invocation: Invocation) throws -> RunnerService {
         let paths = ["config", "log-store-file"].compactMap(invocation.text)
         let read: @Sendable () -> [[UInt8]?] = {

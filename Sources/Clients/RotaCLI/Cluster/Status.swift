@@ -85,11 +85,14 @@ struct Status: CommandHandler {
         return zip(names, cluster.attention).map { name, item in
             let annotations = annotations(of: item).joined(separator: "; ").sanitized
             let other = cluster.tenant == "*" ? item.tenant : given.text(GlobalOption.tenant)
+            var summary = item.summary.sanitized
+            let repeatedHint = "; see \(item.hint)"
+            if summary.hasSuffix(repeatedHint) { summary.removeLast(repeatedHint.count) }
             let hint = item.hint.sanitized.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
                 + name.rightPadded(to: width) + "  "
-                + times.localized(item.summary.sanitized)
+                + times.localized(summary)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()

@@ -53,7 +53,9 @@ struct Incidents: CommandHandler {
             incidents.count == 1
             ? format.text(of: first.value, as: [first.title])
             : format.text(ofAll: incidents, as: \.title)
-        let pages = incidents.map { facts(of: $0.content).text(styler: styler) }
+        let pages = incidents.map {
+            facts(of: $0.content).text(styler: styler, fitting: session.outputWidth)
+        }
         session.print(document ?? pages.joined(separator: "\n"))
     }
 
@@ -88,8 +90,8 @@ struct Incidents: CommandHandler {
                 (incident.silence == nil ? StateSign.bad : .ended).cell(incident.kind.text)
             },
             ListColumn(.fixed("SUBJECT")) { Cell($0.subject, .bold) },
-            ListColumn(.fixed("SINCE")) { time($0.since) },
-            ListColumn(.fixed("SILENCED BY")) { $0.silence?.author },
+            ListColumn(.optional("SINCE")) { time($0.since) },
+            ListColumn(.optional("SILENCED BY")) { $0.silence?.author },
             ListColumn(.elastic("REASON")) { $0.reason },
         ]
     }
@@ -113,7 +115,7 @@ struct Incidents: CommandHandler {
         facts.add("in a row", "\(incident.count)")
         for (name, value) in incident.facts.sorted(by: { $0.key < $1.key })
         where name != Incident.reasonFact {
-            facts.add(name, times.formatIfTimestamp(value))
+            facts.add(name == "instant" ? "due" : name, times.formatIfTimestamp(value))
         }
         for listener in incident.notified {
             facts.add("alert for", "\(listener.summary), \(times.inFull(listener.since))")

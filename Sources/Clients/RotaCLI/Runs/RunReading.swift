@@ -146,7 +146,8 @@ struct RunReading: CommandHandler {
     private func render(_ run: RunView) -> String {
         var lines = [
             ("run", run.id.text), ("job", run.job), ("state", run.stateWord),
-            ("reason", run.reason), ("exit", run.exitText), ("node", run.node.text),
+            ("reason", run.reason == run.exitText ? "" : run.reason), ("exit", run.exitText),
+            ("node", run.node.text),
             ("cause", run.origin.summary), ("due", times.withWeekday(run.scheduledTime)),
             ("started", times.withWeekday(run.claimed)),
         ]
@@ -189,7 +190,7 @@ struct RunReading: CommandHandler {
         }
         var facts = FactSheet()
         for (label, value) in lines where value != "-" { facts.add(label, value) }
-        return facts.text(styler: styler)
+        return facts.text(styler: styler, fitting: session.outputWidth)
     }
 }
 
@@ -216,5 +217,8 @@ extension RunView {
 
 extension CauseView {
     /// The cause with its detail, such as `manual ada`.
-    var summary: String { detail.isEmpty ? word : "\(word) \(detail)" }
+    var summary: String {
+        let cause = word == "part" ? "shard" : word
+        return detail.isEmpty ? cause : "\(cause) \(detail)"
+    }
 }

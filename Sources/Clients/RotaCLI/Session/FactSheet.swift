@@ -25,11 +25,12 @@ struct FactSheet {
     }
 
     /// Returns one line per fact, with the values aligned.
-    func text(styler: Styler) -> String {
+    func text(styler: Styler, fitting limit: Int? = nil) -> String {
         let width = (facts.map(\.label.displayWidth).max() ?? 0) + 2
         return facts.map { label, value in
             let gap = String(repeating: " ", count: width - label.displayWidth)
-            return styler.apply(.dim, label) + gap + styler.apply(value.style, value.text) + "\n"
+            let line = styler.apply(.dim, label) + gap + styler.apply(value.style, value.text)
+            return line.wrapped(to: limit, indent: width) + "\n"
         }.joined()
     }
 }

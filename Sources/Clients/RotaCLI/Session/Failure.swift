@@ -174,7 +174,11 @@ package struct Failure: Error, Equatable, Sendable {
         let all = errors(in: problem).map { fieldError in
             fieldError.path.isEmpty ? fieldError.detail : "\(fieldError.path): \(fieldError.detail)"
         }
-        if all.count == 1, let only = all.first, only.hasSuffix(": " + why) { return only }
+        if all.count == 1, let only = all.first,
+            [only, only + "."].contains(where: { $0.hasSuffix(": " + why) })
+        {
+            return only
+        }
         if all.isEmpty || all.allSatisfy({ why.contains($0) }) { return why }
         let further = all.count > shownErrorLimit ? "; and \(all.count - shownErrorLimit) more" : ""
         let list = all.prefix(shownErrorLimit).joined(separator: "; ") + further

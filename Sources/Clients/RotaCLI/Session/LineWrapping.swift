@@ -3,11 +3,18 @@
 internal import Platform
 
 extension String {
-    /// Breaks this line between words to fit `width` columns, and indents the further lines.
+    /// Breaks each line between words to fit `width` columns, and indents the further lines.
     ///
     /// Colors take no space. A `rota` command is never broken, so that it can be copied.
     package func wrapped(to width: Int?, indent: Int) -> String {
         guard let width else { return self }
+        let lines = split(separator: "\n", omittingEmptySubsequences: false)
+        return lines.map { String($0).wrappedLine(to: width, indent: indent) }.joined(
+            separator: "\n"
+        )
+    }
+
+    private func wrappedLine(to width: Int, indent: Int) -> String {
         var text = ""
         var column = 0
         for match in matches(of: /( *)((?:\u{1B}\[\d+m)?rota .*?(?::(?= )|$)|[^ ]+)/) {
@@ -26,11 +33,6 @@ extension Session {
 
     /// Prints `text`, and on a terminal wraps each of its lines with a hanging `indent`.
     func printWrapped(_ text: String, indent: Int) {
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        print(
-            lines.map { String($0).wrapped(to: outputWidth, indent: indent) }.joined(
-                separator: "\n"
-            )
-        )
+        print(text.wrapped(to: outputWidth, indent: indent))
     }
 }

@@ -166,7 +166,7 @@ package struct Session: Sendable {
 
     /// Prints `object` in the machine-readable format, or else `facts`.
     func print(_ object: Value, as title: String, facts: FactSheet) {
-        print(object, as: title) { facts.text(styler: settings.styler) }
+        print(object, as: title) { facts.text(styler: settings.styler, fitting: outputWidth) }
     }
 
     /// Prints only `part` of `object` to stdout, for scripts to capture, and `note` to stderr.

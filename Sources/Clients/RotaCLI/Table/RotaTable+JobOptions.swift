@@ -152,7 +152,7 @@ extension RotaTable {
         ),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run the new job after JOB has succeeded", from: Noun.job.source),
-        .text("shards", "N", "Split each run into N shards; the value nodes means one per node"),
+        .text("shards", "N", "Start N shards per scheduled time; nodes means one per node"),
         .text(
             "pool",
             "NAME",

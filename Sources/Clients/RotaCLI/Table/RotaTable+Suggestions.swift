@@ -14,7 +14,10 @@ extension RotaTable {
             ["skip"]: "rota job pause JOB --until TIME",
             ["add --notify", "set --notify"]:
                 "rota policy add NAME channel=CHANNEL jobs=JOB when=failed,lost",
-            ["add --calendar"]: "rota job set JOB \(calendar)=NAME, once the job is added",
+            ["add --calendar"]: """
+            rota job set JOB \(calendar)=NAME, after adding the job, to skip that calendar's \
+            days
+            """,
             ["set --calendar"]: "rota job set JOB \(calendar)=NAME",
         ]
         var suggestedLines = ["run list": "rota run list --job JOB"]

@@ -48,6 +48,7 @@ package struct TimeText: Sendable {
         guard form != .iso else { return iso(instant) }
         let offset = offset(at: instant)
         var clock = local(instant, offset).description.dropLast()
+        if isRelative { clock = clock.prefix { $0 != "." } }
         if clock.hasSuffix(":00") { clock = clock.dropLast(3) }
         let gap = offset == 0 ? "" : " "
         return clock.replacing("T", with: " ") + gap + Self.text(ofOffset: offset)
@@ -78,7 +79,7 @@ package struct TimeText: Sendable {
 
     /// Returns a master's `sentence` with its timestamps converted to the user's zone.
     ///
-    /// On a terminal they are short: `20:09:00` for today, and otherwise `2026-11-20 20:09:00`.
+    /// On a terminal they are short: `20:09:00+08:00`, after the date unless that is today.
     package func localized(_ sentence: String) -> String {
         sentence.replacing(/(@at |--[a-z]+ )?([0-9]{4}-[0-9-]{5}T[0-9:.]{8,12}Z)/) { match in
             // A timestamp after `@at` is part of a schedule, and stays unchanged.
@@ -88,7 +89,9 @@ package struct TimeText: Sendable {
             let exact = iso(time)
             if let option = match.1 { return String(option) + exact }
             guard isRelative else { return exact }
-            let (day, clock) = (exact.prefix(10), exact.dropFirst(11).prefix(8))
+            let (day, clock) = (
+                exact.prefix(10), exact.dropFirst(11).replacing(/\.[0-9]+/, with: "")
+            )
             return iso(now).hasPrefix(day) ? String(clock) : "\(day) \(clock)"
         }
     }

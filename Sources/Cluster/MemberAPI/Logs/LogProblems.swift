@@ -37,7 +37,10 @@ package final class LogProblems: Catalogue {
     package let logRemoved = ProblemType<RunID, NodeName>(
         "log-removed",
         .notFound,
-        "The log of run {run} is not on {node}; retention may have removed it."
+        """
+        The log of run {run} is not on {node}; retention may have removed it, or it is in a log \
+        store that the node used earlier.
+        """
     )
     package let logNodeSilent = ProblemType<RunID, NodeName, String>(
         "log-node-silent",

@@ -32,7 +32,7 @@ package struct TLSSettings: Sendable {
         .duration(
             "tls-lifetime",
             "DURATION",
-            "The lifetime of issued certificates; renewed after a third of it (90d)"
+            "How long a certificate is valid (90d); it is renewed after a third of that"
         ),
     ]
 

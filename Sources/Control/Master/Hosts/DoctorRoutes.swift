@@ -27,7 +27,7 @@ struct DoctorRoutes: RouteGroup {
         }
     }
 
-    /// The findings that need no request to other members, which run their own checks.
+    /// Checks the members and the store's disk from this master's view, without contacting them.
     func checkOtherMembers() async -> [CheckResult] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)

@@ -23,7 +23,10 @@ package final class TimerProblems: Catalogue {
     package let jobAfterTimers = ProblemType<String, String>(
         "job-after-timers",
         .fieldInvalid,
-        "{follower} cannot run after {job}, because timer runs are not part of a chain.",
+        """
+        {follower} cannot run after {job}, because that job is started by timers, and timer runs \
+        do not trigger other jobs.
+        """,
         hint: "Have the task of {job} start the other job, or set a timer for it"
     )
     package let timersLeft = ProblemType<String, Int>(

@@ -43,7 +43,7 @@ enum SystemdTimer {
                 "Rota limits the random delay to one day"
             )
         }
-        it.ignore(["Timer.AccuracySec"], "a job starts exactly at its scheduled time")
+        it.ignore(["Timer.AccuracySec"], "a job starts at its scheduled time")
         it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
         it.markLost(
             ifOn: ["Timer.WakeSystem"],

@@ -75,7 +75,7 @@ extension Field {
 }
 
 extension [ScopedField<JobSpec>] {
-    /// Returns these rows with a `rule` that completes the job after the last of them.
+    /// Returns these rows with a `rule` that checks or fills in the spec once they are decoded.
     func then(_ rule: @escaping Field<JobSpec>.Rule) -> Self {
         dropLast() + suffix(1).map { ScopedField(field: $0.field.then(rule), scope: $0.scope) }
     }

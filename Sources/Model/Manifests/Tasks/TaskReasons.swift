@@ -130,7 +130,7 @@ package final class TaskReasons: Catalogue {
     )
     package let shellWithArgv = PlainSentence(
         "shell-with-argv",
-        "argv runs without a shell; remove shell, or write command"
+        "argv runs without a shell; remove shell.shell, or write command"
     )
     package let shellWithScript = PlainSentence(
         "shell-with-script",
