@@ -1,5 +1,6 @@
 // The command line of `rota-node`.
 
+internal import API
 internal import MemberAPI
 package import CommandTable
 internal import Gossip

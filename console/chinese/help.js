@@ -88,7 +88,7 @@ export default {
   'One schedule, without a zone.': '一条计划，不含时区。',
   'Only the jobs of this owner.': '仅限此负责人的任务。',
   'Only the jobs that have all of these labels.': '仅限具有所有这些标签的任务。',
-  'Only the jobs with one of these names, in which a trailing * matches any suffix.':
+  'Only the jobs with one of these names, where a trailing * matches any suffix.':
     '仅限名称与其中之一匹配的任务，* 匹配任意内容。',
   'The maximum requests per minute, across the cluster. Default: 20 for chats and http, 60 for calls, 120 for PagerDuty, otherwise 600.':
     '整个集群每分钟的请求数。默认：群聊和 http 为 20，电话为 60，PagerDuty 为 120，其他为 600。',

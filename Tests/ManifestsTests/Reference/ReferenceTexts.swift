@@ -15,7 +15,7 @@ extension Manifest.Subject {
             "A pool limits the runs of several jobs together. [chains.md](../jobs/chains.md#pools) "
                 + "explains pools."
         case .object(.secret):
-            "A secret is a password or key that the cluster keeps encrypted for a tenant's jobs and "
+            "A secret is a password or key that Rota keeps encrypted for a tenant's jobs and "
                 + "channels. [secrets.md](../jobs/secrets.md) explains secrets."
         case .object(.channel):
             "A channel is a way to reach people. [messages.md](../jobs/messages.md#channels) "

@@ -99,7 +99,7 @@ extension PolicySpec: Document {
             \.jobs,
             .names(),
             help:
-                "Only the jobs with one of these names, in which a trailing `*` matches any suffix.",
+                "Only the jobs with one of these names, where a trailing `*` matches any suffix.",
             example: "billing/*"
         ),
         Field("owner", \.owner, .shortText, help: "Only the jobs of this owner.", example: "ada"),
