@@ -353,12 +353,12 @@ def test_refuse_retry_and_approve_in_a_chain(tab: Tab, cluster: Cluster) -> None
 
 def test_add_holidays_from_a_file(tab: Tab, cluster: Cluster) -> None:
     tab.open("calendar/workdays?year=2030")
-    tab.sees("253 days")
+    tab.sees("(highlighted): 253")
     tab.press("Add holidays")
     text = b"BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART;VALUE=DATE:20301003\nSUMMARY:Unity\nEND:VEVENT\nEND:VCALENDAR\n"
     tab.page.get_by_label("iCalendar file").set_input_files({"name": "de.ics", "mimeType": "text/calendar", "buffer": text})
     tab.press("Import")
-    tab.sees("252 days")
+    tab.sees("(highlighted): 252")
     tab.press("Save")
     eventually(lambda: "2030-10-03" in cluster.ask("GET", "calendars/workdays")["spec"]["exclude"])
 
