@@ -46,7 +46,7 @@ declare namespace API {
     followers: Array<string>;
   }
   interface AgendaSharedPause {
-    /** When the pause begins, or began for the first of its jobs. */
+    /** When the pause begins; if its jobs were paused at different times, the earliest. */
     from: string;
     /** When the pause ends. */
     until: string;
@@ -58,7 +58,7 @@ declare namespace API {
   interface App {
     /** The application's name. */
     name: string;
-    /** The names of all its jobs. */
+    /** The names of the app's jobs. */
     jobs: Array<string>;
   }
   interface Applied {
@@ -66,7 +66,7 @@ declare namespace API {
     rev: string;
     /** True if this was a dry run, and nothing was changed. */
     dry_run: boolean;
-    /** The set named in the request; omitted by masters that do not support sets. */
+    /** The manifest set named in the request; omitted by masters that do not support sets. */
     set?: string;
     /** One result for each manifest and each pruned object. */
     results: Array<AppliedResult>;
@@ -86,7 +86,7 @@ declare namespace API {
     preview?: Schedule;
     /** Warnings about settings that are valid but probably unintended. */
     warnings?: Array<string>;
-    /** Each of `warnings` with its code and values. */
+    /** The messages in `warnings` as machine-readable reason codes with values. */
     warnings_coded?: Array<Reason>;
   }
   interface Attention {
@@ -96,7 +96,7 @@ declare namespace API {
     job: string;
     /** A description of the problem. */
     what: string;
-    /** `what` with its code and values, if it has any. */
+    /** The message in `what` as a machine-readable reason code with values, if available. */
     what_coded?: Reason;
     /** The suggested next command. */
     hint: string;
@@ -116,33 +116,33 @@ declare namespace API {
     last?: Run;
     /** The affected tenant; omitted for cluster-wide problems. */
     tenant?: string;
-    /** The id of its incident. */
+    /** The id of the incident that tracks this problem. */
     incident?: string;
-    /** The kinds of all related incidents, starting with that of `incident`. */
+    /** The kinds of all incidents grouped into this problem; the first is the kind of the one in the field `incident`. */
     troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
     /** The acknowledgement or silence that covers the problem. */
     silence?: Silence;
     /** Whether the problem is flapping. */
     unstable?: boolean;
-    /** Whether its job is paused. */
+    /** Whether the affected job is paused. */
     paused?: boolean;
-    /** When the problem cleared, if too recently to count as resolved. */
+    /** When the problem stopped occurring; set while Rota waits to see if it returns before resolving the incident. */
     well_since?: string;
-    /** When the problem began; this and the following fields are only in `/v1/attention`. */
+    /** When the problem began. Only `/v1/attention` returns this field, `notices`, `not_run` and `approval`. */
     since?: string;
-    /** Who has been notified and who is next, if known. */
+    /** Who has been notified of the problem and who will be notified next, if known. */
     notices?: Array<AttentionNotice>;
-    /** The number of downstream jobs that did not run as a result. */
+    /** The number of downstream jobs that did not run because of this problem. */
     not_run?: number;
     /** The approval that the job is waiting for, if any. */
     approval?: RunApproval;
   }
   interface AttentionList {
-    /** The problems, with those of members first and failed jobs last. */
+    /** The problems; those of nodes and masters come first, and failed jobs last. */
     items: Array<Attention>;
     /** The total number of problems. */
     total: number;
-    /** The number of problems in each other tenant; only for cluster-wide roles. */
+    /** The number of problems in each other tenant; shown only to callers with a cluster-wide role. */
     elsewhere?: Record<string, number>;
   }
   interface AttentionNotice {
@@ -154,7 +154,7 @@ declare namespace API {
     at: string;
     /** The message's state; it is also `refused` while delivery is being retried. */
     state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn' | 'planned';
-    /** The id of its message. */
+    /** The id of the notification's message, once it exists. */
     message?: string;
   }
   interface Audience {
@@ -168,7 +168,7 @@ declare namespace API {
     channel: string;
     /** The recipients; empty if the channel requires none. */
     to: Array<string>;
-    /** The delay after the first alert; 0 means immediately. */
+    /** How long after an incident's first alert these recipients are notified, in milliseconds. */
     after_ms: number;
     /** The number of consecutive failed runs that triggers the alert. */
     failures: number;
@@ -200,7 +200,7 @@ declare namespace API {
     items: Array<AuditEntry>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
-    /** The highest id examined; pass it as `after` to get newer entries. */
+    /** The id of the newest audit entry that this request examined; pass it as `after` to get newer entries. */
     head: number;
   }
   interface Backfill {
@@ -226,7 +226,7 @@ declare namespace API {
     paused: Pause | null;
     /** The backfill's id; omitted if nothing starts. */
     id?: string;
-    /** For a chain: whether it runs these scheduled times one at a time. */
+    /** For a chain of jobs: whether each backfilled time finishes before the next starts. */
     serial?: boolean;
     /** The paused downstream jobs at which the chain will stop. */
     paused_followers?: Array<string>;
@@ -236,7 +236,7 @@ declare namespace API {
   interface BackfillItem {
     /** The scheduled time. */
     instant: string;
-    /** The decision for this time; only `start` and `start-again` lead to a run. */
+    /** What the backfill does with this scheduled time; only `start` and `start-again` lead to a run. */
     outcome: 'start' | 'start-again' | 'has-run' | 'under-way' | 'to-come' | 'unknown';
   }
   interface BackfillStatus {
@@ -254,7 +254,7 @@ declare namespace API {
     to: string;
     /** Whether the chain runs the scheduled times one at a time. */
     serial: boolean;
-    /** The overall state; `failed` if it finished and a scheduled time failed, was stopped by a pause or was not run. */
+    /** The backfill's overall state. A finished backfill is `failed` if any scheduled time failed, was stopped by a pause or was not run. */
     state: 'running' | 'succeeded' | 'failed' | 'cancelled';
     /** The user who cancelled the backfill. */
     cancelled_by: string | null;
@@ -270,9 +270,9 @@ declare namespace API {
     instant: string;
     /** The state of this scheduled time across the whole chain. */
     state: 'waiting' | 'running' | 'succeeded' | 'failed' | 'cut' | 'not-run' | 'unknown';
-    /** The job of `run`, or the paused job at which the chain stopped. */
+    /** The job that the run in `run` belongs to, or the paused job at which the chain stopped. */
     job: string | null;
-    /** The running or failed run; otherwise the last run. */
+    /** The run in progress or the failed run of this scheduled time; if there is neither, its last run. */
     run: string | null;
   }
   interface BackfillStatusPageWithRest {
@@ -312,9 +312,9 @@ declare namespace API {
     release?: string;
     /** Jobs and other objects, in an opaque encoding. */
     objects?: string;
-    /** Ledger entries, in an opaque encoding. */
+    /** Users, tenants and other records, in an opaque encoding. */
     ledger?: string;
-    /** Runs or skips, in an opaque encoding. */
+    /** Past runs or skipped times, in an opaque encoding. */
     past?: string;
     /** Timers, in an opaque encoding; restore them after their jobs. */
     timers?: string;
@@ -377,7 +377,7 @@ declare namespace API {
     kind: 'user' | 'token' | 'member';
     /** The tenant that the request applies to. */
     tenant: string;
-    /** The caller's role in that tenant. */
+    /** The caller's role in the request's tenant. */
     role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
     /** The role in each tenant. */
     roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
@@ -401,17 +401,17 @@ declare namespace API {
   interface Cancelled {
     /** The cancelled starts. */
     items: Array<Trigger>;
-    /** For a job: the number of starts still waiting. */
+    /** When cancelling a job's starts: how many are still waiting afterwards. */
     left?: number;
   }
   interface ChangedKey {
-    /** From 1 to 255. */
+    /** The key's id, from 1 to 255. */
     id: number;
     /** The key's fingerprint. */
     fingerprint: string;
     /** Whether the key is not yet in use, active, or retired. */
     state: 'waiting' | 'used' | 'retired';
-    /** The key ring's version, which increases with every change. */
+    /** The version of the cluster's set of encryption keys, which increases with every change. */
     version: number;
     /** Whether this request created the key. */
     new: boolean;
@@ -439,7 +439,7 @@ declare namespace API {
     set?: string;
     /** The object's spec; omitted if the object is deleted or unreadable. */
     spec?: CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
-    /** A job's pause, as it is stored. */
+    /** For a paused job: the reason, start and end of the pause. */
     pause?: any;
     /** For a channel: the secrets that are missing, if any. */
     status?: any;
@@ -486,7 +486,7 @@ declare namespace API {
     jobs: Array<string>;
     /** The channel's latest message, if it is among the tenant's last 1,000. */
     last: Message | null;
-    /** A suggested first policy for the channel; null if one exists or none is suitable. */
+    /** A suggested alert policy that would use this channel; null if a policy already exists or none is suitable. */
     offer: PolicySpec | null;
   }
   interface Cluster {
@@ -494,7 +494,7 @@ declare namespace API {
     tenant: string;
     /** The job list revision on the responding master. */
     revision: string;
-    /** A prefix of the digest of the job list's history. */
+    /** A short hash of all edits to the job list; members with the same edits have the same hash. */
     digest: string;
     /** How many nodes are in each state. */
     nodes: Record<string, number>;
@@ -508,7 +508,7 @@ declare namespace API {
     masters: number;
     /** The problems that need attention. */
     attention: Array<Attention>;
-    /** The number of problems in each other tenant; only for cluster-wide roles. */
+    /** The number of problems in each other tenant; shown only to callers with a cluster-wide role. */
     elsewhere?: Record<string, number>;
     /** True if the master is still loading jobs. */
     reading?: boolean;
@@ -528,7 +528,7 @@ declare namespace API {
     line: number;
     /** The line as it appears in the crontab. */
     text: string;
-    /** The action taken on the line's job; `note` or `refuse` if there is no job. */
+    /** What the import did with this line's job. `refuse` means that the line cannot be imported, and `note` that it defines no job but has a note. */
     action: 'create' | 'update' | 'unchanged' | 'note' | 'refuse';
     /** The name of its job. */
     job?: string;
@@ -566,7 +566,7 @@ declare namespace API {
   interface Empty {
   }
   interface Event {
-    /** The event type; after `reset` the feed ends, and the client must list again. */
+    /** The event type; after `reset` the feed ends, and the client must reload the full list. */
     type: 'put' | 'delete' | 'bookmark' | 'lagging' | 'reset';
     /** The position to pass as `since` to resume after this event. */
     rev?: string;
@@ -574,11 +574,11 @@ declare namespace API {
     kind?: string;
     /** The object that was written or deleted; its schema depends on `kind`. */
     object?: ChangedObject | Run | SkipEvent | MemberNews | GoneNode;
-    /** For `lagging`: the number of revisions that the client is behind. */
+    /** In a `lagging` event: the number of revisions that the client is behind. */
     behind?: number;
-    /** For `lagging` and `reset`: the latest revision. */
+    /** In a `lagging` or `reset` event: the job list's latest revision. */
     head?: string;
-    /** For `reset`: the cause; `epoch` means that the store was restored. */
+    /** In a `reset` event: why the feed cannot resume; `epoch` means that the store was restored. */
     reason?: 'compacted' | 'epoch' | 'future';
     /** A human-readable explanation of `reason`. */
     detail?: string;
@@ -600,9 +600,9 @@ declare namespace API {
     detail: string;
     /** The fix to run on the member's host; empty if the check passed. */
     mend: string;
-    /** `detail` with its code and values, if it has any. */
+    /** The message in `detail` as a machine-readable reason code with values, if available. */
     detail_coded?: Reason;
-    /** `mend` with its code and values, if it has any. */
+    /** The message in `mend` as a machine-readable reason code with values, if available. */
     mend_coded?: Reason;
   }
   interface FindingPage {
@@ -650,9 +650,9 @@ declare namespace API {
     state?: 'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run';
     /** Why the job is waiting or was not run. */
     note?: string;
-    /** Each of `note` with its code and values. */
+    /** The messages in `note` as machine-readable reason codes with values. */
     note_coded?: Array<Reason>;
-    /** The latest run for this scheduled time; if sharded, a shard with the overall outcome. */
+    /** The job's latest run for this scheduled time; for a sharded job, the run of a shard whose state matches the overall outcome. */
     run?: Run | null;
     /** The results that the task printed with `::set`. */
     results?: Record<string, string>;
@@ -674,13 +674,13 @@ declare namespace API {
     states: Array<'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run' | null>;
   }
   interface Hook {
-    /** Only `accepted` starts the job. */
+    /** How the webhook request was handled: `accepted` starts the job, `repeated` is a duplicate, and `ignored` was filtered out. */
     result: 'accepted' | 'repeated' | 'ignored';
     /** The key of the timer that starts the job. */
     timer: string | null;
   }
   interface ICalendar {
-    /** The file's days as `include` and `exclude`. */
+    /** A calendar spec that lists the file's days in `include` and `exclude`. */
     spec: CalendarSpec;
     /** Human-readable notes on anything in the file that was ignored. */
     notes: Array<string>;
@@ -700,29 +700,29 @@ declare namespace API {
     facts: Record<string, string>;
     /** The affected job's labels. */
     labels?: Array<string>;
-    /** The number of consecutive occurrences. */
+    /** How many times in a row the problem has occurred. */
     count: number;
-    /** The number of notification rounds so far. */
+    /** How many times notifications about this incident have gone out. */
     rounds: number;
     /** The escalation progress of each policy. */
     policies: Record<string, IncidentEscalation>;
-    /** The recipients who were notified, and will be again when it is resolved. */
+    /** The recipients who were notified of the incident; they are also notified when it is resolved. */
     told?: Array<IncidentListener>;
-    /** The recipients whose message for this round has not been created yet. */
+    /** The recipients who are due to be notified, but whose message has not been created yet. */
     untold?: Array<IncidentListener>;
-    /** Whether a recipient was left out because a limit was reached. */
+    /** Whether someone was not notified because the incident reached its recipient limit. */
     full?: boolean;
-    /** The silence or acknowledgement that covers it. */
+    /** The silence or acknowledgement that mutes the incident, if any. */
     silence: Silence | null;
     /** Whether the incident is flapping. */
     unstable?: boolean;
     /** Whether its job is paused, which suspends escalation. */
     paused?: boolean;
-    /** When the problem cleared, if too recently to count as resolved. */
+    /** When the problem stopped occurring; set while Rota waits to see if it returns before resolving the incident. */
     well_since?: string;
-    /** The incident under which the job is listed, if not this one. */
+    /** The id of another incident of the same job, if the list of problems groups this one under it. */
     listed_as?: string;
-    /** The open incident that caused this one; its recipients are not also notified of this one. */
+    /** The id of the open incident that caused this one. Anyone notified of that incident gets no separate alert for this one. */
     cause?: string;
   }
   interface IncidentEscalation {
@@ -748,7 +748,7 @@ declare namespace API {
     next: string | null;
   }
   interface Index {
-    /** The release of Rota that it runs. */
+    /** The Rota release that the member runs. */
     version: string;
     /** The version of the API. */
     api: string;
@@ -760,9 +760,9 @@ declare namespace API {
     takes: Record<string, IndexInput>;
   }
   interface IndexInput {
-    /** The names of its parameters. */
+    /** The names of the route's query parameters. */
     parameters: Array<string>;
-    /** The fields of its body, if it reads one. */
+    /** The fields of the route's request body, if it takes one. */
     body?: Array<string>;
   }
   interface Instants {
@@ -776,7 +776,7 @@ declare namespace API {
     paused: Pause | null;
   }
   interface Invitation {
-    /** The invitation; keep it secret unless it is for a client. */
+    /** The invitation string; keep it secret if it lets a node or master join the cluster. */
     invitation: string;
     /** The role of the invited host. */
     role: 'node' | 'master' | 'client';
@@ -822,7 +822,7 @@ declare namespace API {
     id: string;
     /** The run's state. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
-    /** When it was started. */
+    /** When the run started. */
     claimed: string;
     /** The run's duration. */
     duration_ms: number | null;
@@ -838,7 +838,7 @@ declare namespace API {
     next: string | null;
     /** The job list revision; pass it as `since` to watch for later changes. */
     rev: string;
-    /** With `filter`, `sort` or `count`: how many jobs match. */
+    /** How many jobs match; returned if the request has `filter`, `sort` or `count`. */
     total?: number;
   }
   type JobSpec = Record<string, any>;
@@ -851,7 +851,7 @@ declare namespace API {
     usual_ms: number | null;
     /** The duration trend; null if there are too few runs or little has changed. */
     trend: JobStatsTrend | null;
-    /** True if the job has timers, whose runs are not included. */
+    /** True if the job has timers, whose runs these statistics do not include. */
     omits_timers?: boolean;
   }
   interface JobStatsEdit {
@@ -863,7 +863,7 @@ declare namespace API {
     by: string;
   }
   interface JobStatsTrend {
-    /** The version since which durations changed; null for a change in the last week. */
+    /** The job version with which run durations changed; null if the trend instead compares the last week with earlier days. */
     version: number | null;
     /** The change in run duration, in percent; negative if runs became faster. */
     percent: number;
@@ -871,7 +871,7 @@ declare namespace API {
   interface JobStatus {
     /** A human-readable description of the schedule. */
     words: string;
-    /** `words` with its code and values, if it has any. */
+    /** The message in `words` as a machine-readable reason code with values, if available. */
     words_coded?: Reason;
     /** The next scheduled time; null if the job is paused or has none. */
     next: string | null;
@@ -879,11 +879,11 @@ declare namespace API {
     paused: Pause | null;
     /** The pauses that have not started yet. */
     planned_pauses?: Array<Pause>;
-    /** In the response to a resume: the scheduled times at which the pause stopped the chain. */
+    /** The scheduled times at which the job's chain stopped because the job was paused; returned only when resuming it. */
     cut?: Array<string>;
     /** The number of the job's runs in progress. */
     open_runs: number;
-    /** When a start ping arrived, if no finish ping has followed yet. */
+    /** When the monitored external job reported its start, if it has not yet reported its end. */
     ping_started?: string;
     /** The latest run; if shards failed, one of the failed shards. */
     last: Run | null;
@@ -891,13 +891,13 @@ declare namespace API {
     runs?: Array<JobBriefRun>;
     /** The jobs that run after this one. */
     followers?: Array<string>;
-    /** In the response to a pause: all jobs that depend on this one, directly or indirectly. */
+    /** All jobs that depend on this one, directly or indirectly; returned only when pausing it. */
     holds_up?: Array<string>;
-    /** In the response to a save: the next scheduled times, and notes on the schedule. */
+    /** The next scheduled times, and notes on the schedule; returned only when saving the job. */
     preview?: Schedule;
     /** Warnings about settings that are valid but probably unintended. */
     warnings?: Array<string>;
-    /** Each of `warnings` with its code and values. */
+    /** The messages in `warnings` as machine-readable reason codes with values. */
     warnings_coded?: Array<Reason>;
   }
   interface JobVersion {
@@ -937,7 +937,7 @@ declare namespace API {
     next: string | null;
   }
   interface Key {
-    /** From 1 to 255. */
+    /** The key's id, from 1 to 255. */
     id: number;
     /** The key's fingerprint. */
     fingerprint: string;
@@ -961,7 +961,7 @@ declare namespace API {
     next: string | null;
     /** The cluster's fingerprint. */
     cluster: string;
-    /** The key ring's version, which increases with every change. */
+    /** The version of the cluster's set of encryption keys, which increases with every change. */
     version: number;
     /** The id of the key that members should encrypt with. */
     use: number;
@@ -993,25 +993,25 @@ declare namespace API {
   interface LogLine {
     /** The line's byte offset in the log. */
     o: number;
-    /** When it was printed. */
+    /** When the line was printed. */
     t: string;
     /** The source: standard output, standard error, or a note from Rota. */
     s: 'out' | 'err' | 'note';
-    /** Its text, without the newline. */
+    /** The line's text, without the newline. */
     l: string;
     /** The line in base64, if it is not valid UTF-8. */
     b?: string;
-    /** True if no newline followed. */
+    /** True if the line did not end with a newline. */
     open?: boolean;
   }
   interface Manifest {
     /** The kind of object; `job` by default. */
     kind?: 'tenant' | 'calendar' | 'pool' | 'secret' | 'channel' | 'template' | 'policy' | 'job';
-    /** The only tenant that it may be applied to; any if it is empty. */
+    /** The tenant that this manifest is for; empty allows any. */
     name?: string;
     /** The spec for the manifest's kind, such as JobSpec for a job. */
     spec: TenantSpec | CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
-    /** The only tenant that it may be applied to. */
+    /** The only tenant that this manifest may be applied to. */
     tenant?: string;
     /** Set by the cluster; ignored on input. */
     uid?: any;
@@ -1033,7 +1033,7 @@ declare namespace API {
     pause?: { reason?: string; until?: string; };
     /** With `false`, the tenant's defaults add nothing to `spec`. */
     tenant_defaults?: boolean;
-    /** The job's former name. That job is renamed, unless the new name already exists. */
+    /** The job's former name. The job with that name is renamed to `name`, unless a job called `name` already exists. */
     renamed_from?: string;
   }
   interface ManifestDraft {
@@ -1053,17 +1053,17 @@ declare namespace API {
     state: 'alive' | 'suspect' | 'failed' | 'left';
     /** Whether the node is draining, and so accepts no new runs. */
     draining: boolean;
-    /** Whether its copy of the job list is too outdated for scheduling. */
+    /** Whether the member's copy of the job list is too outdated for scheduling. */
     stale: boolean;
     /** The member's HTTP address. */
     address: string;
-    /** The member's tags, except those about other tenants. */
+    /** The member's tags, without those that concern tenants the caller may not see. */
     tags: Record<string, string>;
-    /** The release of Rota that it runs. */
+    /** The Rota release that the member runs. */
     version: string;
-    /** The release of its time zone data. */
+    /** The member's tzdata (time zone data) version. */
     zone_data: string;
-    /** The member's load; null if it has no slots. */
+    /** How many runs the member has and can have at once; null if it cannot run any. */
     load: MemberLoad | null;
     /** The drain deadline, when any remaining runs are killed. */
     deadline: string | null;
@@ -1071,27 +1071,27 @@ declare namespace API {
     gossip: string;
     /** The revision of the member's copy of the job list. */
     revision: string;
-    /** Whether its job list matches this master's. */
+    /** Whether the member's job list matches that of the responding master. */
     is_current: boolean;
-    /** The number of revisions it is behind; null if its history differs. */
+    /** How many revisions the member's job list is behind the master's; null if their edit histories differ. */
     behind: number | null;
-    /** How many runs its session holds in the store. */
+    /** The number of the member's unfinished runs. */
     open_runs: number;
-    /** The id of its live session in the store. */
+    /** The id of the member's session, the lease in the store under which it runs jobs. */
     session: number | null;
-    /** The id of the key that it was last seen to encrypt with. */
+    /** The id of the encryption key that the member was last seen using. */
     key: number | null;
-    /** How far its clock is ahead of this master's. */
+    /** How far the member's clock is ahead of the responding master's, in milliseconds. */
     clock_offset_ms: number | null;
-    /** The status of its clock; empty until measured. */
+    /** How accurate the member's clock is; empty until measured. */
     clock: 'ok' | 'skewed' | 'out' | '';
     /** The round-trip time from this master to the member. */
     round_trip_ms: number | null;
-    /** The member's self-reported health score, from 0 (healthy) to 8. */
+    /** How slow or poorly connected the member judges itself to be, from 0 (healthy) to 8. */
     burden: number;
     /** Descriptions of the member's problems. */
     troubles: Array<string>;
-    /** Each of `troubles` with its code and values. */
+    /** The messages in `troubles` as machine-readable reason codes with values. */
     troubles_coded?: Array<Reason>;
   }
   interface MemberLoad {
@@ -1109,17 +1109,17 @@ declare namespace API {
     state: 'alive' | 'suspect' | 'failed' | 'left';
     /** Whether the node is draining, and so accepts no new runs. */
     draining: boolean;
-    /** Whether its copy of the job list is too outdated for scheduling. */
+    /** Whether the member's copy of the job list is too outdated for scheduling. */
     stale: boolean;
     /** The member's HTTP address. */
     address: string;
-    /** The member's tags, except those about other tenants. */
+    /** The member's tags, without those that concern tenants the caller may not see. */
     tags: Record<string, string>;
-    /** The release of Rota that it runs. */
+    /** The Rota release that the member runs. */
     version: string;
-    /** The release of its time zone data. */
+    /** The member's tzdata (time zone data) version. */
     zone_data: string;
-    /** The member's load; null if it has no slots. */
+    /** How many runs the member has and can have at once; null if it cannot run any. */
     load: MemberLoad | null;
   }
   interface MemberPage {
@@ -1139,9 +1139,9 @@ declare namespace API {
     cluster: string;
     /** The revision of the master's copy of the job list. */
     revision: string;
-    /** The release of its time zone data. */
+    /** The member's tzdata (time zone data) version. */
     zone_data: string;
-    /** The release of Rota that it runs. */
+    /** The Rota release that the member runs. */
     release: string;
     /** The id of the key that members should encrypt with. */
     use: number;
@@ -1157,7 +1157,7 @@ declare namespace API {
     id: string;
     /** The tenant that it belongs to. */
     tenant: string;
-    /** The channel that sends it. */
+    /** The channel that sends the message. */
     channel: string;
     /** The recipient, if not the channel's default. */
     to?: string;
@@ -1165,9 +1165,9 @@ declare namespace API {
     created: string;
     /** The sender: `policy/NAME`, `job/NAME` or a user. */
     source?: string;
-    /** The job that it is about or from. */
+    /** The job that sent the message or caused the alert. */
     job?: string;
-    /** The run that it is about or from. */
+    /** The run that sent the message or caused the alert. */
     run?: string;
     /** The incident that the message reports. */
     alert?: MessageAlert;
@@ -1189,9 +1189,9 @@ declare namespace API {
     answer?: string;
     /** The message's title. */
     title: string;
-    /** The message's content, without its table. */
+    /** The message's content, excluding any table of data that it contains. */
     document: MessageDocument;
-    /** How many rows its table has. */
+    /** The number of rows in the message's table. */
     rows: number;
     /** All delivery attempts, oldest first. */
     attempts: Array<MessageTry>;
@@ -1259,19 +1259,19 @@ declare namespace API {
     pause?: string;
     /** The provider's id of the message. */
     provider_id?: string;
-    /** For a test: the request that was sent, without secrets. */
+    /** For a channel's test message: the request sent to the provider, without secrets. */
     request?: string;
   }
   interface ObjectStatus {
-    /** The fields whose encrypted values this cluster lacks; the object is unusable without them. */
+    /** The secret fields that have no value in this cluster; the object is unusable until they are set. */
     missing_secrets?: Array<string>;
     /** When the encrypted value last changed. */
     value_set?: string;
   }
   interface ObserverLimits {
-    /** The offset above which a clock is reported as `skewed`. */
+    /** The clock offset in milliseconds above which a member is reported as `skewed`. */
     clock_warn_ms: number;
-    /** The offset above which a clock is reported as `out`. */
+    /** The clock offset in milliseconds above which a member is reported as `out`, which stops a node from claiming runs. */
     clock_out_ms: number;
   }
   interface Oversize {
@@ -1281,7 +1281,7 @@ declare namespace API {
     hint: string;
   }
   interface OversizePiece {
-    /** The name of the object or ledger entry. */
+    /** The name of the oversized object or internal record. */
     name: string;
     /** The size in bytes. */
     bytes: number;
@@ -1297,7 +1297,7 @@ declare namespace API {
     parts?: Array<PausePart>;
   }
   interface PausePart {
-    /** The reason, which can be used to end only this pause. */
+    /** Why the job was paused; pass this reason when resuming to end only this pause. */
     reason: string;
     /** When the pause ends; null if it lasts until the job is resumed. */
     until: string | null;
@@ -1397,7 +1397,7 @@ declare namespace API {
     code: string;
     /** The values of the message's placeholders. */
     values: Record<string, any>;
-    /** What to write or type next. */
+    /** A suggested fix or command. */
     hint?: string;
     /** The errors in the request body, up to 100. */
     errors?: Array<ProblemFault>;
@@ -1405,7 +1405,7 @@ declare namespace API {
     request_id?: string;
     /** The number of seconds to wait before retrying. */
     retry_after?: number;
-    /** The tenant that was not created. */
+    /** The tenant that the request would have created, had it not been refused. */
     new_tenant?: string;
     /** The affected tenant. */
     tenant?: string;
@@ -1415,15 +1415,15 @@ declare namespace API {
     limit?: number;
     /** The quota's current usage. */
     used?: number;
-    /** With 412: the object as it is now. */
+    /** On a version conflict (412): the object as it is now. */
     current?: any;
-    /** With 412: its version. */
+    /** On a version conflict (412): the object's current version. */
     current_version?: number;
     /** For a change feed: the latest revision. */
     head?: string;
-    /** The members that do not have the key yet. */
+    /** For a refused key change: the members that do not have the encryption key yet. */
     lacking?: Array<string>;
-    /** The members that still encrypt with the key. */
+    /** For a refused key change: the members that still encrypt with the key. */
     sealing?: Array<string>;
   }
   interface ProblemFault {
@@ -1433,7 +1433,7 @@ declare namespace API {
     detail: string;
     /** The error's reason code. */
     code?: string;
-    /** The values that the message names. */
+    /** The values of the error message's placeholders. */
     values?: Record<string, any>;
   }
   interface Reason {
@@ -1445,13 +1445,13 @@ declare namespace API {
     text: string;
   }
   interface Release {
-    /** The release of Rota that it runs. */
+    /** The Rota release that the member runs. */
     version: string;
   }
   interface RemovedKey {
     /** The id of the removed key. */
     id: number;
-    /** The key ring's version, which increases with every change. */
+    /** The version of the cluster's set of encryption keys, which increases with every change. */
     version: number;
     /** The id of the key that members should encrypt with. */
     use: number;
@@ -1461,11 +1461,11 @@ declare namespace API {
     name: string;
     /** Always true. */
     removed: boolean;
-    /** How many of its runs were closed as lost. */
+    /** How many unfinished runs of the removed member were recorded as lost. */
     lost_runs: number;
-    /** The id of the new key, which the removed member does not have. */
+    /** The id of the cluster's new encryption key, which the removed member does not have. */
     key: number;
-    /** Offline members on the same host, which still receive keys. */
+    /** Stopped members on the removed member's host. Remove them too, or that host can still get the new encryption key through them. */
     same_host: Array<string>;
     /** Whether the member had the CA's private key. */
     knew_authority: boolean;
@@ -1495,9 +1495,9 @@ declare namespace API {
     instant: string;
     /** The jobs that would start immediately. */
     jobs: Array<string>;
-    /** For a single job: the new attempt's number. */
+    /** When retrying a single job: the new attempt's number. */
     attempt?: number;
-    /** For a single job: the number of shards that would run, if not all. */
+    /** When retrying a single job: how many of its shards would run; omitted if all would. */
     parts?: number;
     /** The jobs that would follow if every run succeeds. */
     following: Array<string>;
@@ -1523,33 +1523,33 @@ declare namespace API {
     cause_detail: string;
     /** The fencing token, which increases with every run of the job. */
     fence: number;
-    /** The revision of the job that it runs. */
+    /** The revision of the job definition that the run uses. */
     rev: string;
-    /** The node that has claimed it. */
+    /** The node that claimed the run. */
     node: string;
     /** The run's state. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
-    /** When it was started. */
+    /** When the run started. */
     claimed: string;
-    /** When it ended. */
+    /** When the run ended. */
     finished: string | null;
     /** The run's duration. */
     duration_ms: number | null;
-    /** How its task ended. */
+    /** The task's exit code, signal or HTTP status. */
     exit: RunExit | null;
     /** The reason for the outcome, if any. */
     reason: string;
-    /** `reason` with its code and values, if it has any. */
+    /** The message in `reason` as a machine-readable reason code with values, if available. */
     reason_coded?: Reason;
     /** The request to kill the run, if any. */
     kill: RunKill | null;
-    /** Whether its node's session is gone. */
+    /** Whether the run's node has lost its session in the store. */
     lost: boolean;
-    /** Its Pod, as `CLUSTER/NAMESPACE/NAME`. */
+    /** The run's Kubernetes Pod, as `CLUSTER/NAMESPACE/NAME`. */
     pod?: string;
     /** The run that took over this run's Pod. */
     successor?: string;
-    /** Why the run's work may still be running; omitted in lists. */
+    /** Why the task may still be running although the run is recorded as ended; omitted in lists. */
     unconfirmed?: RunDoubt | null;
     /** The run's trace id; omitted in lists. */
     trace_id?: string;
@@ -1571,7 +1571,7 @@ declare namespace API {
     parts?: RunParts;
     /** The approval that the run is waiting for, if any. */
     approval?: RunApproval;
-    /** Who manually marked this scheduled time as done; in lists, only on the mark's own record. */
+    /** Who manually marked this scheduled time as done. Lists show this only on the run record that the marking created. */
     marked?: RunMark;
   }
   interface RunApproval {
@@ -1591,15 +1591,15 @@ declare namespace API {
     changes: Array<RunDiffChange>;
     /** The differences between the runs' job specs. */
     edits: Array<string>;
-    /** The last 50 lines that are not in the other run's log, ignoring numbers. */
+    /** The last 50 lines of this run's log that the other run's log lacks; lines that differ only in numbers count as equal. */
     lines: Array<LogLine>;
-    /** False if more lines differ, or a log was not read in full. */
+    /** False if more log lines differ than `lines` shows, or a log was not read in full. */
     lines_complete: boolean;
   }
   interface RunDiffChange {
     /** The kind of value that differs. */
     kind: 'version' | 'node' | 'parameter' | 'given' | 'result';
-    /** The value's name; empty for the version and the node. */
+    /** The name of the parameter or result that differs; empty if `kind` is `version` or `node`. */
     name: string;
     /** The value in the other run; null if unset or no longer known. */
     before: string | null;
@@ -1619,11 +1619,11 @@ declare namespace API {
     name: string;
     /** Why the result was dropped. */
     why: string;
-    /** `why` with its code and values, if it has any. */
+    /** The message in `why` as a machine-readable reason code with values, if available. */
     why_coded?: Reason;
   }
   interface RunExit {
-    /** What `value` is. */
+    /** Whether `value` is an exit code, a signal or an HTTP status. */
     kind: 'code' | 'signal' | 'http';
     /** The exit code, signal or HTTP status. */
     value: number;
@@ -1637,11 +1637,11 @@ declare namespace API {
     grace: string | null;
   }
   interface RunMark {
-    /** Who marked the run. */
+    /** Who manually marked the run as done. */
     by: string;
     /** The state that was recorded. */
     state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
-    /** The id of the run that records the mark. */
+    /** The id of the run record that was created when the work was marked as done. */
     run: string;
   }
   interface RunPageWithTrimming {
@@ -1665,7 +1665,7 @@ declare namespace API {
     failed_run: string | null;
   }
   interface RunProgress {
-    /** From 0 to 100. */
+    /** The percentage done, from 0 to 100. */
     percent: number;
     /** A description of the current step. */
     text: string;
@@ -1679,7 +1679,7 @@ declare namespace API {
     searched: number;
     /** The start time of the oldest run searched. */
     reached: string | null;
-    /** The number of logs that were deleted or are on an unreachable node. */
+    /** The number of logs that were not searched, because they were deleted or are on an unreachable node. */
     unread: number;
     /** The number of truncated logs, which could be searched only in part. */
     partial: number;
@@ -1703,7 +1703,7 @@ declare namespace API {
     never: boolean;
     /** Likely mistakes in the schedule. */
     warnings: Array<string>;
-    /** Each of `warnings` with its code and values. */
+    /** The messages in `warnings` as machine-readable reason codes with values. */
     warnings_coded?: Array<Reason>;
     /** How upcoming clock changes affect the schedule. */
     notes: Array<string>;
@@ -1748,7 +1748,7 @@ declare namespace API {
     id: string;
     /** The tenant that it belongs to. */
     tenant: string;
-    /** The channel that sends it. */
+    /** The channel that sends the message. */
     channel: string;
     /** The recipient, if not the channel's default. */
     to?: string;
@@ -1756,9 +1756,9 @@ declare namespace API {
     created: string;
     /** The sender: `policy/NAME`, `job/NAME` or a user. */
     source?: string;
-    /** The job that it is about or from. */
+    /** The job that sent the message or caused the alert. */
     job?: string;
-    /** The run that it is about or from. */
+    /** The run that sent the message or caused the alert. */
     run?: string;
     /** The incident that the message reports. */
     alert?: MessageAlert;
@@ -1780,9 +1780,9 @@ declare namespace API {
     answer?: string;
     /** The message's title. */
     title: string;
-    /** The message's content, without its table. */
+    /** The message's content, excluding any table of data that it contains. */
     document: MessageDocument;
-    /** How many rows its table has. */
+    /** The number of rows in the message's table. */
     rows: number;
     /** All delivery attempts, oldest first. */
     attempts: Array<MessageTry>;
@@ -1814,13 +1814,13 @@ declare namespace API {
     id: string;
     /** The tenant that it belongs to. */
     tenant: string;
-    /** The jobs or nodes that it covers. */
+    /** The silenced jobs or nodes. */
     subject?: string;
     /** For an acknowledgement: the incident that it covers. */
     incident?: string;
-    /** When it begins, if it was planned. */
+    /** When the silence begins, if it was planned ahead. */
     from?: string;
-    /** When it ends. */
+    /** When the silence ends. */
     until: string;
     /** The user who created the silence. */
     by: string;
@@ -1874,7 +1874,7 @@ declare namespace API {
     instant: string;
     /** The attempt number that the run will have. */
     attempt: number;
-    /** The id of its run, if a node claims it within `wait`. */
+    /** The new run's id; null unless a node claims the run within the request's `wait` time. */
     run: string | null;
     /** Warnings about an earlier run that may still be running. */
     warnings?: Array<Reason>;
@@ -1882,7 +1882,7 @@ declare namespace API {
   interface StartLoad {
     /** The intervals, in chronological order. */
     items: Array<StartLoadPart>;
-    /** False if there was no time to count all jobs. */
+    /** False if counting reached its time limit, so that some jobs are not included. */
     complete: boolean;
   }
   interface StartLoadPart {
@@ -1958,13 +1958,13 @@ declare namespace API {
     key: string;
     /** The timer's current state. */
     state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed';
-    /** The time that it was set for. */
+    /** The time that the timer was set for. */
     due: string;
-    /** When a waiting timer may start; otherwise, when it entered its state. */
+    /** For a waiting timer, when it may start; for any other, when it entered its current state. */
     at: string;
-    /** The latest time to which a replacement can postpone it. */
+    /** The latest time to which setting the timer again can postpone it. */
     not_after?: string;
-    /** The due time of the replacement that follows the current run. */
+    /** If the timer was set again while running: when it is next due. */
     next_due?: string;
     /** The payload that the task receives. */
     payload?: any;
@@ -1978,7 +1978,7 @@ declare namespace API {
     run: string | null;
     /** The timer's outcome, or what it is waiting for. */
     verdict: string;
-    /** Each of `verdict` with its code and values. */
+    /** The messages in `verdict` as machine-readable reason codes with values. */
     verdict_coded?: Array<Reason>;
     /** The last five runs, oldest first; omitted in lists. */
     runs?: Array<Run>;
@@ -1990,15 +1990,15 @@ declare namespace API {
   interface TimerChange {
     /** The timer's key. */
     key: string;
-    /** The outcome. Cancelling gives `cancelled`, or `started` if the timer already has. */
+    /** What happened to the timer; `started` means that a cancellation came too late to prevent its run. */
     result: 'created' | 'replaced' | 'kept' | 'cancelled' | 'started' | 'retried' | 'nothing-to-retry' | 'over-quota';
     /** The timer's current state; null if it does not exist. */
     state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed' | null;
-    /** The time that it is set for. */
+    /** The time that the timer is set for. */
     due: string | null;
-    /** Its newest run, if it has started. */
+    /** The timer's latest run, if it has started. */
     run: string | null;
-    /** Warnings that an earlier run may still be running, or that the payload was compacted. */
+    /** Warnings that an earlier run may still be running, or that the payload's JSON was reformatted. */
     warnings?: Array<Reason>;
   }
   interface TimerPageWithTimerCounts {
@@ -2016,7 +2016,7 @@ declare namespace API {
     id: string;
     /** A name for the token's owner or purpose. */
     name: string | null;
-    /** Its tenant, or `*` for all. */
+    /** The token's tenant, or `*` for all. */
     tenant: string | null;
     /** The token's role. */
     role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
@@ -2096,7 +2096,7 @@ declare namespace API {
     not_before: string;
     /** Why the start is waiting. */
     waits: string;
-    /** `waits` with its code and values, if it has any. */
+    /** The message in `waits` as a machine-readable reason code with values, if available. */
     waits_coded?: Reason;
   }
   interface TriggerPageWithRest {
@@ -2112,7 +2112,7 @@ declare namespace API {
     items: Array<UpcomingStart>;
     /** The number of jobs that the master has indexed so far. */
     jobs: number;
-    /** False if jobs not yet indexed may start before these. */
+    /** False if the master is still indexing jobs, so that the list may lack some starts. */
     complete: boolean;
     /** The time of the master's response. */
     now: string;
@@ -2154,7 +2154,7 @@ declare namespace API {
     link?: string;
     /** The user's open sessions; omitted in lists. */
     sessions?: Array<Session>;
-    /** Which of `password`, `link` and `sessions` were revoked because the user gained permissions. */
+    /** The credentials (`password`, `link`, `sessions`) that were revoked when the user gained permissions, in case someone less privileged had set them up. */
     ended?: Array<string>;
     /** True if the request changed nothing. */
     unchanged?: boolean;
@@ -2172,7 +2172,7 @@ declare namespace API {
     uid: string;
     /** The scheduled time being explained. */
     at: string;
-    /** The actual or expected outcome. */
+    /** What happened at this scheduled time, or is expected to happen. */
     verdict: 'ran' | 'late' | 'lost' | 'skipped' | 'missed' | 'waiting' | 'pending' | 'to-come' | 'paused' | 'calendar' | 'not-due' | 'before-the-job' | 'deleted' | 'pruned';
     /** How late the run started. */
     late_ms: number | null;
@@ -2180,15 +2180,15 @@ declare namespace API {
     setting: string | null;
     /** The human-readable explanation, line by line. */
     text: Array<string>;
-    /** Commands that may help. */
+    /** Suggested commands, such as one that runs a missed scheduled time. */
     mend: Array<string>;
     /** The lines of `text` with their reason codes, excluding the suggested commands. */
     text_coded?: Array<VerdictLine>;
-    /** The commands in `mend`, in structured form. */
+    /** The suggested commands of the field `mend`, each with its action and effect. */
     mend_coded?: Array<VerdictRemedy>;
     /** All attempts for this scheduled time, oldest first. */
     runs: Array<Run>;
-    /** The skipped range that contains this scheduled time. */
+    /** If this scheduled time was skipped: the range of times skipped with it, and why. */
     skip: VerdictSkip | null;
     /** The schedule that was in effect at that time. */
     era: VerdictEra;
@@ -2210,7 +2210,7 @@ declare namespace API {
     time_zone: string;
     /** Whether the job was paused. */
     paused: boolean;
-    /** When this period ended; null if it is still current. */
+    /** When this schedule or pause state stopped applying; null if it still applies. */
     until: string | null;
   }
   interface VerdictLine {
@@ -2222,11 +2222,11 @@ declare namespace API {
   interface VerdictPlace {
     /** The node's name. */
     node: string;
-    /** The node's position in this list, from 0. */
+    /** The node's rank in the order in which nodes try to claim the job; 0 is first. */
     rank: number;
     /** Why the node cannot run the job. */
     obstacle: string | null;
-    /** `obstacle` with its code and values, if it has any. */
+    /** The message in `obstacle` as a machine-readable reason code with values, if available. */
     obstacle_coded?: Reason;
   }
   interface VerdictRemedy {
@@ -2234,7 +2234,7 @@ declare namespace API {
     action: 'backfill' | 'backfill-again' | 'resume' | 'edit' | 'retry' | 'look';
     /** The command to run. */
     command: string;
-    /** The command's effect, unless it is obvious. */
+    /** What the suggested command would do; omitted if obvious. */
     effect?: Reason;
   }
   interface VerdictSkip {
@@ -2250,7 +2250,7 @@ declare namespace API {
   interface Viewpoint {
     /** The member's name, which is unique in its cluster. */
     name: string;
-    /** The state of each member by name; null if this member did not respond. */
+    /** The state of every member as this member sees it, by name; null if this member did not respond. */
     sees: Record<string, 'alive' | 'suspect' | 'failed' | 'left'> | null;
   }
   interface ViewpointPage {
@@ -2266,29 +2266,29 @@ declare namespace API {
     state: 'planned' | 'open' | 'catching-up' | 'over';
     /** Who planned the window. */
     by: string;
-    /** The number of starts it suppresses, counted at creation. */
+    /** The number of scheduled runs that the window skips, as counted when it was created. */
     starts: number;
-    /** The ids of its silences. */
+    /** The ids of the silences that mute alerts during the window. */
     silences: Array<string>;
-    /** The paused jobs; returned only on creation. */
+    /** The jobs that the window pauses; returned only when it is created. */
     paused?: Array<string>;
-    /** Effects on other jobs; returned only on creation. */
+    /** Warnings about the window's effects on other jobs; returned only when it is created. */
     warnings?: Array<Reason>;
-    /** The jobs still to be caught up. */
+    /** The jobs that have yet to catch up the runs that the window skipped. */
     behind?: Array<string>;
-    /** Why the last catch-up attempt was rejected. */
+    /** Why the last attempt to catch up the window's skipped runs was rejected. */
     obstacle?: Reason;
     /** Job names; a trailing `*` matches any suffix. */
     jobs: Array<string>;
     /** When the window begins, within a year; now by default. */
     from?: string;
-    /** When the window ends; a job due at that time starts. */
+    /** When the window ends; a job due at exactly that time runs normally. */
     until: string;
     /** The reason for the window. */
     reason?: string;
     /** Catch up the skipped runs after the window. */
     catch_up?: boolean;
-    /** Also silence the jobs and nodes that match `jobs`. */
+    /** During the window, also mute alerts for the jobs and nodes whose names match `jobs`. */
     silence?: boolean;
   }
   interface WindowPage {
@@ -2300,9 +2300,9 @@ declare namespace API {
   interface Worker {
     /** A worker, an executor of XXL-JOB, or a host that is drained. */
     kind: 'worker' | 'executor' | 'drain';
-    /** Its application; empty for a drain. */
+    /** The worker's application; empty if the entry is a drained host. */
     app: string;
-    /** The name; for an executor, its address. */
+    /** The name of the worker or host; for an XXL-JOB executor, its address. */
     name: string;
     /** The current state. */
     state: 'idle' | 'working' | 'draining' | 'leaving' | 'silent' | 'registered' | 'drained';
@@ -2314,11 +2314,11 @@ declare namespace API {
     handlers?: Array<string>;
     /** The worker's active runs. */
     runs?: Array<string>;
-    /** Its maximum concurrent runs, if reported. */
+    /** The worker's maximum number of concurrent runs, if reported. */
     slots?: number;
     /** Whether its application is paused. */
     app_paused?: boolean;
-    /** When it was last seen. */
+    /** When the worker or executor last made contact. */
     seen?: string;
   }
   interface WorkerHost {

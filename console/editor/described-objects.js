@@ -56,7 +56,7 @@ export default {
     'template.languages.zh.links': { form: "map", example: {"Runbook":"https://wiki.example.com/jobs/{{job}}"}, help: "Labels with their URLs, in which substituted values are percent-encoded." },
     'template.languages.zh.people': { form: "list", example: ["ada"], help: "The people to mention in a chat." },
     'output': { form: "flag", standard: true, help: "Whether a single alert in a chat or mail shows the end of the run's log." },
-    'jobs': { form: "list", example: "billing/*", help: "Only the jobs with one of these names, in which `*` stands for anything." },
+    'jobs': { form: "list", example: "billing/*", help: "Only the jobs with one of these names, where a trailing `*` matches any suffix." },
     'owner': { form: "text", example: "ada", help: "Only the jobs of this owner." },
     'labels': { form: "list", example: ["nightly"], help: "Only the jobs that have all of these labels." },
     'after': { form: "number", standard: 1, help: "The number of consecutive failed or lost runs that triggers an alert." },
