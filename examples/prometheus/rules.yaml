@@ -46,7 +46,7 @@ groups:
         expr: rota_store_up == 1 and on (instance) rota_build_info{role="master"} unless on (instance) rota_troubles
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} does not count troubles in time, so rules about them are blind."}
+        annotations: {summary: "{{ $labels.instance }} does not count incidents in time, so rules about them are blind."}
       - alert: RotaClockOff
         expr: rota_clock_off == 1
         for: 5m

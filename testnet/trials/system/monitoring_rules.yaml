@@ -111,7 +111,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: warning, instance: m1}
-            exp_annotations: {summary: "m1 does not count troubles in time, so rules about them are blind."}
+            exp_annotations: {summary: "m1 does not count incidents in time, so rules about them are blind."}
   - name: a clock is off
     interval: 1m
     input_series:
