@@ -18,7 +18,7 @@ import Vocabulary
         let problem = #expect(throws: Problem.self) {
             try ImportKind.xxlJob.jobs(in: "INSERT INTO xxl_job_info (id) VALUES (1);\n" + second)
         }
-        #expect(problem?.detail.contains("from one database") == true)
+        #expect(problem?.detail.contains("dump one database") == true)
     }
 
     @Test func `runs once what systemctl has printed twice`() throws {

@@ -51,7 +51,7 @@ struct `Members as a master tells of them` {
         #expect(items.allSatisfy { $0["state"] == "alive" })
         let told = items[2]["troubles"]?.array?.compactMap(\.string) ?? []
         #expect(told[0] == "its job list is out of date")
-        #expect(told[1].hasPrefix("the member's job list is "))
+        #expect(told[1].hasPrefix("its job list is "))
         #expect(told[1].hasSuffix(" behind this master's"))
         let ours = ZoneInfoFiles.version
         #expect(told[2] == "its time zone data is version 1999a, but this master has \(ours)")

@@ -230,7 +230,7 @@ import Vocabulary
                 as: .editor
             )
         }
-        #expect(problem?.detail.contains("results in listen") == true)
+        #expect(problem?.detail.contains("results: listen") == true)
         #expect(await patching("wages", ["owner": "li"], as: .editor) == "")
         #expect(await patching("listen", ["after": .null], as: .editor) == "")
         _ = try await shop.operations.manifests.apply(theirs, as: .editor)

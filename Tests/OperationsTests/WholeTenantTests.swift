@@ -80,7 +80,7 @@ extension Workshop {
     {
         let applied = try await workshop.operations.manifests.apply([settings, job], as: .editor)
         #expect(applied.steps.map(\.action) == [.unchanged, .create])
-        #expect(applied.steps[0].warnings.first?.text.contains("only the tenant's admins") == true)
+        #expect(applied.steps[0].warnings.first?.text.contains("only its admins") == true)
         let named = settings.with(["name": "acme"])
         #expect(await workshop.problem(of: [named])?.kind == .notAllowed)
         var ofApp = admin

@@ -94,7 +94,7 @@ extension Workshop {
             ("requires a later end time", { $0.until = Workshop.hour(1) }),
             ("at most 28 days", { $0.until = Workshop.hour(700) }),
             ("7200 starts", { $0.jobs.append("tick") }),
-            ("stop at tock 7200 times", { $0.jobs.append("tock") }),
+            ("tock but not the first job of its chain, so 7200 runs", { $0.jobs.append("tock") }),
             ("only ada", { $0.jobs.append("ship") }),
             ("already has the maximum of 8 planned pauses", { $0.jobs.append("web") }),
             ("old1", { [shop] _ in shop.fleet.outdated.withLock { $0 = [NodeName("old1")] } }),

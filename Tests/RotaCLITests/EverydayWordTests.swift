@@ -55,7 +55,7 @@ import Vocabulary
         ("run list etl", "rota run list --job JOB", true),
         ("run list --state failed", "use --failed", true),
         ("run list --failed", "use --failed", false),
-        ("job next etl", "skips these times until it is resumed", true),
+        ("job next etl", "skips the listed times until it is resumed", true),
         ("job pause etl --until 06:00", "pause with --zone UTC", true),
         ("job pause etl --for 2h", "pause with --zone", false),
     ])

@@ -122,6 +122,16 @@ package enum XXLJob {
         it.map(seconds: "executorTimeout", as: "timeout")
         it.map(retries: "executorFailRetryCount")
         it.markLost(["alarmEmail"], .alerts, Translation.alerts)
+        requireHandler(handler, &it)
+        it.ignore(
+            ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
+            Translation.state
+        )
+        return it.finished()
+    }
+
+    /// Refuses a job that has no handler, or whose code XXL-JOB itself stores (a GLUE job).
+    private static func requireHandler(_ handler: String, _ it: inout Translation) {
         it.markMapped("glueType", to: "executor")
         if it["glueType"] ?? "BEAN" != "BEAN" {
             it.refuse("glueType", "Rota sends no code to executors; write a handler or a shell job")
@@ -132,11 +142,6 @@ package enum XXLJob {
             ["glueSource", "glueRemark", "glueUpdatetime"],
             "only XXL-JOB's GLUE jobs use this field"
         )
-        it.ignore(
-            ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
-            Translation.state
-        )
-        return it.finished()
     }
 
     private static func readSchedule(_ it: inout Translation) {

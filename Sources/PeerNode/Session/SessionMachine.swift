@@ -134,7 +134,6 @@ package struct SessionMachine: Equatable, Sendable {
         case (_, .deadlineReached):
             return proceed(at: now)
 
-        // Any other event is stale or has no effect in this phase.
         case (.idle, .resumed), (.idle, .resumeFailed),
             (.resuming, _), (_, .openFailed),
             (.opening, .resume), (.opening, .resumed), (.opening, .resumeFailed),
