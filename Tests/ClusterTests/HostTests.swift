@@ -32,7 +32,11 @@ struct `Hosts that are set up by init and join` {
         for host in ["a", "b"] { try await hosts.stop("master", on: host) }
         let local = "rota doctor --local --config-folder etc"
         try await hosts.must(local, on: "c")
-        #expect(try await hosts.type(local).out.contains("FAIL  members      it does not respond"))
+        #expect(
+            try await hosts.type(local).out.contains(
+                "FAIL  members      the member does not respond"
+            )
+        )
         let wrong = try await hosts.type("sed -i '1i tag = fast' etc/node.conf; \(local)", on: "c")
         #expect(wrong.code == 1 && wrong.out.contains("etc/node.conf:1: --tag is \"fast\""))
     }

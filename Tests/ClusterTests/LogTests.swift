@@ -25,7 +25,8 @@ import Testing
         let run = String(name.split(separator: "/").last ?? "")
         try await eventually("what it says is told") {
             let page = try await cluster.rota("run", "show", run).out
-            return page.contains("progress  40% dumping") && page.contains("result    rows=1200")
+            return page.contains("progress       40% dumping")
+                && page.contains("result         rows=1200")
         }
         try await checkRanges(run, cluster)
         let found = try await cluster.rota("run", "logs", run, "--grep", "co")
@@ -192,7 +193,7 @@ import Testing
         await cluster.crash(node)
         kill(runner, SIGKILL)
         let copy = try await cluster.rota("run", "logs", "long")
-        let note = "-- \(node), which holds this log, does not answer; "
+        let note = "-- \(node), which holds this log, does not respond; "
         #expect(copy.code == 0 && copy.out.hasPrefix(whole), "\(copy.err)")
         let rest = copy.out.dropFirst(whole.count)
         #expect(rest.hasPrefix(note) && rest.hasSuffix("byte \(whole.utf8.count)\n"), "\(rest)")

@@ -19,7 +19,7 @@ MISTAKES = [
     ("{shell: date, shedule: '@daily'}", "$.spec", "'shedule' was unexpected"),
     ("{shell: date, overlap: nonsense}", "$.spec.overlap", "'nonsense' does not match"),
     ("{shell: date, timeout: 90}", "$.spec.timeout", "90 is not of type 'string'"),
-    ("{shell: date, ping: {}}", "$.spec.ping", "there is shell as well"),
+    ("{shell: date, ping: {}}", "$.spec.ping", "shell is also set"),
     ("{http: {method: GET}}", "$.spec.http", "'url' is a required property"),
 ]
 

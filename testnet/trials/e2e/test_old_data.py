@@ -33,6 +33,7 @@ FREE_FIELDS = {
 }
 # Sentences that are composed for each response and were reworded after 0.3.0: a pattern of the old text, and the present text.
 REWORDED = {
+    r"it ((?:was cancelled at|waits until) .*)": r"the timer \1",
     r"only by hand": "manual only",
     r"waits for (\S+)": r"waiting for \1",
     r"(\d+ of \d+) parts have ended": r"\1 shards have ended",
