@@ -61,7 +61,7 @@ class Site:
             if host:
                 cluster.add_flags(node, "--task-user", USER)
             cluster.restart(node, "--host-rule", cluster.folder / "host.rule", "--compat", "xxl-job,ping", "--slots", 256)
-        ready = ["its runner is responding (n1, n2)", "namespace prod/default (n1, n2)"]
+        ready = ["its runner is responding (n1, n2)", "namespace prod/default is reachable (n1, n2)"]
         until(lambda: all(words in cluster.rota("doctor", codes=(0, 1)) for words in ready), "the runners have their rule")
         self.service = Service(f"{cluster.url_of('n1')}/compat/xxl-job/{cluster.worker_token('executor')}")
         for server in self.service, self.kubernetes:

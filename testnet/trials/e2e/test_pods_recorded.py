@@ -18,7 +18,7 @@ def test_a_pod_passes_from_node_to_node() -> None:
         rule.write_text(kubernetes.rule)
         for node in NODES:
             cluster.restart(node, "--host-rule", rule, "--after-stop", "forgotten")
-        ready = ["its runner is responding (n1, n2, n3)", "namespace prod/default (n1, n2, n3)"]
+        ready = ["its runner is responding (n1, n2, n3)", "namespace prod/default is reachable (n1, n2, n3)"]
         eventually(lambda: all(words in cluster.rota("doctor", codes=(0, 1)) for words in ready))
         cluster.add({"a": {"pod": {"cluster": "prod", "spec": {"containers": [{"name": "main"}]}}}})
         cluster.rota("job", "run", "a")
