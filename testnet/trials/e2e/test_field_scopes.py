@@ -115,4 +115,4 @@ def test_every_save_shows_the_next_starts_and_the_notes(site: Site) -> None:
 def test_an_option_beside_a_file_is_said_to_have_no_effect(site: Site, tmp_path: Path) -> None:
     (tmp_path / "job.yaml").write_text("{name: filed, spec: {schedule: 0 2 * * *, shell: date}}")
     said = site.cluster.rota("job", "add", "-f", tmp_path / "job.yaml", "--tz", "Asia/Tokyo") + site.cluster.notes
-    assert re.search("--tz.* no effect", said), said
+    assert re.search("--tz was ignored", said), said
