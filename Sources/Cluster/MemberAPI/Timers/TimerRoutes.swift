@@ -166,12 +166,17 @@ package struct TimerRoutes: Sendable {
         let start = try request.query.page.cursor.map(TimerCursor.init)
         let wanted = request.query.state?.known
         let now = SystemClock.wall
-        var page = ListPage<Encoded<TimerView>>(limit: request.query.page.limit ?? 100)
+        let limit = request.query.page.limit ?? 100
+        var page = ListPage<Encoded<TimerView>>(limit: limit)
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
         where state == wanted ?? state {
             let after = start?.state == state ? start?.position : nil
-            let hasAll = try await operations.timers.readTimers(of: job, state, after: after) {
-                timer in
+            let hasAll = try await operations.timers.readTimers(
+                of: job,
+                state,
+                after: after,
+                expecting: limit
+            ) { timer in
                 page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
             }
             guard hasAll else { break }

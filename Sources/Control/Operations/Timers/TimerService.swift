@@ -111,14 +111,17 @@ package struct TimerService: OperationService {
         of job: UID,
         _ state: TimerState,
         after start: TimerPosition?,
+        expecting count: Int,
         accept: (TimerRecord) -> Bool
     ) async throws(Problem) -> Bool {
+        // One more than expected shows whether the list goes on.
+        let pageSize = min(max(count, 0), Self.timerPageSize - 1) + 1
         var after = start
         while true {
-            let query = TimerQuery.page(job, state, after: after, limit: Self.timerPageSize)
+            let query = TimerQuery.page(job, state, after: after, limit: pageSize)
             let page = try await convertingErrors { try await store.timers(query) }
             guard page.allSatisfy(accept) else { return false }
-            guard page.count == Self.timerPageSize else { return true }
+            guard page.count == pageSize else { return true }
             after = page.last?.position
         }
     }
