@@ -194,6 +194,8 @@ package enum LogError: Error, Equatable, Sendable {
     case closed(RunID)
     case full(String)
     case unavailable(String)
+    /// The server is up, but has no connection left for this process.
+    case tooManyConnections(String)
     /// A batch that starts beyond the log's end: something before it is missing.
     case gap(RunID, from: Int64, to: Int64)
     /// The `log:` setting names no log store; the message says what to write instead.
@@ -206,7 +208,8 @@ extension LogError: CustomStringConvertible {
         case .noSuchLog(let run): "there is no log of run \(run); retention may have removed it"
         case .closed(let run): "the log of run \(run) is complete; nothing can be added to it"
         case .full(let why): "the disk for logs is full: \(why). Free up space or lower keep.log"
-        case .unavailable(let why): "the log store is unavailable: \(why)"
+        case .unavailable(let why), .tooManyConnections(let why):
+            "the log store is unavailable: \(why)"
         case .gap(let run, let end, let start):
             """
             the log of run \(run) ends at offset \(end), so nothing can be appended at offset \

@@ -17,8 +17,10 @@ package enum LogStoreURL: Equatable, Sendable {
 
     /// Returns the default log store: a file in the node's data folder.
     package static func local(in dataFolder: String) -> Self {
-        .sqlite(path: "\(dataFolder)/logs.db")
+        .sqlite(path: localPath(in: dataFolder))
     }
+
+    private static func localPath(in dataFolder: String) -> String { "\(dataFolder)/logs.db" }
 
     /// Parses `text`.
     ///
@@ -62,22 +64,34 @@ package enum LogStoreURL: Equatable, Sendable {
     /// Opens the store for writing and reading, creating it if necessary.
     ///
     /// A server is first contacted at the first call, not here. `reread` returns the current URL,
-    /// whose credentials are used for each new connection.
+    /// whose credentials are used for each new connection. With a `dataFolder`, a log for which the
+    /// server has no connection is kept there.
     ///
     /// - Throws: ``LogError/unavailable(_:)`` naming a file that cannot be opened.
-    package func sink(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogSink {
+    package func sink(
+        dataFolder: String? = nil,
+        reread: (@Sendable () -> String?)? = nil
+    ) throws(LogError) -> any LogSink {
         switch self {
-        case .sqlite(let path): try SQLiteLogSink(path: path)
-        case .postgres(let url): try PostgresLogSink(url: url, reread: reread)
+        case .sqlite(let path): return try SQLiteLogSink(path: path)
+        case .postgres(let url):
+            let server = try PostgresLogSink(url: url, reread: reread)
+            guard let path = dataFolder.map(Self.localPath) else { return server }
+            return FallbackLogStore(server: server, local: try SQLiteLogSink(path: path))
         }
     }
 
     /// Returns a reader for a store that another process writes; the store need not exist yet.
-    package func reader(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogReader
-    {
+    package func reader(
+        dataFolder: String? = nil,
+        reread: (@Sendable () -> String?)? = nil
+    ) throws(LogError) -> any LogReader {
         switch self {
-        case .sqlite(let path): SQLiteLogReader(path: path)
-        case .postgres(let url): try PostgresLogReader(url: url, reread: reread)
+        case .sqlite(let path): return SQLiteLogReader(path: path)
+        case .postgres(let url):
+            let server = try PostgresLogReader(url: url, reread: reread)
+            guard let path = dataFolder.map(Self.localPath) else { return server }
+            return FallbackLogStore(server: server, local: SQLiteLogReader(path: path))
         }
     }
 }

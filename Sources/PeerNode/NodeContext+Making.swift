@@ -175,7 +175,10 @@ private struct NodeBuilder {
         try FileStore.rewrite(settings.path(of: .host), with: settings.host.fileBytes)
         try writePrivate(settings.logStorePath, to: .logStoreSource)
         let url = settings.logStore ?? .local(in: settings.member.dataFolder)
-        return try url.reader(reread: FileSetting(url.text, path: settings.logStorePath).current)
+        return try url.reader(
+            dataFolder: settings.member.dataFolder,
+            reread: FileSetting(url.text, path: settings.logStorePath).current
+        )
     }
 
     /// Opens the storage for other nodes' log copies and the copier for this node's; both are `nil`

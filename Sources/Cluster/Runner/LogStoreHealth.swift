@@ -31,7 +31,7 @@ struct LogStoreHealth {
     mutating func end(_ ticket: Int, error: LogError?, at now: MonotonicInstant) {
         let failure: LogError? =
             switch error {
-            case .unavailable?, .misconfigured?, .full?: error
+            case .unavailable?, .tooManyConnections?, .misconfigured?, .full?: error
             case .closed?, .noSuchLog?, .gap?, nil: nil
             }
         calls.end(ticket, error: failure.map { "\($0)" }, at: now)

@@ -89,6 +89,8 @@ struct RunLog {
         end = nil
     }
 
+    /// Whether the log may already exist, with an end that has not been looked up yet.
+    var isContinued: Bool { end == nil }
     /// Whether the reader should stop until the sink has caught up.
     var isFull: Bool { !isFailing && collector.pendingBytes >= 2 * OutputCollector.batchLimit }
     /// Whether reading may resume; a failing sink loses output but never blocks a run.
@@ -266,7 +268,7 @@ extension RunLog {
             )
             end = present
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
-        case .unavailable, .misconfigured: break
+        case .unavailable, .tooManyConnections, .misconfigured: break
         }
         // The next write of the facts supersedes this one.
         if case .saveFacts = work { hasNewFacts = true }

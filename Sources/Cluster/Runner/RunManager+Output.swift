@@ -122,7 +122,10 @@ extension RunManager {
     private func perform(_ work: RunLog.Work, of run: RunID) async throws(LogError) -> Int64? {
         guard let entry = logs[run] else { return nil }
         switch work {
-        case .open: try await sink.open(run, job: entry.job, keep: entry.keep)
+        case .open:
+            // This fails while the log cannot be located, so that no second one is opened locally.
+            if entry.isContinued { _ = try await sink.lengths(of: [run]) }
+            try await sink.open(run, job: entry.job, keep: entry.keep)
         case .findEnd:
             let page = try await sink.read(run, from: .max, limit: 0)
             guard !page.isComplete else { throw .closed(run) }

@@ -27,7 +27,10 @@ package enum RunnerProcess {
         let stopping = StopSignals()
         let loop = EventLoop(name: "rota-runner")
         defer { loop.stop() }
-        let sink = try settings.logStore.sink(reread: settings.logStoreSetting().current)
+        let sink = try settings.logStore.sink(
+            dataFolder: settings.dataFolder,
+            reread: settings.logStoreSetting().current
+        )
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }
         let server = RunnerServer(

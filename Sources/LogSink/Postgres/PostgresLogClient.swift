@@ -117,6 +117,7 @@ extension LogError {
         let detail = "\(url.address): \(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"
         switch error.code {
+        case .tooManyConnections: self = .tooManyConnections(detail)
         case .diskFull: self = .full(detail)
         case .invalidPassword, .invalidAuthorization:
             self = .misconfigured(

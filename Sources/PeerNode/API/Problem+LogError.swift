@@ -11,7 +11,7 @@ extension Problem {
     init(_ error: LogError) {
         switch error {
         case .noSuchLog: self = Problems.nodes.noSuchLog("\(error)")
-        case .closed, .full, .unavailable, .gap, .misconfigured:
+        case .closed, .full, .unavailable, .tooManyConnections, .gap, .misconfigured:
             self = Problems.nodes.logsUnavailable("\(error)")
         }
     }

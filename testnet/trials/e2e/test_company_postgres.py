@@ -39,15 +39,25 @@ def test_a_log_store_is_listed_while_it_refuses_writing_or_pruning(table: str, p
         eventually(lambda: not is_listed(), 300)
 
 
-def test_runs_go_on_and_status_names_the_cause_while_no_connection_is_left_for_logs() -> None:
+def test_a_node_with_one_connection_keeps_its_logs(is_full: bool) -> None:
     with CompanyCluster(nodes=1) as cluster:
         cluster.prepare()
         cluster.add({"tick": {"schedule": "* * * * * *", "shell": "echo tick", "overlap": "allow", "misfire": "all(1000)"}})
-        eventually(lambda: list(cluster.all("runs", state="succeeded")))
+        eventually(lambda: psql(cluster.admin, "SELECT to_regclass('rota_logs.log')"))
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 1")
         psql(cluster.admin, f"{DROP_ALL} AND application_name !~ '/({cluster.pid_of('m1')}|{cluster.pid_of('n1')})$'")
-        pattern = "its log store is failing[^']*too many connections"
-        eventually(lambda: re.search(pattern, str(cluster.ask("GET", "cluster")["attention"])), 300)
+        cluster.add({"report": {"shell": "echo first; sleep 1; echo last"}})
+        cluster.rota("job", "run", "report")
+        (run,) = eventually(lambda: list(cluster.all("runs", job="report", state="succeeded")))
+        eventually(lambda: cluster.rota("run", "logs", run["id"], codes=range(7)).split() == ["first", "last"])
+        if is_full:
+            # Only the pruning of logs fails now, and that happens once a minute.
+            pattern = "its log store is failing[^']*too many connections"
+            eventually(lambda: re.search(pattern, str(cluster.ask("GET", "cluster")["attention"])), 300)
+        psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT -1")
+        stored = psql(cluster.admin, "SELECT max(id) FROM rota_logs.log")
+        eventually(lambda: psql(cluster.admin, "SELECT max(id) FROM rota_logs.log") != stored, what="new logs go to the server again")
+        assert cluster.rota("run", "logs", run["id"]).split() == ["first", "last"]
         cluster.check_no_time_was_missed()
 
 

@@ -167,7 +167,7 @@ struct LogLocator {
             Problems.logs.logOfUnfinishedTimer(run.id, run.node)
         case .noSuchLog:
             Problems.logs.logRemoved(run.id, run.node)
-        case .full, .unavailable, .closed, .gap, .misconfigured:
+        case .full, .unavailable, .tooManyConnections, .closed, .gap, .misconfigured:
             Problems.logs.logNodeSilent(run.id, run.node, "\(error)")
         }
     }

@@ -1,0 +1,87 @@
+// A log server, with the node's own file for the logs that the server has no connection for.
+
+internal import Vocabulary
+
+/// Keeps a new log in `local` when `server` grants no connection, and reads from both.
+///
+/// A log stays in the store in which it was opened. Logs from before the node was given a server
+/// therefore remain readable too, until retention removes them.
+struct FallbackLogStore<Server: LogReader, Local: LogReader>: LogReader {
+    let server: Server
+    let local: Local
+
+    func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
+        try await reader(of: run).read(run, from: offset, limit: limit)
+    }
+
+    func facts(of run: RunID) async throws(LogError) -> RunFacts {
+        try await reader(of: run).facts(of: run)
+    }
+
+    func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
+        let found = try await local.lengths(of: runs)
+        let others = runs.filter { found[$0] == nil }
+        guard !others.isEmpty else { return found }
+        return try await server.lengths(of: others).merging(found) { $1 }
+    }
+
+    func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
+        // The caller gets the error from its next read.
+        await bestEffort {
+            try await reader(of: run).wait(for: run, beyond: offset, timeout: timeout)
+        }
+    }
+
+    private func isLocal(_ run: RunID) async throws(LogError) -> Bool {
+        try await !local.lengths(of: [run]).isEmpty
+    }
+
+    private func reader(of run: RunID) async throws(LogError) -> any LogReader {
+        if try await isLocal(run) { local } else { server }
+    }
+}
+
+extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
+    func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
+        do throws(LogError) {
+            try await sink(of: run).open(run, job: job, keep: keep)
+        } catch {
+            guard case .tooManyConnections = error else { throw error }
+            try await local.open(run, job: job, keep: keep)
+        }
+    }
+
+    func add(_ logs: [WholeLog]) async throws(LogError) {
+        do throws(LogError) {
+            try await server.add(logs)
+        } catch {
+            guard case .tooManyConnections = error else { throw error }
+            try await local.add(logs)
+        }
+    }
+
+    func append(_ batch: LogBatch, to run: RunID, at offset: Int64?) async throws(LogError) -> Int64
+    {
+        try await sink(of: run).append(batch, to: run, at: offset)
+    }
+
+    func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
+        try await sink(of: run).record(facts, of: run)
+    }
+
+    func close(_ run: RunID) async throws(LogError) {
+        try await sink(of: run).close(run)
+    }
+
+    func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
+        let locally = try await local.prune(policy)
+        var pruned = try await server.prune(policy)
+        pruned.count += locally.count
+        pruned.overLimit += locally.overLimit
+        return pruned
+    }
+
+    private func sink(of run: RunID) async throws(LogError) -> any LogSink {
+        if try await isLocal(run) { local } else { server }
+    }
+}
