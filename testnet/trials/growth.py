@@ -36,6 +36,7 @@ COMMANDS = {
     "why": "why job7",
     "edit": "job set job7 description=lap{lap}",
     "timers": "timer list later --limit 50",
+    "one-timer": "timer list later --limit 1",
     "incidents": "incident list",
     "log": "run logs {run}",
     "start": "job run job8",
@@ -132,7 +133,11 @@ def background_costs(cluster: Cluster, meter: Meter, store: str) -> dict[str, Co
     time.sleep(75)
     logs, counts = meter(["logs"]), [meter(["n1"])]
     for _ in range(6):
-        time.sleep(10)
+        for _ in range(200):
+            time.sleep(0.05)
+            if store == "sqlite":
+                # Reading the meter empties the page cache, which holds a small store but not a large one.
+                meter([])
         counts.append(meter(["n1"]))
     checks = 6 * median_low(after - before for before, after in pairwise(counts))
     return {"checks": Cost(checks), "upkeep": Cost(max(0, counts[-1] - counts[0] - checks)), "log-upkeep": Cost(meter(["logs"]) - logs)}
@@ -153,6 +158,8 @@ def compare(store: str, size: Size, is_full: bool) -> list[str]:
     tenth = measure(store, size._replace(jobs=size.jobs // 10), {}, is_full)
     whole = measure(store, size, tenth, is_full)
     assert tenth["runs"].reads > 0, "the meter counts nothing"
+    # Only etcd's meter counts single records.
+    assert store != "etcd" or whole["one-timer"].reads < whole["timers"].reads / 2, "a short page reads as many timers as a long one"
     for name in whole:
         for suffix, unit, large, small in zip(["-reads", ""], [UNITS[store], "ms"], whole[name], tenth[name]):
             if large:
