@@ -49,7 +49,7 @@ def test_a_node_with_one_connection_keeps_its_logs(is_full: bool) -> None:
         cluster.add({"report": {"shell": "echo first; sleep 1; echo last"}})
         cluster.rota("job", "run", "report")
         (run,) = eventually(lambda: list(cluster.all("runs", job="report", state="succeeded")))
-        eventually(lambda: cluster.rota("run", "logs", run["id"], codes=range(7)).split() == ["first", "last"])
+        eventually(lambda: cluster.rota("run", "logs", run["id"], codes=range(9)).split() == ["first", "last"])
         if is_full:
             # Only the pruning of logs fails now, and that happens once a minute.
             pattern = "its log store is failing[^']*too many connections"
