@@ -56,11 +56,10 @@ extension ByteWriter {
         case .rowDigests(let rowDigests, let position):
             put(byte: 4)
             put(position)
-            put(unsigned: rowDigests.count)
-            for row in rowDigests {
-                put(row.key)
-                put(row.revision)
-                put(row.digest)
+            put(each: rowDigests) { writer, row in
+                writer.put(row.key)
+                writer.put(row.revision)
+                writer.put(row.digest)
             }
         }
     }
@@ -110,13 +109,12 @@ extension ByteReader {
         let tombstoneCutoff = try revision()
         let isLast = try byte() & 1 != 0
         let count = Int(try unsigned("rows", upTo: UInt64(WireLimit.records)))
-        let digest = try digest()
         return SnapshotChunk(
             position: position,
             tombstoneCutoff: tombstoneCutoff,
             count: count,
             isLast: isLast,
-            digest: digest,
+            digest: try digest(),
             rows: try data("rows", upTo: StreamCodec.messageLimit)
         )
     }

@@ -12,7 +12,7 @@ package enum PacketCodec {
     /// The maximum number of frames accepted in one datagram.
     package static let frameLimit = 512
 
-    private enum FrameType: UInt8 {
+    fileprivate enum FrameType: UInt8 {
         case ping = 0x01
         case ack = 0x02
         case pingRequest = 0x03
@@ -70,54 +70,39 @@ package enum PacketCodec {
     }
 
     private static func write(_ frame: Frame, to writer: inout ByteWriter) {
-        let start = writer.beginFrame()
-        let type: FrameType
         switch frame {
         case .ping(let number, let target, let sender):
-            type = .ping
-            writer.put(number)
-            writer.put(target?.text ?? "")
-            writer.sender(sender)
+            writer.frame(.ping) {
+                $0.put(number)
+                $0.put(target?.text ?? "")
+                $0.sender(sender)
+            }
         case .ack(let number, let sender):
-            type = .ack
-            writer.put(number)
-            writer.sender(sender)
+            writer.frame(.ack) {
+                $0.put(number)
+                $0.sender(sender)
+            }
         case .pingRequest(let number, let target, let address):
-            type = .pingRequest
-            writer.put(number)
-            writer.put(target.text)
-            writer.put(address.text)
-        case .nack(let number):
-            type = .nack
-            writer.put(number)
-        case .statement(let statement):
-            type = .statement
-            writer.statement(statement)
-        case .batch(let batch):
-            type = .batch
-            writer.batch(batch)
-        case .have(let sender):
-            type = .have
-            writer.sender(sender)
-        case .want(let revision):
-            type = .want
-            writer.put(revision)
-        case .requestedBatch(let batch):
-            type = .requestedBatch
-            writer.batch(batch)
-        case .endOfBatches(let sender):
-            type = .endOfBatches
-            writer.sender(sender)
+            writer.frame(.pingRequest) {
+                $0.put(number)
+                $0.put(target.text)
+                $0.put(address.text)
+            }
+        case .nack(let number): writer.frame(.nack) { $0.put(number) }
+        case .statement(let statement): writer.frame(.statement) { $0.statement(statement) }
+        case .batch(let batch): writer.frame(.batch) { $0.batch(batch) }
+        case .have(let sender): writer.frame(.have) { $0.sender(sender) }
+        case .want(let revision): writer.frame(.want) { $0.put(revision) }
+        case .requestedBatch(let batch): writer.frame(.requestedBatch) { $0.batch(batch) }
+        case .endOfBatches(let sender): writer.frame(.endOfBatches) { $0.sender(sender) }
         case .signal(let number, let signal, let sender):
-            type = .signal
-            writer.put(number)
-            writer.put(sender.text)
-            writer.signal(signal)
-        case .signalAck(let number):
-            type = .signalAck
-            writer.put(number)
+            writer.frame(.signal) {
+                $0.put(number)
+                $0.put(sender.text)
+                $0.signal(signal)
+            }
+        case .signalAck(let number): writer.frame(.signalAck) { $0.put(number) }
         }
-        writer.endFrame(type.rawValue, from: start)
     }
 
     /// The frame, or `nil` if it is a kind of signal this release does not know.
@@ -136,11 +121,8 @@ package enum PacketCodec {
             )
         case .ack: return .ack(try body.unsigned("a number"), from: try body.sender())
         case .pingRequest:
-            return .pingRequest(
-                try body.unsigned("a number"),
-                target: try body.nodeName(),
-                at: try body.address()
-            )
+            let number = try body.unsigned("a number")
+            return try .pingRequest(number, target: body.nodeName(), at: body.address())
         case .nack: return .nack(try body.unsigned("a number"))
         case .statement: return .statement(try body.statement())
         case .batch: return .batch(try body.batch())
@@ -169,17 +151,13 @@ private enum SignalCode {
 }
 
 extension ByteWriter {
-    /// Reserves a frame's type and length, and returns the offset of its body.
-    mutating func beginFrame() -> Int {
-        bytes.append(0)
-        bytes.append(0)
-        return bytes.count
-    }
-
-    /// Fills in the header of the frame whose body begins at `start`; short frames move no bytes.
-    mutating func endFrame(_ type: UInt8, from start: Int) {
+    /// Writes a frame's type, length and body; a short body does not have to be moved afterwards.
+    fileprivate mutating func frame(_ type: PacketCodec.FrameType, body: (inout Self) -> Void) {
+        put(byte: type.rawValue)
+        put(byte: 0)
+        let start = bytes.count
+        body(&self)
         let length = bytes.count - start
-        bytes[start - 2] = type
         guard length >= 0x80 else {
             bytes[start - 1] = UInt8(length)
             return
@@ -206,11 +184,10 @@ extension ByteWriter {
             self.shards(shards)
         case .ran(let lastNodes):
             put(byte: SignalCode.ran)
-            put(unsigned: lastNodes.count)
-            for lastNode in lastNodes {
-                put(lastNode.job.text)
-                put(lastNode.node.text)
-                put(lastNode.fence.rawValue)
+            put(each: lastNodes) { writer, lastNode in
+                writer.put(lastNode.job.text)
+                writer.put(lastNode.node.text)
+                writer.put(lastNode.fence.rawValue)
             }
         case .triggers:
             put(byte: SignalCode.triggers)
@@ -228,10 +205,9 @@ extension ByteWriter {
     private mutating func shards(_ shards: [SettledShard]) {
         let base = shards.map(\.through).max() ?? .epoch
         put(base)
-        put(unsigned: shards.count)
-        for settled in shards {
-            put(unsigned: settled.shard.number)
-            put(base.unixMilliseconds - settled.through.unixMilliseconds)
+        put(each: shards) { writer, settled in
+            writer.put(unsigned: settled.shard.number)
+            writer.put(base.unixMilliseconds - settled.through.unixMilliseconds)
         }
     }
 }
@@ -244,15 +220,9 @@ extension ByteReader {
             let author = try text("an author", upTo: WireLimit.text)
             let requested = try instant()
             let hasGrace = try byte() & 1 != 0
-            let grace = try number("a grace period", within: WireLimit.milliseconds)
-            return .kill(
-                KillOrder(
-                    run: run,
-                    author: author,
-                    grace: hasGrace ? .milliseconds(grace) : nil,
-                    requestedAt: requested
-                )
-            )
+            let milliseconds = try number("a grace period", within: WireLimit.milliseconds)
+            let grace: Duration? = hasGrace ? .milliseconds(milliseconds) : nil
+            return .kill(KillOrder(run: run, author: author, grace: grace, requestedAt: requested))
         case SignalCode.settled: return .settled(try settledShards())
         case SignalCode.passed: return .passed(try settledShards())
         case SignalCode.ran: return .ran(try lastNodes())
@@ -261,10 +231,8 @@ extension ByteReader {
         case SignalCode.timers:
             let job = UID(try text("a job", upTo: WireLimit.name))
             let at = try instant()
-            let lanes = try number("lanes", within: Int64(UInt16.max))
-            return .timers(
-                TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: UInt16(clamping: lanes)))
-            )
+            let lanes = UInt16(clamping: try number("lanes", within: Int64(UInt16.max)))
+            return .timers(TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: lanes)))
         default: return nil
         }
     }

@@ -30,67 +30,49 @@ package enum StreamCodec {
     }
 
     package static func encode(_ request: StreamRequest) -> [UInt8] {
-        var writer = ByteWriter()
-        writer.put(byte: PacketCodec.version)
         switch request {
-        case .pushPull(let roster):
-            writer.put(byte: RequestType.pushPull.rawValue)
-            writer.roster(roster)
-        case .compare(let rosterDigest):
-            writer.put(byte: RequestType.compare.rawValue)
-            writer.rosterDigest(rosterDigest)
-        case .pull(let revision):
-            writer.put(byte: RequestType.pull.rawValue)
-            writer.put(revision)
+        case .pushPull(let roster): message(RequestType.pushPull) { $0.roster(roster) }
+        case .compare(let digest): message(RequestType.compare) { $0.rosterDigest(digest) }
+        case .pull(let revision): message(RequestType.pull) { $0.put(revision) }
         case .snapshot(let key, let base):
-            writer.put(byte: RequestType.snapshot.rawValue)
-            writer.put(byte: (key == nil ? 0 : 1) | (base == nil ? 0 : 2))
-            if let key { writer.put(key) }
-            if let base { writer.put(base) }
-        case .audit(let audit):
-            writer.put(byte: RequestType.audit.rawValue)
-            writer.auditRequest(audit)
-        case .ping(let target):
-            writer.put(byte: RequestType.ping.rawValue)
-            writer.put(target.text)
+            message(RequestType.snapshot) { writer in
+                writer.put(byte: (key == nil ? 0 : 1) | (base == nil ? 0 : 2))
+                if let key { writer.put(key) }
+                if let base { writer.put(base) }
+            }
+        case .audit(let audit): message(RequestType.audit) { $0.auditRequest(audit) }
+        case .ping(let target): message(RequestType.ping) { $0.put(target.text) }
         }
-        return writer.bytes
     }
 
     package static func encode(_ reply: StreamReply) -> [UInt8] {
+        switch reply {
+        case .roster(let roster): message(ReplyType.roster) { $0.roster(roster) }
+        case .difference(let roster, let wanted):
+            message(ReplyType.difference) { writer in
+                writer.roster(roster)
+                writer.hashes(wanted)
+            }
+        case .batches(let batches):
+            message(ReplyType.batches) { writer in writer.put(each: batches) { $0.batch($1) } }
+        case .compacted(let oldest): message(ReplyType.compacted) { $0.put(oldest) }
+        case .chunk(let chunk): message(ReplyType.chunk) { $0.chunk(chunk) }
+        case .busy: message(ReplyType.busy) { _ in }
+        case .tooLarge(let revision): message(ReplyType.tooLarge) { $0.put(revision) }
+        case .audit(let response): message(ReplyType.audit) { $0.auditResponse(response) }
+        case .pong(let sender): message(ReplyType.pong) { $0.sender(sender) }
+        case .refused(let why): message(ReplyType.refused) { $0.put(String(why.prefix(200))) }
+        }
+    }
+
+    private static func message(
+        _ type: some RawRepresentable<UInt8>,
+        body: (inout ByteWriter) -> Void
+    ) -> [UInt8] {
         var writer = ByteWriter()
         writer.put(byte: PacketCodec.version)
-        switch reply {
-        case .roster(let roster):
-            writer.put(byte: ReplyType.roster.rawValue)
-            writer.roster(roster)
-        case .difference(let roster, let wanted):
-            writer.put(byte: ReplyType.difference.rawValue)
-            writer.roster(roster)
-            writer.hashes(wanted)
-        case .batches(let batches):
-            writer.put(byte: ReplyType.batches.rawValue)
-            writer.put(each: batches) { $0.batch($1) }
-        case .compacted(let oldest):
-            writer.put(byte: ReplyType.compacted.rawValue)
-            writer.put(oldest)
-        case .chunk(let chunk):
-            writer.put(byte: ReplyType.chunk.rawValue)
-            writer.chunk(chunk)
-        case .busy: writer.put(byte: ReplyType.busy.rawValue)
-        case .tooLarge(let revision):
-            writer.put(byte: ReplyType.tooLarge.rawValue)
-            writer.put(revision)
-        case .audit(let response):
-            writer.put(byte: ReplyType.audit.rawValue)
-            writer.auditResponse(response)
-        case .pong(let sender):
-            writer.put(byte: ReplyType.pong.rawValue)
-            writer.sender(sender)
-        case .refused(let why):
-            writer.put(byte: ReplyType.refused.rawValue)
-            writer.put(String(why.prefix(200)))
-        }
+        writer.put(byte: type.rawValue)
+        body(&writer)
         return writer.bytes
     }
 
@@ -100,10 +82,8 @@ package enum StreamCodec {
     ) throws(UnreadableValue) -> StreamRequest {
         var reader = try ByteReader(message: bytes)
         let code = try reader.byte()
-        guard let type = RequestType(rawValue: code) else {
-            throw reader.makeError(.unknownFrame(code))
-        }
-        switch type {
+        switch RequestType(rawValue: code) {
+        case nil: throw reader.makeError(.unknownFrame(code))
         case .pushPull: return .pushPull(try reader.roster())
         case .compare: return .compare(try reader.rosterDigest())
         case .pull: return .pull(after: try reader.revision())
@@ -122,10 +102,8 @@ package enum StreamCodec {
     package static func decodeReply(_ bytes: [UInt8]) throws(UnreadableValue) -> StreamReply {
         var reader = try ByteReader(message: bytes)
         let code = try reader.byte()
-        guard let type = ReplyType(rawValue: code) else {
-            throw reader.makeError(.unknownFrame(code))
-        }
-        switch type {
+        switch ReplyType(rawValue: code) {
+        case nil: throw reader.makeError(.unknownFrame(code))
         case .roster: return .roster(try reader.roster())
         case .difference: return .difference(try reader.roster(), wanted: try reader.hashes())
         case .batches:

@@ -94,14 +94,17 @@ extension ByteReader {
         PeerAddress(try text("an address", upTo: WireLimit.address))
     }
 
+    private mutating func unsigned32(_ what: StaticString) throws(UnreadableValue) -> UInt32 {
+        UInt32(try unsigned(what, upTo: UInt64(UInt32.max)))
+    }
+
     /// Reads a boot epoch, bounded so that it can always be incremented.
     mutating func bootEpoch() throws(UnreadableValue) -> UInt64 {
         try unsigned("a boot epoch", upTo: 1 << 62)
     }
 
     mutating func revision() throws(UnreadableValue) -> Revision {
-        let epoch = try unsigned("an epoch", upTo: UInt64(UInt32.max))
-        return Revision(epoch: UInt32(epoch), sequence: try unsigned("a sequence"))
+        try Revision(epoch: unsigned32("an epoch"), sequence: unsigned("a sequence"))
     }
 
     mutating func position() throws(UnreadableValue) -> Position {
@@ -109,26 +112,17 @@ extension ByteReader {
     }
 
     mutating func sender() throws(UnreadableValue) -> Sender {
-        Sender(
-            name: try nodeName(),
-            bootEpoch: try bootEpoch(),
-            position: try position(),
-            health: try health()
-        )
+        try Sender(name: nodeName(), bootEpoch: bootEpoch(), position: position(), health: health())
     }
 
     mutating func health() throws(UnreadableValue) -> PeerHealth {
-        let running = try unsigned("runs", upTo: UInt64(UInt32.max))
-        let slots = try unsigned("slots", upTo: UInt64(UInt32.max))
-        let healthScore = try byte()
-        let digest = try fixed()
+        var health = PeerHealth()
+        health.load = try MemberLoad(running: unsigned32("runs"), slots: unsigned32("slots"))
+        health.healthScore = min(try byte(), UInt8(Prober.maxHealthScore))
+        health.rosterDigest = try fixed()
         let clock = try unsigned("a wall clock", upTo: UInt64(WireLimit.milliseconds))
-        return PeerHealth(
-            load: MemberLoad(running: UInt32(running), slots: UInt32(slots)),
-            healthScore: min(healthScore, UInt8(Prober.maxHealthScore)),
-            rosterDigest: digest,
-            wallClock: clock == 0 ? nil : Instant(unixMilliseconds: Int64(clock) - 1)
-        )
+        if clock > 0 { health.wallClock = Instant(unixMilliseconds: Int64(clock) - 1) }
+        return health
     }
 
     mutating func statement() throws(UnreadableValue) -> Statement {
@@ -156,12 +150,8 @@ extension ByteReader {
         }
         let flags = try byte()
         let bootEpoch = try bootEpoch()
-        let incarnation = try unsigned("an incarnation", upTo: UInt64(UInt32.max))
-        let version = MemberVersion(
-            bootEpoch: bootEpoch,
-            incarnation: UInt32(incarnation),
-            state: state
-        )
+        let incarnation = try unsigned32("an incarnation")
+        let version = MemberVersion(bootEpoch: bootEpoch, incarnation: incarnation, state: state)
         var member = Member(name: name, role: role, address: try address(), version: version)
         member.flags = MemberFlags(rawValue: flags)
         member.httpAddress = try text("an address", upTo: WireLimit.address)
@@ -217,11 +207,8 @@ extension ByteReader {
         guard let kind = ObjectKind(rawValue: kindName) else {
             throw makeError(.outOfRange("a kind", value: kindName))
         }
-        return ObjectKey(
-            tenant: tenant,
-            kind: kind,
-            name: try text("an object's name", upTo: WireLimit.name)
-        )
+        let name = try text("an object's name", upTo: WireLimit.name)
+        return ObjectKey(tenant: tenant, kind: kind, name: name)
     }
 
     mutating func instant() throws(UnreadableValue) -> Instant {
