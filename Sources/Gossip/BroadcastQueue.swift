@@ -12,31 +12,11 @@ struct BroadcastQueue: Equatable, Sendable {
         let isUrgent: Bool
     }
 
-    /// A FIFO queue that avoids shifting its elements on each removal.
-    private struct Lane: Equatable, Sendable {
-        var broadcasts: [Broadcast] = []
-        var first = 0
-
-        mutating func takeFirst() -> Broadcast? {
-            guard first < broadcasts.count else { return nil }
-            defer {
-                first += 1
-                if first > 32, first > broadcasts.count / 2 {
-                    broadcasts.removeFirst(first)
-                    first = 0
-                }
-            }
-            return broadcasts[first]
-        }
-
-        var count: Int { broadcasts.count - first }
-    }
-
     /// How many updates that do not fit may be skipped while filling a packet.
     private static let skipLimit = 3
 
-    /// Two queues per transmit count, the urgent one first.
-    private var lanes: [Lane] = []
+    /// Two FIFO queues per transmit count, the urgent one first; a slice drops its head in O(1).
+    private var lanes: [ArraySlice<Broadcast>] = []
     private var serials: [NodeName: UInt64] = [:]
     private var lastSerial: UInt64 = 0
     private var entries = 0
@@ -86,15 +66,12 @@ struct BroadcastQueue: Equatable, Sendable {
         var skipped = 0
         for lane in lanes.indices where left > 32 && skipped < Self.skipLimit {
             for _ in 0..<lanes[lane].count where left > 32 && skipped < Self.skipLimit {
-                guard let broadcast = lanes[lane].takeFirst() else { break }
+                guard let broadcast = lanes[lane].popFirst() else { break }
                 entries -= 1
                 guard serials[broadcast.about] == broadcast.serial else { continue }
-                guard let frame = frame(broadcast.about, broadcast.accuser) else {
-                    serials[broadcast.about] = nil
-                    continue
-                }
-                let size = PacketCodec.size(of: frame)
-                guard size <= maxFrameSize else {
+                guard let frame = frame(broadcast.about, broadcast.accuser),
+                    case let size = PacketCodec.size(of: frame), size <= maxFrameSize
+                else {
                     serials[broadcast.about] = nil
                     continue
                 }
@@ -120,18 +97,13 @@ struct BroadcastQueue: Equatable, Sendable {
 
     private mutating func enqueue(_ broadcast: Broadcast, transmitCount: Int) {
         let lane = 2 * transmitCount + (broadcast.isUrgent ? 0 : 1)
-        while lanes.count <= lane { lanes.append(Lane()) }
-        lanes[lane].broadcasts.append(broadcast)
+        while lanes.count <= lane { lanes.append([]) }
+        lanes[lane].append(broadcast)
         entries += 1
     }
 
     private mutating func dropSuperseded() {
-        entries = 0
-        for lane in lanes.indices {
-            let valid = lanes[lane].broadcasts.dropFirst(lanes[lane].first)
-                .filter { serials[$0.about] == $0.serial }
-            lanes[lane] = Lane(broadcasts: Array(valid))
-            entries += valid.count
-        }
+        lanes = lanes.map { lane in lane.filter { serials[$0.about] == $0.serial }[...] }
+        entries = lanes.reduce(0) { $0 + $1.count }
     }
 }

@@ -128,6 +128,11 @@ struct ChangeRelay: Equatable, Sendable {
         return index == held.count || held[index].batch.position.revision != revision
     }
 
+    /// Whether another batch of `size` bytes fits in the buffer.
+    func canHold(_ size: Int, _ tuning: GossipTuning) -> Bool {
+        held.count < Self.maxHeldBatches && heldBytes + size <= tuning.heldLimit
+    }
+
     mutating func hold(_ batch: ChangeBatch, size: Int) {
         held.insert(Held(batch: batch, size: size), at: index(of: batch.position.revision))
         heldBytes += size
@@ -190,21 +195,17 @@ struct ChangeRelay: Equatable, Sendable {
         lastSentAt.map { max(now, $0 + window) } ?? now
     }
 
-    /// Dequeues the waiting frames as packets of at most `capacity` bytes.
+    /// Dequeues the waiting frames, grouped into packets.
     ///
     /// Under sustained load the window widens, because members that handle every change separately
     /// slow down the writer.
-    mutating func takeOutgoing(
-        capacity: Int,
-        _ tuning: GossipTuning,
-        at now: MonotonicInstant
-    ) -> [[Frame]] {
+    mutating func takeOutgoing(_ tuning: GossipTuning, at now: MonotonicInstant) -> [[Frame]] {
         var packets: [[Frame]] = []
         var left = 0
         for item in outgoing {
             if item.size > left {
                 packets.append([])
-                left = capacity
+                left = tuning.packetLimit - 1
             }
             packets[packets.count - 1].append(item.frame)
             left -= item.size

@@ -58,12 +58,11 @@ extension GossipMachine {
     ) {
         let roundTrip = max(.zero, probe.sent.duration(to: now))
         prober.recordRoundTrip(roundTrip)
-        var offset: Duration?
-        if let sentAt = probe.wallClock, let repliedAt = sender.health.wallClock {
-            let apart = sentAt.duration(to: repliedAt) - roundTrip / 2
-            skew.add(apart)
-            offset = apart
+        guard let sentAt = probe.wallClock, let repliedAt = sender.health.wallClock else {
+            return roster.recordProbe(sender.name, roundTrip: roundTrip, clockOffset: nil)
         }
+        let offset = sentAt.duration(to: repliedAt) - roundTrip / 2
+        skew.add(offset)
         roster.recordProbe(sender.name, roundTrip: roundTrip, clockOffset: offset)
     }
 }

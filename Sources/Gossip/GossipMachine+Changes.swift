@@ -21,11 +21,7 @@ extension GossipMachine {
         let size = PacketCodec.size(of: .batch(batch))
         push(batch, size: size, from: address, at: now)
         // A batch that does not fit in the buffer is fetched later.
-        if changes.held.count < ChangeRelay.maxHeldBatches,
-            changes.heldBytes + size <= tuning.heldLimit
-        {
-            changes.hold(batch, size: size)
-        }
+        if changes.canHold(size, tuning) { changes.hold(batch, size: size) }
         changes.source = address
         changes.hasNewBatches = true
     }

@@ -24,11 +24,9 @@ extension GossipMachine {
     mutating func addContacts(_ addresses: [PeerAddress], at now: MonotonicInstant) {
         let known = Set(contacts)
         let others = addresses.filter { $0 != me.address && !known.contains($0) }
-        for address in others.prefix(max(0, Self.contactLimit - contacts.count))
-        where !contacts.contains(address) {
-            contacts.append(address)
-        }
-        guard contacts.count > known.count, deadlines.pushPull != nil, !isLeaving else { return }
+        let added = others.prefix(max(0, Self.contactLimit - contacts.count)).withoutDuplicates
+        contacts += added
+        guard !added.isEmpty, deadlines.pushPull != nil, !isLeaving else { return }
         deadlines.joins.insert(now, at: 0)
     }
 
@@ -77,11 +75,8 @@ extension GossipMachine {
 
     /// Asks a peer how the two rosters differ; the missing entries are exchanged afterwards.
     mutating func pushPull(with address: PeerAddress, at now: MonotonicInstant) {
-        let digest = RosterDigest(
-            sender: sender,
-            statement: Statement(me, by: me.name),
-            hashes: [me.rosterHash] + roster.hashes.prefix(RosterSnapshot.limit - 1)
-        )
+        let hashes = [me.rosterHash] + roster.hashes.prefix(RosterSnapshot.limit - 1)
+        let digest = RosterDigest(sender: sender, statement: ownStatement, hashes: hashes)
         exchange(.compare(digest), with: address, for: .pushPull(with: address))
     }
 
@@ -91,8 +86,7 @@ extension GossipMachine {
         let known = Set(theirs.hashes)
         // A peer that knows no members yet also receives the failed and departed ones.
         let isNew = known.count <= 1
-        var statements: [Statement] =
-            known.contains(me.rosterHash) ? [] : [Statement(me, by: me.name)]
+        var statements = known.contains(me.rosterHash) ? [] : [ownStatement]
         var own: Set<UInt64> = [me.rosterHash]
         for record in roster.records {
             own.insert(record.rosterHash)
@@ -116,17 +110,13 @@ extension GossipMachine {
     ) {
         var statements = mergeRoster(theirs, from: address, at: now)
         let wanted = Set(wanted)
-        if !wanted.isEmpty {
-            if wanted.contains(me.rosterHash) { statements.append(Statement(me, by: me.name)) }
-            for record in roster.records where wanted.contains(record.rosterHash) {
-                statements.append(statement(of: record, at: now))
-            }
+        if wanted.contains(me.rosterHash) { statements.append(ownStatement) }
+        for record in roster.records where wanted.contains(record.rosterHash) {
+            statements.append(statement(of: record, at: now))
         }
         guard !statements.isEmpty else { return }
-        let snapshot = RosterSnapshot(
-            sender: sender,
-            statements: Array(statements.prefix(RosterSnapshot.limit))
-        )
+        statements = Array(statements.prefix(RosterSnapshot.limit))
+        let snapshot = RosterSnapshot(sender: sender, statements: statements)
         exchange(.pushPull(snapshot), with: address, for: .pushPull(with: address))
     }
 
@@ -143,13 +133,7 @@ extension GossipMachine {
         from address: PeerAddress? = nil,
         at now: MonotonicInstant
     ) -> [Statement] {
-        var corrections: [Statement] = []
-        for statement in theirs.statements {
-            guard case .statement(let other)? = merge(statement, at: now, isBroadcast: false) else {
-                continue
-            }
-            corrections.append(other)
-        }
+        let corrections = theirs.statements.compactMap { merge($0, at: now, isBroadcast: false) }
         guard let senderAddress = roster[theirs.sender.name]?.member.address ?? address else {
             return corrections
         }
@@ -172,10 +156,10 @@ extension GossipMachine {
         }
         let targets = sample(Self.contactsPerRedial, of: absent)
         scheduleRedial(asking: failed.count + targets.count, at: now)
-        let mine = Frame.statement(Statement(me, by: me.name))
+        let mine = Frame.statement(ownStatement)
         for member in failed {
             let ping = Frame.ping(nextNumber(), target: nil, from: sender)
-            send([statementFrame(member, at: now), mine, ping], to: member.address)
+            send([.statement(statement(about: member, at: now)), mine, ping], to: member.address)
         }
         for address in targets {
             let ping = Frame.ping(nextNumber(), target: nil, from: sender)
@@ -244,7 +228,7 @@ extension GossipMachine {
     }
 
     private mutating func announceLeave(to addresses: [PeerAddress]) {
-        let farewell = Frame.statement(Statement(me, by: me.name))
+        let farewell = Frame.statement(ownStatement)
         for address in addresses {
             let number = nextNumber()
             orders.leaveMessages[number] = address

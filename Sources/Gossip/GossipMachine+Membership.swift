@@ -12,7 +12,7 @@ extension GossipMachine {
         at now: MonotonicInstant
     ) {
         prober.lastReceivedAt = now
-        var corrections: [Frame] = []
+        var corrections: [Statement] = []
         for frame in frames {
             switch frame {
             case .ping(let number, let target, let requester):
@@ -28,7 +28,7 @@ extension GossipMachine {
                 recordLeaveAck(number, at: now)
             case .pingRequest(let number, let target, let targetAddress):
                 relayProbe(number, target: target, at: targetAddress, for: address, now: now)
-            case .nack(let number): prober.receiveNack(number)
+            case .nack(let number): if prober.probe?.number == number { prober.probe?.nacks += 1 }
             case .statement(let statement):
                 guard let correction = merge(statement, at: now) else { continue }
                 if corrections.count < Self.correctionLimit { corrections.append(correction) }
@@ -45,7 +45,7 @@ extension GossipMachine {
             case .signalAck(let number): orders.close(number)
             }
         }
-        if !corrections.isEmpty { send(corrections, to: address) }
+        if !corrections.isEmpty { send(corrections.map(Frame.statement), to: address) }
     }
 
     /// Whether `sender` is a different member; reports another process that uses this peer's name.
@@ -72,12 +72,8 @@ extension GossipMachine {
         prober.clearSilence(of: sender.name)
         roster.recordStatus(sender)
         let record = roster[sender.name]
-        recordHead(
-            sender.position,
-            at: record?.member.address ?? address,
-            now,
-            isAnnouncement: isAnnouncement
-        )
+        let advertised = record?.member.address ?? address
+        recordHead(sender.position, at: advertised, now, isAnnouncement: isAnnouncement)
         // If we do not consider the sender present, compare rosters regardless of its digest.
         if let record, record.member.state != .failed,
             record.member.bootEpoch >= sender.bootEpoch
@@ -97,9 +93,9 @@ extension GossipMachine {
         _ statement: Statement,
         at now: MonotonicInstant,
         isBroadcast: Bool = true
-    ) -> Frame? {
+    ) -> Statement? {
         let name = statement.member.name
-        guard name != me.name else { return handleUpdateAboutSelf(statement.member, at: now) }
+        guard name != me.name else { return refute(statement.member, at: now) }
         if isUnverified(statement) {
             verifyNewcomer(statement, at: now)
             return nil
@@ -122,7 +118,7 @@ extension GossipMachine {
         case .confirmed:
             broadcasts.add(name, by: statement.accuser, isUrgent: true)
             return nil
-        case .outdated(let correction): return statementFrame(correction, at: now)
+        case .outdated(let correction): return self.statement(about: correction, at: now)
         }
     }
 
@@ -131,10 +127,7 @@ extension GossipMachine {
     /// A live process with the same name elsewhere is not refuted, but reported to operators. The
     /// later boot epoch, or else the process that a member saw first, keeps the name until it is
     /// gone.
-    private mutating func handleUpdateAboutSelf(
-        _ claimed: Member,
-        at now: MonotonicInstant
-    ) -> Frame? {
+    private mutating func refute(_ claimed: Member, at now: MonotonicInstant) -> Statement? {
         let isElsewhere = claimed.address != me.address
         if claimed.bootEpoch > me.bootEpoch {
             // An epoch near the encodable maximum cannot have come from a clock.
@@ -143,14 +136,10 @@ extension GossipMachine {
                 return nil
             }
             // Our previous process had a clock that was ahead, and its last epoch was not saved.
-            me.version.bootEpoch = claimed.bootEpoch + 1
-            me.version.incarnation = 0
-            outbox.append(.adoptBootEpoch(me.bootEpoch))
+            adoptBootEpoch(claimed.bootEpoch + 1)
             return announceSelf()
         }
-        if claimed.bootEpoch < me.bootEpoch {
-            return .statement(Statement(me, by: me.name))
-        }
+        if claimed.bootEpoch < me.bootEpoch { return ownStatement }
         if isElsewhere, claimed.state == .alive {
             reportNameConflict(about: claimed.address, at: now)
             return nil
@@ -163,19 +152,20 @@ extension GossipMachine {
 
     /// Advances past `incarnation`, starting a new boot epoch if the counter would overflow.
     private mutating func raiseIncarnation(above incarnation: UInt32) {
-        guard incarnation == .max else {
-            me.version.incarnation = incarnation + 1
-            return
-        }
-        me.version.bootEpoch += 1
+        guard incarnation < .max else { return adoptBootEpoch(me.bootEpoch + 1) }
+        me.version.incarnation = incarnation + 1
+    }
+
+    private mutating func adoptBootEpoch(_ epoch: UInt64) {
+        me.version.bootEpoch = epoch
         me.version.incarnation = 0
         outbox.append(.adoptBootEpoch(me.bootEpoch))
     }
 
-    private mutating func announceSelf() -> Frame {
+    private mutating func announceSelf() -> Statement {
         broadcasts.add(me.name, by: me.name, isUrgent: true)
         hasMemberChanges = true
-        return .statement(Statement(me, by: me.name))
+        return ownStatement
     }
 
     private mutating func reportNameConflict(about address: PeerAddress, at now: MonotonicInstant) {
@@ -200,25 +190,11 @@ extension GossipMachine {
         }
     }
 
-    mutating func setFlags(_ flags: MemberFlags) {
-        guard me.flags != flags else { return }
-        me.flags = flags
-        raiseIncarnation(above: me.incarnation)
-        _ = announceSelf()
-    }
-
-    mutating func setZoneData(_ release: String, missing: [String]) {
-        let advertised = Array(missing.sorted().prefix(WireLimit.zones))
-        guard me.zoneData != release || me.missingZones != advertised else { return }
-        me.zoneData = release
-        me.missingZones = advertised
-        raiseIncarnation(above: me.incarnation)
-        _ = announceSelf()
-    }
-
-    mutating func setTags(_ tags: [String: String]) {
-        guard me.tags != tags, tags.count <= WireLimit.tags else { return }
-        me.tags = tags
+    /// Edits this peer's metadata, and broadcasts it as a new incarnation if anything changed.
+    mutating func advertise(_ change: (inout Member) -> Void) {
+        let before = me
+        change(&me)
+        guard me != before else { return }
         raiseIncarnation(above: me.incarnation)
         _ = announceSelf()
     }

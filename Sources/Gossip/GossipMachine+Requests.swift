@@ -27,7 +27,6 @@ extension GossipMachine {
     }
 
     mutating func serveChangeRequests() {
-        guard !changes.requests.isEmpty else { return }
         for want in changes.requests {
             outbox.append(.supply(after: want.revision, to: want.addresses))
         }
@@ -84,9 +83,7 @@ extension GossipMachine {
     ) {
         guard changes.isNew(batch.position.revision), !changes.hasQuarantined else { return }
         let size = PacketCodec.size(of: .requestedBatch(batch))
-        guard changes.held.count < ChangeRelay.maxHeldBatches,
-            changes.heldBytes + size <= tuning.heldLimit
-        else { return }
+        guard changes.canHold(size, tuning) else { return }
         changes.hold(batch, size: size)
         changes.source = address
         guard case .requesting(address, let before, _) = changes.repair else {

@@ -48,9 +48,7 @@ extension GossipMachine {
         let source = changes.outgoing.first?.source
         let isOneSource = changes.outgoing.allSatisfy { $0.source == source }
         let targets = pushTargets(excluding: isOneSource ? source : nil)
-        for frames in changes.takeOutgoing(capacity: tuning.packetLimit - 1, tuning, at: now) {
-            send(frames, to: targets)
-        }
+        for frames in changes.takeOutgoing(tuning, at: now) { send(frames, to: targets) }
         startTail(at: now)
     }
 

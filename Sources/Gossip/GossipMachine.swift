@@ -201,8 +201,7 @@ package struct GossipMachine: Sendable {
         self.me = me
         self.me.position = position
         self.tuning = tuning
-        var seen: Set = [me.address]
-        self.contacts = contacts.filter { seen.insert($0).inserted }
+        self.contacts = contacts.withoutDuplicates.filter { $0 != me.address }
         generator = SeededGenerator(seed: seed)
         roster = Roster(tuning: tuning)
         changes = ChangeRelay(applied: position)
@@ -279,10 +278,14 @@ package struct GossipMachine: Sendable {
         case .published(let batch): publish(batch, at: now)
         case .advanced(let position): advance(to: position, at: now)
         case .sendSignal(let signal, let name): sendSignal(signal, to: name, at: now)
-        case .flags(let flags): setFlags(flags)
+        case .flags(let flags): advertise { $0.flags = flags }
         case .load(let load): self.load = load
-        case .zoneData(let release, let missing): setZoneData(release, missing: missing)
-        case .tags(let tags): setTags(tags)
+        case .zoneData(let release, let missing):
+            advertise { me in
+                me.zoneData = release
+                me.missingZones = Array(missing.sorted().prefix(WireLimit.zones))
+            }
+        case .tags(let tags): if tags.count <= WireLimit.tags { advertise { $0.tags = tags } }
         case .addContacts(let addresses): addContacts(addresses, at: now)
         case .markLeft(let name): markLeft(name, at: now)
         case .leave: leave(at: now)
@@ -353,24 +356,15 @@ package struct GossipMachine: Sendable {
 
     /// This peer's identity and state, as attached to its messages.
     package var sender: Sender {
-        Sender(
-            name: me.name,
-            bootEpoch: me.bootEpoch,
-            position: changes.applied,
-            health: PeerHealth(
-                load: load,
-                healthScore: UInt8(prober.healthScore),
-                rosterDigest: rosterDigest
-            )
-        )
+        let score = UInt8(prober.healthScore)
+        let health = PeerHealth(load: load, healthScore: score, rosterDigest: rosterDigest)
+        return Sender(name: me.name, bootEpoch: me.bootEpoch, position: position, health: health)
     }
 
     /// The `sender` value for responses, which includes the wall clock time.
-    var responseSender: Sender {
-        var responseSender = sender
-        responseSender.health.wallClock = wallClock
-        return responseSender
-    }
+    var responseSender: Sender { modified(sender) { $0.health.wallClock = wallClock } }
+
+    var ownStatement: Statement { Statement(me, by: me.name) }
 
     mutating func nextNumber() -> UInt64 {
         lastNumber += 1
@@ -404,13 +398,11 @@ package struct GossipMachine: Sendable {
     /// Returns the broadcasts that fit in a packet that already holds `used` bytes.
     private mutating func piggybackFrames(_ used: Int) -> [Frame] {
         guard !broadcasts.isEmpty else { return [] }
-        let roster = self.roster
-        let me = self.me
         return broadcasts.nextFrames(
             capacity: tuning.packetLimit - used,
             maxFrameSize: tuning.packetLimit - 1,
             limit: transmitLimit
-        ) { (name, accuser) in
+        ) { [roster, me] name, accuser in
             let member = name == me.name ? me : roster[name]?.member
             return member.map { .statement(Statement($0, by: accuser)) }
         }

@@ -7,8 +7,7 @@ struct KillDelivery: Equatable, Sendable {
     struct Order: Equatable, Sendable {
         let number: UInt64
         let kill: KillOrder
-        let target: NodeName
-        let address: PeerAddress
+        let target: Member
         let sent: MonotonicInstant
         var resends = 0
     }
@@ -63,34 +62,22 @@ extension GossipMachine {
         if name == me.name { return outbox.append(.deliver(signal, from: me.name)) }
         let known = name.flatMap { roster[$0]?.member }
         let targets = known.map { [$0] } ?? roster.present
+        let parts: [Signal]
         switch signal {
         case .kill(let order):
             for target in targets { dispatch(order, to: target, at: now) }
+            return
         case .settled(let shards):
-            sendSignal(shards, inChunksOf: Self.shardsPerFrame, targets) { .settled($0) }
-        case .passed(let shards):
-            sendSignal(shards, inChunksOf: Self.shardsPerFrame, targets) { .passed($0) }
-        case .ran(let lastNodes):
-            sendSignal(lastNodes, inChunksOf: Self.lastNodesPerFrame, targets) { .ran($0) }
-        case .triggers, .notifier, .timers:
-            for target in targets {
-                send([.signal(0, signal, from: me.name)], to: target.address)
-            }
+            parts = split(shards, by: Self.shardsPerFrame).map(Signal.settled)
+        case .passed(let shards): parts = split(shards, by: Self.shardsPerFrame).map(Signal.passed)
+        case .ran(let nodes): parts = split(nodes, by: Self.lastNodesPerFrame).map(Signal.ran)
+        case .triggers, .notifier, .timers: parts = [signal]
         }
+        for part in parts { send([.signal(0, part, from: me.name)], to: targets.map(\.address)) }
     }
 
-    private mutating func sendSignal<Item>(
-        _ items: [Item],
-        inChunksOf size: Int,
-        _ targets: [Member],
-        _ signal: ([Item]) -> Signal
-    ) {
-        for start in stride(from: 0, to: items.count, by: size) {
-            let chunk = Array(items[start..<min(start + size, items.count)])
-            for target in targets {
-                send([.signal(0, signal(chunk), from: me.name)], to: target.address)
-            }
-        }
+    private func split<Item>(_ items: [Item], by size: Int) -> [[Item]] {
+        stride(from: 0, to: items.count, by: size).map { Array(items[$0...].prefix(size)) }
     }
 
     private mutating func dispatch(
@@ -100,18 +87,10 @@ extension GossipMachine {
     ) {
         if orders.open.count >= tuning.killLimit {
             let oldest = orders.open.removeFirst()
-            outbox.append(.report(.killUnacknowledged(oldest.kill.run, by: oldest.target)))
+            outbox.append(.report(.killUnacknowledged(oldest.kill.run, by: oldest.target.name)))
         }
         let number = nextNumber()
-        orders.open.append(
-            KillDelivery.Order(
-                number: number,
-                kill: kill,
-                target: target.name,
-                address: target.address,
-                sent: now
-            )
-        )
+        orders.open.append(.init(number: number, kill: kill, target: target, sent: now))
         send([.signal(number, .kill(kill), from: me.name)], to: target.address)
     }
 
@@ -119,13 +98,13 @@ extension GossipMachine {
         for order in orders.open where orders.due(order, tuning) <= now {
             guard order.resends < tuning.killResends.count else {
                 orders.close(order.number)
-                outbox.append(.report(.killUnacknowledged(order.kill.run, by: order.target)))
+                outbox.append(.report(.killUnacknowledged(order.kill.run, by: order.target.name)))
                 continue
             }
             guard let index = orders.open.firstIndex(of: order) else { continue }
             orders.open[index].resends += 1
             // The target's address may have changed.
-            let address = roster[order.target]?.member.address ?? order.address
+            let address = (roster[order.target.name]?.member ?? order.target).address
             send([.signal(order.number, .kill(order.kill), from: me.name)], to: address)
         }
     }

@@ -142,12 +142,7 @@ package struct Member: Equatable, Sendable {
     package var incarnation: UInt32 { version.incarnation }
 
     /// Whether the member is alive, or suspect but not yet declared failed.
-    package var isPresent: Bool {
-        switch state {
-        case .alive, .suspect: true
-        case .failed, .left: false
-        }
-    }
+    package var isPresent: Bool { state == .alive || state == .suspect }
 }
 
 extension Sequence<Member> {

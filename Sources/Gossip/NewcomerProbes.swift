@@ -12,8 +12,10 @@ struct NewcomerProbes: Equatable, Sendable {
         let number: UInt64
         var hasRepliedByDatagram = false
         var hasRepliedByStream = false
-        var triesLeft: Int
+        var triesLeft = NewcomerProbes.tries
         var due: MonotonicInstant
+
+        var member: Member { statement.member }
     }
 
     /// The most newcomers probed at once; others retry, or are admitted by another member.
@@ -40,39 +42,26 @@ extension GossipMachine {
 
     /// Probes a newcomer's advertised address by datagram and stream, unless already doing so.
     mutating func verifyNewcomer(_ statement: Statement, at now: MonotonicInstant) {
-        if let index = newcomers.pending.firstIndex(where: {
-            $0.statement.member.name == statement.member.name
-        }) {
-            guard newcomers.pending[index].statement.member.version < statement.member.version
-            else {
-                return
-            }
+        let claimed = statement.member
+        if let index = newcomers.pending.firstIndex(where: { $0.member.name == claimed.name }) {
+            guard newcomers.pending[index].member.version < claimed.version else { return }
             newcomers.pending.remove(at: index)
         }
         guard newcomers.pending.count < NewcomerProbes.limit else { return }
-        newcomers.pending.append(
-            NewcomerProbes.Newcomer(
-                statement: statement,
-                number: nextNumber(),
-                triesLeft: NewcomerProbes.tries,
-                due: now + tuning.newcomerProbeTimeout
-            )
-        )
+        let due = now + tuning.newcomerProbeTimeout
+        newcomers.pending.append(.init(statement: statement, number: nextNumber(), due: due))
         probeNewcomer(newcomers.pending.count - 1)
     }
 
     private mutating func probeNewcomer(_ index: Int) {
         let newcomer = newcomers.pending[index]
-        let (name, address) = (newcomer.statement.member.name, newcomer.statement.member.address)
+        let (name, address) = (newcomer.member.name, newcomer.member.address)
         if !newcomer.hasRepliedByDatagram {
             send([.ping(newcomer.number, target: name, from: sender)], to: address)
         }
-        guard !newcomer.hasRepliedByStream,
-            !purposes.values.contains(.verifyNewcomer(newcomer.number))
-        else {
-            return
-        }
-        exchange(.ping(target: name), with: address, for: .verifyNewcomer(newcomer.number))
+        let purpose = Purpose.verifyNewcomer(newcomer.number)
+        guard !newcomer.hasRepliedByStream, !purposes.values.contains(purpose) else { return }
+        exchange(.ping(target: name), with: address, for: purpose)
     }
 
     mutating func probeNewcomersIfDue(at now: MonotonicInstant) {
@@ -80,7 +69,7 @@ extension GossipMachine {
             guard let index = newcomers.index(of: newcomer.number) else { continue }
             guard newcomer.triesLeft > 1 else {
                 newcomers.pending.remove(at: index)
-                let member = newcomer.statement.member
+                let member = newcomer.member
                 outbox.append(.report(.unreachable(member.name, at: member.address)))
                 continue
             }
@@ -98,22 +87,14 @@ extension GossipMachine {
         at now: MonotonicInstant
     ) {
         guard let index = newcomers.index(of: number) else { return }
-        let statement = newcomers.pending[index].statement
-        guard responder.name == statement.member.name else { return }
-        if isStream {
-            newcomers.pending[index].hasRepliedByStream = true
-        } else {
-            newcomers.pending[index].hasRepliedByDatagram = true
-        }
-        guard newcomers.pending[index].hasRepliedByDatagram,
-            newcomers.pending[index].hasRepliedByStream
-        else {
-            return
-        }
+        var newcomer = newcomers.pending[index]
+        guard responder.name == newcomer.member.name else { return }
+        if isStream { newcomer.hasRepliedByStream = true }
+        if !isStream { newcomer.hasRepliedByDatagram = true }
+        newcomers.pending[index] = newcomer
+        guard newcomer.hasRepliedByDatagram, newcomer.hasRepliedByStream else { return }
         newcomers.pending.remove(at: index)
-        var verified = statement
-        verified.accuser = me.name
-        _ = merge(verified, at: now)
+        _ = merge(modified(newcomer.statement) { $0.accuser = me.name }, at: now)
         roster.recordStatus(responder)
     }
 }

@@ -141,11 +141,6 @@ struct Prober: Sendable {
     mutating func clearSilence(of name: NodeName) {
         if !silentSince.isEmpty { silentSince[name] = nil }
     }
-
-    mutating func receiveNack(_ number: UInt64) {
-        guard probe?.number == number else { return }
-        probe?.nacks += 1
-    }
 }
 
 extension GossipMachine {
@@ -169,7 +164,9 @@ extension GossipMachine {
         )
         var frames = [Frame.ping(number, target: target.name, from: sender)]
         // Send a suspect its suspicion directly, so that it can refute it to us.
-        if target.state != .alive { frames.insert(statementFrame(target, at: now), at: 0) }
+        if target.state != .alive {
+            frames.insert(.statement(statement(about: target, at: now)), at: 0)
+        }
         send(frames, to: target.address)
     }
 
@@ -204,9 +201,7 @@ extension GossipMachine {
         probe.isIndirect = true
         probe.helpers = helpers.count
         prober.probe = probe
-        for helper in helpers {
-            send([.pingRequest(probe.number, target: target, at: probe.address)], to: helper)
-        }
+        send([.pingRequest(probe.number, target: target, at: probe.address)], to: helpers)
         exchange(.ping(target: target), with: probe.address, for: .probe(probe.number))
     }
 
@@ -300,12 +295,9 @@ extension GossipMachine {
         }
     }
 
-    /// Returns a statement frame with our current view of `member`.
-    func statementFrame(_ member: Member, at now: MonotonicInstant) -> Frame {
-        guard let record = roster[member.name] else {
-            return .statement(Statement(member, by: me.name))
-        }
-        return .statement(statement(of: record, at: now))
+    /// Returns a statement with our current view of `member`.
+    func statement(about member: Member, at now: MonotonicInstant) -> Statement {
+        roster[member.name].map { statement(of: $0, at: now) } ?? Statement(member, by: me.name)
     }
 
     func statement(of record: Roster.Record, at now: MonotonicInstant) -> Statement {

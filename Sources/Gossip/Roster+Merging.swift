@@ -25,9 +25,7 @@ extension Roster {
             return addMember(statement, at: now)
         }
         let held = records[slot].member
-        if claimed == held.version {
-            return confirm(slot, by: statement.accuser, at: now)
-        }
+        if claimed == held.version { return confirm(slot, by: statement.accuser) }
         if claimed < held.version {
             let isPresentClaimed = statement.member.isPresent
             return held.isPresent == isPresentClaimed ? .known : .outdated(held)
@@ -53,7 +51,7 @@ extension Roster {
                 record.suspicion = suspicion
             }
             return true
-        case .suspect: return confirm(slot, by: me, at: now) == .confirmed
+        case .suspect: return confirm(slot, by: me) == .confirmed
         case .failed, .left: return false
         }
     }
@@ -62,19 +60,13 @@ extension Roster {
     ///
     /// - Returns: The removed members, since failed ones may come back at the same address.
     mutating func reap(at now: MonotonicInstant) -> [Member] {
-        var reaped = gone.filter { member in
-            guard let since = self[member.name]?.since else { return false }
-            let kept = member.state == .left ? tuning.leftRetention : tuning.failedRetention
-            return since.duration(to: now) >= kept
+        let gone = goneSlots.map { records[$0] }
+        let isTooOld = { [self] (record: Record) in
+            isExpired(record.member, after: record.since.duration(to: now))
         }
-        let excess = goneSlots.count - reaped.count - goneLimit
-        if excess > 0 {
-            let names = Set(reaped.map(\.name))
-            let oldest = goneSlots.map { records[$0] }
-                .filter { !names.contains($0.member.name) }
-                .sorted { ($0.since, $0.member.name) < ($1.since, $1.member.name) }
-            reaped += oldest.prefix(excess).map(\.member)
-        }
+        let kept = gone.filter { !isTooOld($0) }
+            .sorted { ($0.since, $0.member.name) < ($1.since, $1.member.name) }
+        let reaped = (gone.filter(isTooOld) + kept.dropLast(goneLimit)).map(\.member)
         for member in reaped {
             if let slot = index(of: member.name) { remove(slot) }
         }
@@ -86,7 +78,9 @@ extension Roster {
 
     private mutating func addMember(_ statement: Statement, at now: MonotonicInstant) -> MergeResult
     {
-        guard records.count < RosterSnapshot.limit, !isExpired(statement) else { return .known }
+        guard records.count < RosterSnapshot.limit else { return .known }
+        // Otherwise two peers would keep reviving a member that each has already removed.
+        guard !isExpired(statement.member, after: statement.age) else { return .known }
         // A peer that reports many departed members must not fill our memory before the next reap.
         guard statement.member.isPresent || goneSlots.count < 2 * goneLimit else {
             return .known
@@ -101,30 +95,25 @@ extension Roster {
         return .accepted(isAppearance: statement.member.isPresent)
     }
 
-    /// Whether `statement` is past retention; accepting it would let two peers revive it forever.
-    private func isExpired(_ statement: Statement) -> Bool {
-        switch statement.member.state {
-        case .alive, .suspect: false
-        case .failed: statement.age >= tuning.failedRetention
-        case .left: statement.age >= tuning.leftRetention
-        }
+    /// Whether `member` has been gone for longer than it is remembered.
+    private func isExpired(_ member: Member, after age: Duration) -> Bool {
+        let retention = member.state == .left ? tuning.leftRetention : tuning.failedRetention
+        return !member.isPresent && age >= retention
     }
 
-    private mutating func confirm(
-        _ slot: Int,
-        by accuser: NodeName,
-        at now: MonotonicInstant
-    ) -> MergeResult {
+    private mutating func confirm(_ slot: Int, by accuser: NodeName) -> MergeResult {
         guard var suspicion = records[slot].suspicion, suspicion.accusers.count < 3,
             !suspicion.accusers.contains(accuser)
         else { return .known }
         suspicion.accusers.append(accuser)
-        suspicion.deadline = min(
-            suspicion.deadline,
-            suspicion.started + suspicionTimeout(confirmations: suspicion.accusers.count - 1)
-        )
-        update(slot) { $0.suspicion = suspicion }
+        shorten(suspicion, of: slot, confirmations: suspicion.accusers.count - 1)
         return .confirmed
+    }
+
+    private mutating func shorten(_ suspicion: Suspicion, of slot: Int, confirmations: Int) {
+        let soon = suspicion.started + suspicionTimeout(confirmations: confirmations)
+        let shortened = modified(suspicion) { $0.deadline = min($0.deadline, soon) }
+        update(slot) { $0.suspicion = shortened }
     }
 
     /// Handles a statement that a member we consider present has failed.
@@ -137,14 +126,10 @@ extension Roster {
         if held.member.state == .suspect,
             !statement.member.version.hasNewerMetadata(than: held.member.version)
         {
-            guard var suspicion = held.suspicion else { return .known }
-            let soon = suspicion.started + suspicionTimeout(confirmations: 2)
-            suspicion.deadline = min(suspicion.deadline, soon)
-            update(slot) { $0.suspicion = suspicion }
+            if let suspicion = held.suspicion { shorten(suspicion, of: slot, confirmations: 2) }
             return .known
         }
-        var suspected = statement
-        suspected.member.version.state = .suspect
+        let suspected = modified(statement) { $0.member.version.state = .suspect }
         var suspicion = suspicion(by: statement.accuser, at: now)
         suspicion.deadline = now + suspicionTimeout(confirmations: 2)
         adopt(suspected, at: slot, since: now, suspicion: suspicion)
@@ -177,11 +162,8 @@ extension Roster {
     }
 
     private func suspicion(by accuser: NodeName, at now: MonotonicInstant) -> Suspicion {
-        Suspicion(
-            started: now,
-            deadline: now + suspicionTimeout(confirmations: 0),
-            accusers: [accuser]
-        )
+        let deadline = now + suspicionTimeout(confirmations: 0)
+        return Suspicion(started: now, deadline: deadline, accusers: [accuser])
     }
 
     /// The suspicion timeout, which shrinks with the number of confirmations.

@@ -17,6 +17,11 @@ struct Roster: Equatable, Sendable {
         /// The member's contribution to the roster digest.
         fileprivate(set) var rosterHash: UInt64 = 0
 
+        /// The list of slots that the record belongs in.
+        fileprivate var list: WritableKeyPath<Roster, [Int]> {
+            member.isPresent ? \.presentSlots : \.goneSlots
+        }
+
         init(_ member: Member, since: MonotonicInstant) {
             self.member = member
             self.since = since
@@ -160,13 +165,8 @@ struct Roster: Equatable, Sendable {
             removeFromList(of: before)
             addToList(slot)
         }
-        if (before.suspicion == nil) != (after.suspicion == nil) {
-            if after.suspicion == nil {
-                suspectSlots.removeAll { $0 == slot }
-            } else {
-                suspectSlots.append(slot)
-            }
-        }
+        if before.suspicion == nil, after.suspicion != nil { suspectSlots.append(slot) }
+        if before.suspicion != nil, after.suspicion == nil { suspectSlots.removeAll { $0 == slot } }
         if before.member.address != after.member.address {
             if namesByAddress[before.member.address] == before.member.name {
                 namesByAddress[before.member.address] = nil
@@ -201,38 +201,24 @@ struct Roster: Equatable, Sendable {
             let moved = records[last]
             records[slot] = moved
             slotsByName[moved.member.name] = slot
-            if moved.member.isPresent {
-                presentSlots[moved.listIndex] = slot
-            } else {
-                goneSlots[moved.listIndex] = slot
-            }
+            self[keyPath: moved.list][moved.listIndex] = slot
             if let suspect = suspectSlots.firstIndex(of: last) { suspectSlots[suspect] = slot }
         }
         records.removeLast()
     }
 
     private mutating func addToList(_ slot: Int) {
-        if records[slot].member.isPresent {
-            records[slot].listIndex = presentSlots.count
-            presentSlots.append(slot)
-        } else {
-            records[slot].listIndex = goneSlots.count
-            goneSlots.append(slot)
-        }
+        let list = records[slot].list
+        records[slot].listIndex = self[keyPath: list].count
+        self[keyPath: list].append(slot)
     }
 
     private mutating func removeFromList(of record: Record) {
-        if record.member.isPresent {
-            guard let last = presentSlots.popLast(), record.listIndex < presentSlots.count else {
-                return
-            }
-            presentSlots[record.listIndex] = last
-            records[last].listIndex = record.listIndex
-        } else {
-            guard let last = goneSlots.popLast(), record.listIndex < goneSlots.count else { return }
-            goneSlots[record.listIndex] = last
-            records[last].listIndex = record.listIndex
-        }
+        let list = record.list
+        guard let last = self[keyPath: list].popLast(), record.listIndex < self[keyPath: list].count
+        else { return }
+        self[keyPath: list][record.listIndex] = last
+        records[last].listIndex = record.listIndex
     }
 }
 
