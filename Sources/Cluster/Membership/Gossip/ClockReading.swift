@@ -2,6 +2,7 @@
 
 internal import Gossip
 internal import Platform
+internal import Synchronization
 package import Vocabulary
 
 /// A simultaneous reading of the wall clock and the monotonic clock.
@@ -27,7 +28,7 @@ extension GossipDriver {
     /// A jump of our clock counts at once, even before gossip next runs. `nil` stands for a member
     /// whose clock has not been measured yet.
     package nonisolated func clockOffsets(at reading: ClockReading) -> [Duration?] {
-        let (members, then) = sharedState.currentMembers
+        let (members, then) = published.withLock(\.self)
         let step = then.step(until: reading)
         return members.filter { $0.state == .alive && $0.name != settings.name }.map { member in
             member.clockOffset.map { $0 - step }

@@ -24,15 +24,15 @@ extension GossipDriver {
             } else {
                 await exchange(number, request, with: peer)
             }
-            sharedState.endOutgoing()
+            outgoingStreams.release()
         case .install(let number, let peer, let above):
             await install(number, from: peer, above: above)
-            sharedState.endOutgoing()
+            outgoingStreams.release()
         case .catchUp: await catchUp()
         case .upkeep: await runUpkeep()
         case .serve(let socket):
             await serve(socket)
-            sharedState.endServing()
+            incomingStreams.release()
         case .saveMembers(let members):
             await save(orWarn: "gossip.members-not-kept") {
                 try GossipFiles.save(members: members, at: settings.membersFile)
@@ -145,7 +145,7 @@ extension GossipDriver {
     func sanitized(_ roster: RosterSnapshot, from address: SocketAddress?) -> RosterSnapshot {
         guard let address else { return roster }
         let filtered = PacketFilter.sanitized(roster, from: address)
-        warn(ofUnreachable: filtered.unreachable, from: address.description)
+        warn(ofUnreachable: filtered.unreachable, from: address)
         return filtered.roster
     }
 
@@ -212,7 +212,6 @@ extension GossipDriver {
                 comparing: { await self.compare($0, from: client) },
                 me: { await self.sender }
             )
-            sharedState.count { $0.streamsServed += 1 }
         } catch {
             recordFailure(error, with: client?.description ?? "guest")
         }

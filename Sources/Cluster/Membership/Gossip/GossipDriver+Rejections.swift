@@ -2,15 +2,16 @@
 
 internal import Gossip
 internal import Platform
+internal import Synchronization
 internal import Vocabulary
 
 extension GossipDriver {
     /// Counts a rejected packet, and logs a rate-limited warning unless it was a replay.
     func recordRejection(_ reason: PacketCipher.Rejection, from address: SocketAddress) {
         switch reason {
-        case .replayed: sharedState.count { $0.replayed += 1 }
+        case .replayed: rejections.withLock { $0.replayed += 1 }
         case .foreign:
-            sharedState.count { $0.refused += 1 }
+            rejections.withLock { $0.refused += 1 }
             guard shouldWarn("foreign", of: address.description) else { return }
             log.warning(
                 "gossip.refused",
@@ -24,7 +25,7 @@ extension GossipDriver {
                 ]
             )
         case .unknownKey(let id):
-            sharedState.count { counters in
+            rejections.withLock { counters in
                 counters.refused += 1
                 counters.unknownKeys += 1
             }
@@ -34,8 +35,7 @@ extension GossipDriver {
 
     /// Counts a failed stream, and logs a warning if an operator can fix the cause.
     func recordFailure(_ cause: GossipStreamError, with peer: String) {
-        sharedState.count { counters in
-            counters.streamsFailed += 1
+        rejections.withLock { counters in
             switch cause {
             case .foreign, .otherCluster: counters.refused += 1
             case .unknownKey, .keyRefused:
@@ -88,13 +88,13 @@ extension GossipDriver {
     }
 
     /// Warns that `member` advertises an address that others cannot reach.
-    func warn(ofUnreachable member: Member?, from sender: String) {
-        guard let member, shouldWarn("unreachable", of: sender) else { return }
+    func warn(ofUnreachable member: Member?, from sender: SocketAddress) {
+        guard let member, shouldWarn("unreachable", of: sender.description) else { return }
         log.warning(
             "gossip.address-refused",
             [
                 "member": member.name.text, "advertised": member.address.text,
-                "heard-from": sender,
+                "heard-from": sender.description,
                 "fix": "that address is local to its host: start the member with --gossip or "
                     + "--advertise set to an address that others can reach",
             ]

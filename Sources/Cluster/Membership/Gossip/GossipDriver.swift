@@ -25,66 +25,21 @@ package actor GossipDriver {
         case saveBootEpoch(UInt64)
     }
 
-    /// The state that other threads can read.
-    final class SharedState: Sendable {
-        /// The members, and the clock reading to which their clock offsets refer.
-        private let members = Mutex((all: [Member](), reading: ClockReading.now))
-        private let counters = Mutex(GossipCounters())
-        private let keysSeen = Mutex<[NodeName: KeyID]>([:])
-        private let expected = Mutex(Revision.zero)
-        private let outgoingStreams = Mutex(0)
-        private let incomingStreams = Mutex(0)
+    /// Limits the number of streams that are open in one direction.
+    final class StreamSlots: Sendable {
+        private let free = Mutex(64)
 
-        var currentMembers: (all: [Member], reading: ClockReading) { members.withLock(\.self) }
-        var currentCounters: GossipCounters { counters.withLock(\.self) }
-
-        func publish(_ current: [Member], at reading: ClockReading) {
-            members.withLock { $0 = (current, reading) }
-        }
-
-        func count(_ change: (inout GossipCounters) -> Void) {
-            counters.withLock { change(&$0) }
-        }
-
-        /// The key with which each member's last packet was encrypted.
-        var currentKeys: [NodeName: KeyID] { keysSeen.withLock(\.self) }
-
-        func recordSender(_ frames: [Frame], under key: KeyID) {
-            guard let name = frames.lazy.compactMap(\.senderName).first else { return }
-            keysSeen.withLock { seen in
-                if seen[name] != key, seen.count < RosterSnapshot.limit { seen[name] = key }
-            }
-        }
-
-        /// Records that the replica has reached or will reach `revision`; true if that is new.
-        @discardableResult
-        func expect(_ revision: Revision) -> Bool {
-            expected.withLock { expected in
-                defer { expected = max(expected, revision) }
-                return revision > expected
-            }
-        }
-
-        /// Acquires a slot for an outgoing stream, if one is free.
-        func beginOutgoing() -> Bool { begin(outgoingStreams) }
-        func endOutgoing() { outgoingStreams.withLock { $0 -= 1 } }
-
-        /// Acquires a slot for an incoming stream; these never use up the outgoing slots.
-        func beginServing() -> Bool { begin(incomingStreams) }
-        func endServing() { incomingStreams.withLock { $0 -= 1 } }
-
-        private func begin(_ streams: borrowing Mutex<Int>) -> Bool {
-            let isFree = streams.withLock { streams in
-                guard streams < GossipDriver.streamLimit else { return false }
-                streams += 1
+        func acquire() -> Bool {
+            free.withLock { free in
+                guard free > 0 else { return false }
+                free -= 1
                 return true
             }
-            if !isFree { count { $0.streamsDropped += 1 } }
-            return isFree
         }
+
+        func release() { free.withLock { $0 += 1 } }
     }
 
-    static let streamLimit = 64
     static let callsPerTurn = 4
     static let relayLimit = 16
     static let savePeriod = Duration.seconds(5)
@@ -98,7 +53,8 @@ package actor GossipDriver {
     let keys: GossipKeys
     let streamService: StreamService
     let streamLoop: EventLoop
-    let sharedState = SharedState()
+    let outgoingStreams = StreamSlots()
+    let incomingStreams = StreamSlots()
     let addressCache: AddressCache
     let backgroundQueue = Mailbox<BackgroundWork>()
     let loop: EventLoop
@@ -109,8 +65,6 @@ package actor GossipDriver {
     private var cipher: PacketCipher
     private let buffer = DatagramBuffer(maxLength: PacketCipher.maxLength)
     private var outgoing = PacketOutbox()
-    /// Counts that have not been added to `sharedState` yet.
-    private var traffic = GossipCounters()
     private var replies: [UInt64: StreamReply] = [:]
     private var requestCount: UInt64 = 0
     private var running: Task<Void, Never>?
@@ -126,7 +80,14 @@ package actor GossipDriver {
     /// The source and size of the packet being handled, if any.
     private var currentSource: (address: SocketAddress, bytes: Int)?
 
+    // The state that other threads use.
+
     nonisolated let reportedStatus = Mutex(ReportedStatus())
+    /// The members, and the clock reading to which their clock offsets refer.
+    nonisolated let published: Mutex<(members: [Member], reading: ClockReading)>
+    nonisolated let rejections = Mutex(GossipCounters())
+    private nonisolated let senderKeys = Mutex<[NodeName: KeyID]>([:])
+    private nonisolated let expected = Mutex(Revision.zero)
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -196,7 +157,7 @@ package actor GossipDriver {
             tuning: settings.tuning,
             seed: SecureRandom.seed()
         )
-        sharedState.publish(machine.members, at: .now)
+        published = Mutex((machine.members, .now))
     }
 
     deinit {
@@ -208,11 +169,11 @@ package actor GossipDriver {
     /// All known members including this peer, sorted by name; safe from any thread.
     ///
     /// Their positions may be one probe interval old.
-    package nonisolated var members: [Member] { sharedState.currentMembers.all }
+    package nonisolated var members: [Member] { published.withLock { $0.members } }
     /// The key that encrypted the last packet from each member; safe from any thread.
-    package nonisolated var keysSeen: [NodeName: KeyID] { sharedState.currentKeys }
-    /// The traffic counters; safe from any thread.
-    package nonisolated var counters: GossipCounters { sharedState.currentCounters }
+    package nonisolated var keysSeen: [NodeName: KeyID] { senderKeys.withLock(\.self) }
+    /// The counts of rejected traffic; safe from any thread.
+    package nonisolated var counters: GossipCounters { rejections.withLock(\.self) }
     /// The port for both datagrams and streams.
     package nonisolated let boundPort: Int
 
@@ -229,10 +190,9 @@ package actor GossipDriver {
         loop.watch(datagrams.descriptor) { [weak self] in
             self?.assumeIsolated { $0.receivePackets() }
         }
-        let (sharedState, backgroundQueue) = (sharedState, backgroundQueue)
-        streamLoop.watch(listener.descriptor) {
+        streamLoop.watch(listener.descriptor) { [incomingStreams, backgroundQueue] in
             while let socket = listener.accept() {
-                if sharedState.beginServing() { backgroundQueue.post(.serve(socket)) }
+                if incomingStreams.acquire() { backgroundQueue.post(.serve(socket)) }
             }
         }
         handle(.start)
@@ -242,7 +202,7 @@ package actor GossipDriver {
     ///
     /// Safe from any thread, and never waits. Does nothing if the replica has already reported it.
     package nonisolated func publish(_ batch: ChangeBatch) {
-        guard sharedState.expect(batch.position.revision) else { return }
+        guard expect(batch.position.revision) else { return }
         post(.published(batch))
     }
 
@@ -255,8 +215,16 @@ package actor GossipDriver {
     ///
     /// The new changes are gossiped like a published batch.
     package nonisolated func listMoved(to position: Position) {
-        guard sharedState.expect(position.revision) else { return }
+        guard expect(position.revision) else { return }
         loop.call { [weak self] in self?.assumeIsolated { $0.relay(position) } }
+    }
+
+    /// Records that the replica has reached or will reach `revision`; true if that is new.
+    private nonisolated func expect(_ revision: Revision) -> Bool {
+        expected.withLock { expected in
+            defer { expected = max(expected, revision) }
+            return revision > expected
+        }
     }
 
     /// Sends `signal` to one member, or to all present members if `name` is `nil`.
@@ -313,7 +281,7 @@ package actor GossipDriver {
         reading = .now
         let actions = machine.handle(event, at: reading.monotonic, wallClock: reading.wall)
         for action in actions { perform(action) }
-        sendPackets()
+        for (packet, addresses) in outgoing.flush() { _ = datagrams?.send(packet, to: addresses) }
         publishMembersIfDue()
     }
 
@@ -321,15 +289,15 @@ package actor GossipDriver {
         switch action {
         case .send(let frames, let address): send(frames, to: address)
         case .exchange(let number, let request, let address):
-            guard sharedState.beginOutgoing() else { return post(.exchangeFailed(number)) }
+            guard outgoingStreams.acquire() else { return post(.exchangeFailed(number)) }
             backgroundQueue.post(.exchange(number, request, with: address))
         case .respond(let request, let reply): replies[request] = reply
         case .apply(let batches):
-            if let last = batches.last { sharedState.expect(last.position.revision) }
+            if let last = batches.last { _ = expect(last.position.revision) }
             apply(batches)
         case .supply(let revision, let addresses): supply(after: revision, to: addresses)
         case .install(let number, let address, let above):
-            guard sharedState.beginOutgoing() else { return post(.exchangeFailed(number)) }
+            guard outgoingStreams.acquire() else { return post(.exchangeFailed(number)) }
             backgroundQueue.post(.install(number, from: address, above: above))
         case .queryStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
@@ -338,7 +306,7 @@ package actor GossipDriver {
         case .membersChanged:
             let members = machine.members
             memberAddresses = Set(members.compactMap { SocketAddress($0.address.text) })
-            sharedState.publish(members, at: reading)
+            published.withLock { [reading] in $0 = (members, reading) }
             onChange(.members(members))
             scheduleSave()
         case .adoptBootEpoch(let epoch): backgroundQueue.post(.saveBootEpoch(epoch))
@@ -387,14 +355,8 @@ package actor GossipDriver {
         let now = SystemClock.monotonic
         if let publishedAt, publishedAt.duration(to: now) < Self.publishPeriod { return }
         publishedAt = now
-        sharedState.publish(machine.members, at: reading)
-        publishTraffic()
-    }
-
-    private func publishTraffic() {
-        guard traffic != GossipCounters() else { return }
-        let delta = Swift.exchange(&traffic, with: GossipCounters())
-        sharedState.count { $0.add(delta) }
+        let current = (machine.members, reading)
+        published.withLock { $0 = current }
     }
 
     private func scheduleSave() {
@@ -421,7 +383,7 @@ package actor GossipDriver {
             guard let datagrams else { return }
             switch buffer.receive(from: datagrams) {
             case .nothing: return
-            case .failed: traffic.socketErrors += 1
+            case .failed: continue
             case .datagrams(let count):
                 var received: [ReceivedPacket] = []
                 for index in 0..<count {
@@ -444,18 +406,18 @@ package actor GossipDriver {
         from address: SocketAddress,
         after received: inout [ReceivedPacket]
     ) {
-        traffic.packetsReceived += 1
-        traffic.bytesReceived += bytes.count
         switch cipher.decrypt(bytes) {
         case .refused(let refusal): recordRejection(refusal, from: address)
         case .packet(let plain, let key):
             do throws(UnreadableValue) {
                 let frames = try PacketCodec.decode(plain) { machine.isNew($0) }
                 let filtered = PacketFilter.sanitized(frames, from: address)
-                if let unreachable = filtered.unreachable {
-                    warn(ofUnreachable: unreachable, from: address.description)
+                warn(ofUnreachable: filtered.unreachable, from: address)
+                if let name = filtered.frames.lazy.compactMap(\.senderName).first {
+                    senderKeys.withLock { keys in
+                        if keys[name] != key, keys.count < RosterSnapshot.limit { keys[name] = key }
+                    }
                 }
-                sharedState.recordSender(filtered.frames, under: key)
                 let peer = addressCache.peer(at: address)
                 if memberAddresses.contains(address) {
                     return received.append(ReceivedPacket(filtered.frames, from: peer))
@@ -465,7 +427,7 @@ package actor GossipDriver {
                 defer { currentSource = nil }
                 handle(.packet(filtered.frames, from: peer))
             } catch {
-                sharedState.count { $0.malformed += 1 }
+                rejections.withLock { $0.malformed += 1 }
                 log.debug("gossip.malformed", ["from": address.description, "why": "\(error)"])
             }
         }
@@ -493,17 +455,6 @@ package actor GossipDriver {
             } else if let plain = encode(frames, toNonMember: address) {
                 outgoing.add(encrypted: cipher.encrypt(plain), to: address)
             }
-        }
-    }
-
-    /// Sends the packets that the last event queued.
-    private func sendPackets() {
-        let left = outgoing.flush()
-        guard !left.isEmpty, let datagrams else { return }
-        for (packet, addresses) in left {
-            traffic.packetsSent += addresses.count
-            traffic.bytesSent += packet.count * addresses.count
-            traffic.socketErrors += datagrams.send(packet, to: addresses)
         }
     }
 

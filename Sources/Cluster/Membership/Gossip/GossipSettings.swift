@@ -139,12 +139,8 @@ package enum GossipUpdate: Equatable, Sendable {
     case signal(Signal, from: NodeName)
 }
 
-/// Gossip's traffic counters since startup.
+/// Counts of the packets and streams that gossip has rejected since startup.
 package struct GossipCounters: Equatable, Sendable {
-    package var packetsSent = 0
-    package var packetsReceived = 0
-    package var bytesSent = 0
-    package var bytesReceived = 0
     /// Packets and streams under another key or of another cluster, or damaged.
     package var refused = 0
     /// The part of `refused` that used a key which one side does not have.
@@ -153,20 +149,6 @@ package struct GossipCounters: Equatable, Sendable {
     package var replayed = 0
     /// Packets and streams that were decrypted but could not be parsed.
     package var malformed = 0
-    package var streamsServed = 0
-    package var streamsFailed = 0
-    /// Incoming or outgoing streams dropped because too many were open.
-    package var streamsDropped = 0
-    package var socketErrors = 0
-
-    /// Adds only the socket-level counters of `traffic`.
-    mutating func add(_ traffic: Self) {
-        packetsSent += traffic.packetsSent
-        packetsReceived += traffic.packetsReceived
-        bytesSent += traffic.bytesSent
-        bytesReceived += traffic.bytesReceived
-        socketErrors += traffic.socketErrors
-    }
 }
 
 extension GossipSettings {
