@@ -62,9 +62,7 @@ struct HostInstaller {
         if let text = invocation.text("address") {
             guard let address = SocketAddress(SocketAddress.join(text, 0)), !address.isWildcard
             else {
-                throw MemberError(
-                    "--address is \(text.quoted). Use an IP address without a port"
-                )
+                throw MemberError.invalid("address", text, "Use an IP address without a port")
             }
             plan.address = address
         }

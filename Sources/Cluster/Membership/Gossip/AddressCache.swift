@@ -87,11 +87,7 @@ final class AddressCache: Sendable {
             return (resolution?.addresses ?? [], isDue)
         }
         guard isStale else { return known }
-        var found: [SocketAddress] = []
-        for address in await queryResolver(host, port)
-        where address != own && !found.contains(address) {
-            found.append(address)
-        }
+        let found = await queryResolver(host, port).withoutDuplicates.filter { $0 != own }
         return state.withLock { state in
             state.resolving.remove(peer)
             // If the resolver is unreachable, keep using the last result.

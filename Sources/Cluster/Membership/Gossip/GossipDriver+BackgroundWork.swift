@@ -10,11 +10,9 @@ extension GossipDriver {
         switch backgroundWork {
         case .relay(let position):
             // If this read fails, peers still receive the position and pull the changes.
+            let have = machine.position.revision
             let new = await ifAvailable {
-                try await list.changes(
-                    after: machine.position.revision,
-                    limit: Self.relayLimit + 1
-                )
+                try await list.changes(after: have, limit: Self.relayLimit + 1)
             }
             relay(new ?? [], to: position)
         case .exchange(let number, let request, let peer):
@@ -124,12 +122,12 @@ extension GossipDriver {
     }
 
     private func isOwn(_ reply: StreamReply) -> Bool {
-        let theirs: Sender
         switch reply {
-        case .roster(let roster), .difference(let roster, wanted: _): theirs = roster.sender
-        default: return false
+        case .roster(let roster), .difference(let roster, wanted: _):
+            roster.sender.name == settings.name
+                && roster.sender.bootEpoch == machine.sender.bootEpoch
+        default: false
         }
-        return theirs.name == settings.name && theirs.bootEpoch == sender.bootEpoch
     }
 
     private func sanitized(_ reply: StreamReply, from address: SocketAddress) -> StreamReply {
@@ -156,11 +154,11 @@ extension GossipDriver {
         guard let address = await addressCache.resolved(peer).first else {
             return handle(.exchangeFailed(number))
         }
-        do throws(SnapshotFetchError) {
+        do {
             let position = try await fetchList(from: address, above: above)
             handle(.installed(number, position))
         } catch {
-            switch error {
+            switch SnapshotFetchError(error) {
             case .stream(let cause): recordFailure(cause, with: peer.text)
             case .busy: log.debug("gossip.snapshot-busy", ["peer": peer.text])
             case .gone(let why):
@@ -173,45 +171,27 @@ extension GossipDriver {
     }
 
     /// Installs the job list of the member at `address`, which must be ahead of revision `above`.
-    func fetchList(
-        from address: SocketAddress,
-        above: Revision
-    ) async throws(SnapshotFetchError) -> Position {
-        let installation: any ListInstallation
-        do throws(ReplicaError) { installation = try await list.beginInstallation() } catch {
-            throw error == .installing ? .busy : .list(error)
-        }
+    func fetchList(from address: SocketAddress, above: Revision) async throws -> Position {
+        let installation = try await list.beginInstallation()
         do {
             try await streamService.fetch(into: installation, from: address, above: above)
         } catch {
-            let failure = SnapshotFetchError(error)
-            switch failure {
+            switch SnapshotFetchError(error) {
             case .stream, .busy: await list.pauseInstallation()
             case .gone, .list: await list.dropInstallation()
             }
-            throw failure
+            throw error
         }
         let count = await installation.progress().count
-        do throws(ReplicaError) {
-            let position = try await list.finishInstallation()
-            log.info(
-                "gossip.snapshot-installed",
-                ["objects": "\(count)", "position": position.description]
-            )
-            return position
-        } catch {
-            throw .list(error)
-        }
+        let position = try await list.finishInstallation()
+        log.info("gossip.snapshot-installed", ["objects": "\(count)", "position": "\(position)"])
+        return position
     }
 
     private func serve(_ socket: Socket) async {
         let client = socket.remoteAddress
         do throws(GossipStreamError) {
-            try await streamService.serve(
-                socket,
-                comparing: { await self.compare($0, from: client) },
-                me: { await self.sender }
-            )
+            try await streamService.serve(socket) { await self.reply(to: $0, from: client) }
         } catch {
             recordFailure(error, with: client?.description ?? "guest")
         }

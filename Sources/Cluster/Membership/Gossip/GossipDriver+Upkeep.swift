@@ -17,12 +17,6 @@ package struct UpkeepTuning: Equatable, Sendable {
     package var auditInterval = Duration.seconds(60)
 }
 
-/// The due times of the maintenance tasks; accessed only on gossip's thread.
-struct UpkeepSchedule {
-    var nextScrub: MonotonicInstant?
-    var nextAudit: MonotonicInstant?
-}
-
 extension GossipDriver {
     /// The most buckets (groups of rows with one checksum) compared in one audit request.
     private static let bucketsPerRequest = 64
@@ -53,20 +47,21 @@ extension GossipDriver {
         defer { scheduleUpkeep() }
         guard let list = list as? any AuditedList else { return }
         let now = SystemClock.monotonic
-        if upkeep.nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
-        guard let due = upkeep.nextAudit else {
+        if nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
+        guard let due = nextAudit else {
             // Add jitter, so that members that start together do not audit together.
-            upkeep.nextAudit = now + settings.upkeep.auditInterval * jitter
+            nextAudit = now + settings.upkeep.auditInterval * Double.random(in: 0.1..<1)
             return
         }
         guard due <= now else { return }
-        upkeep.nextAudit = now + settings.upkeep.auditInterval
+        nextAudit = now + settings.upkeep.auditInterval
         await updateRetention(of: list)
-        let peers = members.filter { $0.isPresent && $0.name != settings.name }
-        if let peer = peers.randomElement() { _ = await audit(with: peer.name) }
+        if let peer = presentPeers.randomElement() { _ = await audit(with: peer.name) }
     }
 
-    private var jitter: Double { Double.random(in: 0.1..<1) }
+    private var presentPeers: [Member] {
+        members.filter { $0.isPresent && $0.name != settings.name }
+    }
 
     /// Makes the replica retain the changes still needed by members seen within the hour.
     ///
@@ -86,7 +81,7 @@ extension GossipDriver {
             guard let report = try await list.scrub(limit: settings.upkeep.rowsPerScrub) else {
                 return
             }
-            upkeep.nextScrub = SystemClock.monotonic + settings.upkeep.scrubPause
+            nextScrub = SystemClock.monotonic + settings.upkeep.scrubPause
             guard !report.isClean else { return }
             log.error(
                 "gossip.list-damaged",
@@ -97,7 +92,7 @@ extension GossipDriver {
             )
             if !report.damaged.isEmpty { await fix(report.damaged, of: list, isLocalDamage: true) }
             // Only a comparison with another replica shows which rows changed.
-            if !report.changedBuckets.isEmpty { upkeep.nextAudit = SystemClock.monotonic }
+            if !report.changedBuckets.isEmpty { nextAudit = SystemClock.monotonic }
         } catch {
             log.error("gossip.list-not-read", ["why": "\(error)"])
         }
@@ -130,9 +125,9 @@ extension GossipDriver {
                 let some = Array(buckets.prefix(Self.bucketsPerRequest))
                 let keys = try await differingKeys(in: some, address, list, at: mine.position)
                 let count = await fix(keys, of: list, isLocalDamage: false)
-                fixed += count ?? 0
+                fixed += count
                 // The other replica is the wrong one; its own audit will find that.
-                guard let count, count > 0 else { return fixed }
+                guard count > 0 else { return fixed }
             } catch {
                 log.debug("gossip.audit-ended", ["member": name.text, "why": "\(error)"])
                 return fixed > 0 ? fixed : nil
@@ -200,13 +195,13 @@ extension GossipDriver {
     /// `isLocalDamage` means that our disk is certainly at fault, so another member's replica is
     /// fetched if the store is unavailable.
     ///
-    /// - Returns: How many of our rows differed; `nil` if the store is unavailable.
+    /// - Returns: How many of our rows were replaced by the store's.
     @discardableResult
     private func fix(
         _ keys: [ObjectKey],
         of list: any AuditedList,
         isLocalDamage: Bool
-    ) async -> Int? {
+    ) async -> Int {
         let stored: [(key: ObjectKey, record: ObjectRecord?)]
         do throws(StoreError) {
             guard let store else { throw .unavailable("this member has no store connection") }
@@ -214,7 +209,7 @@ extension GossipDriver {
         } catch {
             log.error("gossip.store-asked-in-vain", ["why": "\(error)"])
             if isLocalDamage { await replaceList() }
-            return nil
+            return 0
         }
         do throws(ReplicaError) {
             let fixed = try await list.fix(stored)
@@ -224,24 +219,23 @@ extension GossipDriver {
             return fixed.count
         } catch {
             log.error("gossip.list-not-mended", ["why": "\(error)"])
-            return nil
+            return 0
         }
     }
 
     /// Replaces our damaged replica with that of a member that is at least as up to date.
     private func replaceList() async {
         let have = await list.position()
-        let candidates = members.filter {
-            $0.isPresent && $0.name != settings.name && $0.position.revision >= have.revision
-        }
+        let candidates = presentPeers.filter { $0.position.revision >= have.revision }
         guard let peer = candidates.randomElement(),
             let address = await addressCache.resolved(peer.address).first
         else { return }
-        do throws(SnapshotFetchError) {
+        do {
             handle(.advanced(try await fetchList(from: address, above: .zero)))
             log.error("gossip.list-mended", ["from": peer.name.text])
         } catch {
-            log.error("gossip.list-not-mended", ["from": peer.name.text, "why": "\(error)"])
+            let why = "\(SnapshotFetchError(error))"
+            log.error("gossip.list-not-mended", ["from": peer.name.text, "why": why])
         }
     }
 }

@@ -48,7 +48,9 @@ package actor GossipDriver {
     let settings: GossipSettings
     let list: any ReplicatedList
     let store: StoreTailer?
-    var upkeep = UpkeepSchedule()
+    /// When the replica is next checked against its disk, and against another member's.
+    var nextScrub: MonotonicInstant?
+    var nextAudit: MonotonicInstant?
     let log: DaemonLog
     let keys: GossipKeys
     let streamService: StreamService
@@ -494,14 +496,15 @@ package actor GossipDriver {
         }
     }
 
-    /// Compares our member list with the one in a peer's request, and returns the reply.
-    func compare(_ request: StreamRequest, from address: SocketAddress?) -> StreamReply {
+    /// Answers a peer's ping, or compares our member list with the one in its request.
+    func reply(to request: StreamRequest, from address: SocketAddress?) -> StreamReply {
         requestCount += 1
         switch request {
         case .pushPull(let roster):
             handle(.snapshot(sanitized(roster, from: address), request: requestCount))
         case .compare(let hashes): handle(.digest(hashes, request: requestCount))
-        case .pull, .snapshot, .audit, .ping: break
+        case .ping: return .pong(machine.sender)
+        case .pull, .snapshot, .audit: break
         }
         return replies.removeValue(forKey: requestCount)
             ?? .refused("this member could not compare member lists for this request")
@@ -509,7 +512,4 @@ package actor GossipDriver {
 
     /// Whether the driver has started, which loads the replica's position.
     var hasStarted: Bool { running != nil }
-
-    /// This peer's identity as the sender of messages.
-    var sender: Sender { machine.sender }
 }

@@ -83,20 +83,16 @@ enum PacketFilter {
 
 /// Allows one warning per kind and address each minute, up to an overall limit.
 struct WarningLimiter {
-    private struct Subject: Hashable {
-        let kind: String
-        let address: String
-    }
-
     static let period = Duration.seconds(60)
     /// The most warnings per period, so that outsiders cannot flood the log.
     static let limit = 16
 
-    private var lastWarned: [Subject: MonotonicInstant] = [:]
+    /// When each warning was last logged, by its kind and address.
+    private var lastWarned: [[String]: MonotonicInstant] = [:]
 
     mutating func shouldWarn(_ kind: String, of address: String, at now: MonotonicInstant) -> Bool {
         lastWarned = lastWarned.filter { $0.value.duration(to: now) < Self.period }
-        let subject = Subject(kind: kind, address: address)
+        let subject = [kind, address]
         guard lastWarned[subject] == nil, lastWarned.count < Self.limit else { return false }
         lastWarned[subject] = now
         return true

@@ -36,10 +36,7 @@ struct PacketOutbox {
 
     mutating func flush() -> [(packet: [UInt8], addresses: [SocketAddress])] {
         guard !packets.isEmpty else { return [] }
-        defer {
-            packets = []
-            last = []
-        }
+        defer { self = Self() }
         return packets
     }
 }

@@ -10,7 +10,10 @@ struct ReplayWindows {
         mutating func accept(_ counter: UInt64) -> Bool {
             if counter > highest {
                 let passed = min(counter - highest, ReplayWindows.size)
-                for step in 0..<passed { clear(counter - step) }
+                for step in 0..<passed {
+                    let (word, bit) = Self.position(counter - step)
+                    seen[word] &= ~bit
+                }
                 highest = counter
             } else if highest - counter >= ReplayWindows.size {
                 return false
@@ -19,11 +22,6 @@ struct ReplayWindows {
             guard seen[word] & bit == 0 else { return false }
             seen[word] |= bit
             return true
-        }
-
-        private mutating func clear(_ counter: UInt64) {
-            let (word, bit) = Self.position(counter)
-            seen[word] &= ~bit
         }
 
         private static func position(_ counter: UInt64) -> (word: Int, bit: UInt64) {

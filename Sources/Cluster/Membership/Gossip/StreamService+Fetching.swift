@@ -19,7 +19,7 @@ enum SnapshotFetchError: Error, Equatable {
         switch error {
         case let error as Self: self = error
         case let error as GossipStreamError: self = .stream(error)
-        case let error as ReplicaError: self = .list(error)
+        case let error as ReplicaError: self = error == .installing ? .busy : .list(error)
         default: self = .gone("\(error)")
         }
     }
@@ -46,33 +46,30 @@ extension StreamService {
             switch await installation.progress().next {
             case .finished: return
             case .chunk(let key, let base):
-                try await fetchChunks(
-                    after: key,
-                    base: base,
-                    above: above,
-                    into: installation,
-                    over: &pipe
-                )
+                let request = StreamRequest.snapshot(after: key, base: base)
+                let above = base == nil ? above : nil
+                try await fetchChunks(request, above: above, into: installation, over: &pipe)
             case .changes(let revision):
                 resetTimeout(of: &pipe, ticket)
-                try await fetchChanges(after: revision, into: installation, over: &pipe)
+                try await pipe.send(request: .pull(after: revision))
+                let reply = try await pipe.receiveReply()
+                try await installation.replay(Self.batches(in: reply, after: revision))
             }
         }
     }
 
     private func fetchChunks(
-        after key: ObjectKey?,
-        base: Position?,
-        above: Revision,
+        _ request: StreamRequest,
+        above: Revision?,
         into installation: any ListInstallation,
         over pipe: inout StreamPipe
     ) async throws {
         let (ticket, readiness) = begin(Self.chunkTimeout)
         defer { open[ticket] = nil }
         pipe.setDeadline(readiness)
-        try await pipe.send(request: .snapshot(after: key, base: base))
+        try await pipe.send(request: request)
         var chunk = try Self.chunk(in: try await pipe.receiveReply())
-        guard base != nil || chunk.position.revision > above else {
+        if let above, chunk.position.revision <= above {
             throw SnapshotFetchError.gone(
                 "the peer's job list is no newer than ours: it is only at \(chunk.position)"
             )
@@ -87,18 +84,14 @@ extension StreamService {
         }
     }
 
-    private func fetchChanges(
-        after revision: Revision,
-        into installation: any ListInstallation,
-        over pipe: inout StreamPipe
-    ) async throws {
-        try await pipe.send(request: .pull(after: revision))
-        switch try await pipe.receiveReply() {
-        case .batches(let batches):
-            guard !batches.isEmpty else {
-                throw SnapshotFetchError.gone("the peer has no job list changes after \(revision)")
-            }
-            try await installation.replay(batches)
+    private static func batches(
+        in reply: StreamReply,
+        after revision: Revision
+    ) throws -> [ChangeBatch] {
+        switch reply {
+        case .batches([]):
+            throw SnapshotFetchError.gone("the peer has no job list changes after \(revision)")
+        case .batches(let batches): return batches
         case .compacted(let floor):
             throw SnapshotFetchError.gone("the peer keeps job list changes only from \(floor)")
         default: throw GossipStreamError.malformed

@@ -69,11 +69,10 @@ actor StreamService {
 
     /// Serves requests until the peer closes the connection.
     ///
-    /// `compare` handles member list requests; `me` returns this peer's identity as a sender.
+    /// `askDriver` answers the requests that need gossip's state: pings and member lists.
     func serve(
         _ socket: Socket,
-        comparing compare: @Sendable (StreamRequest) async -> StreamReply,
-        me: @Sendable () async -> Sender
+        askDriver: @Sendable (StreamRequest) async -> StreamReply
     ) async throws(GossipStreamError) {
         let (ticket, readiness) = begin(Self.connectionTimeout)
         defer { open[ticket] = nil }
@@ -92,35 +91,27 @@ actor StreamService {
             guard let request = ifValid({ try StreamCodec.decodeRequest(query) }) else {
                 throw .malformed
             }
-            if case .snapshot(let key, let base) = request {
+            switch request {
+            case .ping(let target) where target != name:
+                try await pipe.send(reply: .refused("this is \(name)"))
+            case .pushPull, .compare, .ping: try await pipe.send(reply: askDriver(request))
+            case .pull(let revision):
+                try await pipe.send(reply: reply { try await batches(after: revision) })
+            case .audit(let query):
+                try await pipe.send(reply: reply { .audit(try await response(query)) })
+            case .snapshot(let key, let base):
                 try await sendSnapshot(after: key, base: base, over: &pipe)
-                continue
             }
-            let reply = await response(request, comparing: compare, me: me)
-            try await pipe.send(reply: reply)
         }
     }
 
-    private func response(
-        _ request: StreamRequest,
-        comparing compare: @Sendable (StreamRequest) async -> StreamReply,
-        me: @Sendable () async -> Sender
-    ) async -> StreamReply {
-        switch request {
-        case .pushPull, .compare: return await compare(request)
-        case .ping(let target):
-            return target == name ? .pong(await me()) : .refused("this is \(name)")
-        case .pull(let revision):
-            do throws(ReplicaError) { return try await batches(after: revision) } catch {
-                guard case .compacted(let horizon) = error else { return .refused("\(error)") }
-                return .compacted(oldest: horizon)
-            }
-        case .audit(let query):
-            do throws(ReplicaError) { return .audit(try await response(query)) } catch {
+    /// Returns the reply that `read` makes from the replica, or one that reports its error.
+    private func reply(from read: () async throws -> StreamReply) async -> StreamReply {
+        do { return try await read() } catch {
+            guard case .compacted(let horizon)? = error as? ReplicaError else {
                 return .refused("\(error)")
             }
-        // Snapshots take many responses, and are handled by `sendSnapshot`.
-        case .snapshot: return .refused("a snapshot cannot be sent as a single response")
+            return .compacted(oldest: horizon)
         }
     }
 
@@ -151,11 +142,9 @@ actor StreamService {
         return isAll ? .batches(batches) : .compacted(oldest: last.position.revision)
     }
 
-    private func response(
-        _ query: ReplicaAuditRequest
-    ) async throws(ReplicaError) -> ReplicaAuditResponse {
+    private func response(_ query: ReplicaAuditRequest) async throws -> ReplicaAuditResponse {
         guard let list = list as? any AuditedList else {
-            throw .unavailable("this replica has no checksums")
+            throw ReplicaError.unavailable("this replica has no checksums")
         }
         switch query {
         case .root(let root, let position):
@@ -182,34 +171,22 @@ actor StreamService {
         if let base, let horizon = await historyStart(base) {
             return try await pipe.send(reply: .compacted(oldest: horizon))
         }
-        var next = await Self.chunk(of: list, after: key)
-        for number in 0... {
-            let chunk: SnapshotChunk
-            let lastKey: ObjectKey?
-            switch next {
-            case .success(let read): (chunk, lastKey) = read
-            case .failure(let error):
-                return try await pipe.send(reply: .refused("\(error)"))
+        do {
+            var next = try await list.chunk(after: key, limit: Self.rowsPerChunk)
+            for number in 0... {
+                let (chunk, lastKey) = next
+                if number % Self.chunksPerTimeout == 0 {
+                    pipe.setDeadline(makeReadiness(Self.chunkTimeout))
+                }
+                guard !chunk.isLast else { return try await pipe.send(reply: .chunk(chunk)) }
+                let list = list
+                async let following = list.chunk(after: lastKey, limit: Self.rowsPerChunk)
+                try await pipe.send(reply: .chunk(chunk))
+                next = try await following
             }
-            if number % Self.chunksPerTimeout == 0 {
-                pipe.setDeadline(makeReadiness(Self.chunkTimeout))
-            }
-            guard !chunk.isLast else { return try await pipe.send(reply: .chunk(chunk)) }
-            let list = list
-            async let following = Self.chunk(of: list, after: lastKey)
-            try await pipe.send(reply: .chunk(chunk))
-            next = await following
-        }
-    }
-
-    private static func chunk(
-        of list: any ReplicatedList,
-        after key: ObjectKey?
-    ) async -> Result<(chunk: SnapshotChunk, lastKey: ObjectKey?), ReplicaError> {
-        do throws(ReplicaError) {
-            return .success(try await list.chunk(after: key, limit: rowsPerChunk))
         } catch {
-            return .failure(error)
+            if let error = error as? GossipStreamError { throw error }
+            try await pipe.send(reply: .refused("\(error)"))
         }
     }
 

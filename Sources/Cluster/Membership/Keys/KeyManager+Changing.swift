@@ -81,11 +81,7 @@ extension KeyManager {
         _ change: (KeyRing, Set<NodeName>) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
-            let (ring, record) = try await storeRing()
-            let encrypted = record.flatMap { record in
-                ifValid { try EncryptedRing(body: record.body) }
-            }
-            let given = Set(encrypted?.recipients.keys.map { $0 } ?? [])
+            let (ring, record, given) = try await storeRing()
             let next: KeyRing
             do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }
             if next == ring, forgetting.isEmpty { return ring }
@@ -109,17 +105,18 @@ extension KeyManager {
     }
 
     /// Fetches, installs and returns the store's ring, or this master's own if the store has none.
-    private func storeRing() async throws(KeyChangeError) -> (KeyRing, ObjectRecord?) {
+    private func storeRing() async throws(KeyChangeError) -> (
+        KeyRing, ObjectRecord?, recipients: Set<NodeName>
+    ) {
         do throws(StoreError) {
             try await fetch()
-            let record = try await store.object(EncryptedRing.key)
-            guard let record, !record.isDeleted else { return (keys.ring, nil) }
+            guard let record = try await ringRecord() else { return (keys.ring, nil, []) }
             let encrypted = ifValid { try EncryptedRing(body: record.body) }
             // An older ring means that the store was restored, so ours overwrites it.
             if let encrypted, encrypted.version <= keys.ring.version,
                 encrypted.cluster == keys.ring.clusterFingerprint
             {
-                return (keys.ring, record)
+                return (keys.ring, record, Set(encrypted.recipients.keys))
             }
         } catch {
             throw .store(error)

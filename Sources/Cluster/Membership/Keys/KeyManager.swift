@@ -128,11 +128,13 @@ package final class KeyManager: Sendable {
 
     private var isAlone: Bool { gossip.members.count(where: \.isPresent) <= 1 }
 
+    func ringRecord() async throws(StoreError) -> ObjectRecord? {
+        try await store.object(EncryptedRing.key).flatMap { $0.isDeleted ? nil : $0 }
+    }
+
     /// Installs the store's ring if it is newer than ours and was encrypted for us.
     package func fetch() async throws(StoreError) {
-        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted else {
-            return
-        }
+        guard let record = try await ringRecord() else { return }
         do throws(KeyRingError) {
             let encrypted = try EncryptedRing(body: record.body)
             guard encrypted.cluster == keys.ring.clusterFingerprint else {
@@ -298,7 +300,7 @@ package final class KeyManager: Sendable {
 
     /// Encrypts the current ring for members that have since joined or changed their identity.
     private func encryptForNewMembers() async throws(StoreError) {
-        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted,
+        guard let record = try await ringRecord(),
             let encrypted = ifValid({ try EncryptedRing(body: record.body) }),
             encrypted.version == keys.ring.version,
             encrypted.cluster == keys.ring.clusterFingerprint

@@ -53,19 +53,15 @@ extension KeyRing {
                 )
             }
         }
-        guard let cluster, let version, let used,
-            let ring = KeyRing(
-                clusterID: cluster,
-                version: version,
-                entries: entries,
-                used: used
-            )
+        guard let cluster, let version, let used, version >= 0,
+            (1...Self.limit).contains(entries.count), Set(entries.map(\.id)).count == entries.count,
+            entries.contains(where: { $0.id == used })
         else {
             throw .unreadable(
                 "the key file requires cluster, version and use lines, and 1 to \(Self.limit) keys"
             )
         }
-        self = ring
+        self = KeyRing(clusterID: cluster, version: version, entries: entries, used: used)
     }
 
     private static func entry(_ line: [Substring]) throws(KeyRingError) -> Entry {
@@ -76,12 +72,8 @@ extension KeyRing {
                 "a key line requires a number from 1 to 255 and a key of 44 characters"
             )
         }
-        let added = line.count > 3 ? Int64(line[3]) ?? 0 : 0
-        return Entry(
-            id: KeyID(id),
-            key: key,
-            addedAt: Instant(unixMilliseconds: added),
-            author: line.count > 4 ? String(line[4]) : ""
-        )
+        let added = Instant(unixMilliseconds: line.count > 3 ? Int64(line[3]) ?? 0 : 0)
+        let author = line.count > 4 ? String(line[4]) : ""
+        return Entry(id: KeyID(id), key: key, addedAt: added, author: author)
     }
 }

@@ -47,23 +47,9 @@ package struct KeyRing: Equatable, Sendable {
     package let entries: [Entry]
     /// The id of the active key, which encrypts; always one of `entries`.
     package let used: KeyID
+}
 
-    /// - Returns: `nil` unless there are 1 to 8 keys of different ids, one of them in use.
-    package init?(clusterID: String, version: Int64, entries: [Entry], used: KeyID) {
-        guard (1...Self.limit).contains(entries.count), version >= 0,
-            Set(entries.map(\.id)).count == entries.count,
-            entries.contains(where: { $0.id == used })
-        else { return nil }
-        self.init(checked: clusterID, version, entries, used)
-    }
-
-    private init(checked clusterID: String, _ version: Int64, _ entries: [Entry], _ used: KeyID) {
-        self.clusterID = clusterID
-        self.version = version
-        self.entries = entries
-        self.used = used
-    }
-
+extension KeyRing {
     /// The ring of a cluster that has never changed its key.
     package init(first key: SecretKey) {
         self.init(first: key, clusterID: ClusterIdentity.text(of: key))
@@ -72,7 +58,7 @@ package struct KeyRing: Equatable, Sendable {
     /// A single-key ring with an explicit cluster id.
     package init(first key: SecretKey, clusterID: String) {
         let entry = Entry(id: .first, key: key, addedAt: .epoch, author: "")
-        self.init(checked: clusterID, 0, [entry], .first)
+        self.init(clusterID: clusterID, version: 0, entries: [entry], used: .first)
     }
 
     /// A ring for one machine only, whose key is derived from the cluster's name.
@@ -85,7 +71,7 @@ package struct KeyRing: Equatable, Sendable {
         }
         let key = Hashing.derive(base, purpose: "rota cluster \(clusterID)")
         let entry = Entry(id: .unkeyed, key: key, addedAt: .epoch, author: "")
-        self.init(checked: clusterID, 0, [entry], .unkeyed)
+        self.init(clusterID: clusterID, version: 0, entries: [entry], used: .unkeyed)
     }
 
     package subscript(id: KeyID) -> Entry? { entries.first { $0.id == id } }
@@ -121,7 +107,7 @@ package struct KeyRing: Equatable, Sendable {
         if let waiting = entries.last, stage(of: waiting.id) == .waiting {
             return (self, waiting.id)
         }
-        return try appending(key, behind: entries, at: now, by: author)
+        return try replacingWaiting(with: key, at: now, by: author)
     }
 
     /// Returns the ring with `key` replacing any pending key, and the new key's id.
@@ -133,15 +119,6 @@ package struct KeyRing: Equatable, Sendable {
         by author: String
     ) throws(KeyRingError) -> (ring: KeyRing, id: KeyID) {
         let kept = entries.filter { stage(of: $0.id) != .waiting }
-        return try appending(key, behind: kept, at: now, by: author)
-    }
-
-    private func appending(
-        _ key: SecretKey,
-        behind kept: [Entry],
-        at now: Instant,
-        by author: String
-    ) throws(KeyRingError) -> (ring: KeyRing, id: KeyID) {
         guard kept.count < Self.limit else { throw .full(oldest: kept[0].id) }
         let entry = Entry(id: freeID, key: key, addedAt: now, author: author)
         return (next(kept + [entry], used), entry.id)
@@ -161,7 +138,7 @@ package struct KeyRing: Equatable, Sendable {
     }
 
     private func next(_ entries: [Entry], _ used: KeyID) -> KeyRing {
-        KeyRing(checked: clusterID, version + 1, entries, used)
+        KeyRing(clusterID: clusterID, version: version + 1, entries: entries, used: used)
     }
 
     /// The next unused id after the newest key's, wrapping from 255 to 1.

@@ -95,21 +95,17 @@ package struct MemberOptions: Sendable {
         settings.keyFile = keyFile
         (settings.listen, settings.gossip) = (listen, gossip)
         guard SocketAddress(gossip) != nil else {
-            throw MemberError(
-                "--gossip is \(gossip.quoted). Use an IP address and port, as in 0.0.0.0:8473"
-            )
+            throw .invalid("gossip", gossip, "Use an IP address and port, as in 0.0.0.0:8473")
         }
         settings.join = invocation.texts("join")
         if let invalid = settings.join.first(where: { SocketAddress.split($0) == nil }) {
-            throw MemberError("--join is \(invalid.quoted). Write HOST:PORT, as in web1:8473")
+            throw .invalid("join", invalid, "Write HOST:PORT, as in web1:8473")
         }
         settings.advertise = try invocation.text("advertise").map(Self.advertised)
         settings.tls = try TLSSettings(invocation)
         for word in invocation.texts("compat").flatMap({ $0.split(separator: ",") }) {
             guard let name = CompatName(rawValue: String(word.trimmed)) else {
-                throw MemberError(
-                    "--compat is \(String(word).quoted). Write xxl-job, xcron, dkron or ping"
-                )
+                throw .invalid("compat", String(word), "Write xxl-job, xcron, dkron or ping")
             }
             settings.compat.insert(name)
         }
@@ -145,11 +141,10 @@ package struct MemberOptions: Sendable {
     private static func advertised(_ text: String) throws(MemberError) -> String {
         guard text == "auto" else {
             if SocketAddress(text) != nil { return text }
-            throw MemberError(
-                """
-                --advertise is \(text.quoted). Use auto, or an IP address and port, as in \
-                192.0.2.7:8473
-                """
+            throw .invalid(
+                "advertise",
+                text,
+                "Use auto, or an IP address and port, as in 192.0.2.7:8473"
             )
         }
         guard let address = Machine.addresses.first else {
@@ -231,6 +226,11 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
 
     package init(_ description: String) {
         self.description = description
+    }
+
+    /// Reports that `value` is not valid for `option`, with `advice` on what to write instead.
+    package static func invalid(_ option: String, _ value: String, _ advice: String) -> Self {
+        Self("--\(option) is \(value.quoted). \(advice)")
     }
 
     /// Runs `work` and attributes any error to `option`, so that its line in a file can be named.

@@ -69,9 +69,7 @@ package struct TLSSettings: Sendable {
             )
         }
         if let invalid = names.first(where: { !Self.isHost($0) }) {
-            throw MemberError(
-                "--tls-name is \(invalid.quoted). Write a name or address without a port"
-            )
+            throw .invalid("tls-name", invalid, "Write a name or address without a port")
         }
         guard names.count <= Self.hostLimit / 2 else {
             throw MemberError(
