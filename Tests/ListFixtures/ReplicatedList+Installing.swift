@@ -1,6 +1,6 @@
-// Installing a snapshot in one call.
+// Installing a snapshot in one call, and reading one back.
 
-internal import Gossip
+package import Gossip
 package import JobList
 package import Vocabulary
 
@@ -19,5 +19,34 @@ extension ReplicatedList {
             await dropInstallation()
             throw error
         }
+    }
+}
+
+extension SnapshotChunk {
+    /// Returns the chunk's records, each verified against its digest.
+    package func records() throws(ReplicaError) -> [ObjectRecord] {
+        _ = try CheckedChunk(self)
+        var reader = ByteReader(rows)
+        do { return try reader.items(count) { try Self.record(&$0) } } catch {
+            throw .refused("\(error)")
+        }
+    }
+
+    private static func record(_ reader: inout ByteReader) throws -> ObjectRecord {
+        var head = ByteReader(try reader.data())
+        let tenant = try head.text()
+        guard let kind = ObjectKind(rawValue: try head.text()) else { throw UnreadableValue() }
+        return try ObjectRecord(
+            key: ObjectKey(tenant: tenant, kind: kind, name: head.text()),
+            uid: UID(head.text()),
+            version: Version(Int64(bitPattern: head.unsigned())),
+            revision: Revision(epoch: UInt32(head.unsigned()), sequence: head.unsigned()),
+            isDeleted: head.flag(),
+            body: reader.data(),
+            digest: head.digest(),
+            createdAt: Instant(unixMilliseconds: Int64(bitPattern: head.unsigned())),
+            updatedAt: Instant(unixMilliseconds: Int64(bitPattern: head.unsigned())),
+            author: head.text()
+        )
     }
 }

@@ -106,33 +106,6 @@ extension SnapshotChunk {
         )
     }
 
-    /// Returns the chunk's records, each verified against its digest.
-    ///
-    /// - Throws: ``ReplicaError/refused(_:)``.
-    package func records() throws(ReplicaError) -> [ObjectRecord] {
-        var records: [ObjectRecord] = []
-        try forEachRow { row, key throws(ReplicaError) in
-            guard let digest = Digest(bytes: Array(rows[row.digest])) else {
-                throw .refused("corrupt job list snapshot: \(key) has no digest")
-            }
-            records.append(
-                ObjectRecord(
-                    key: key,
-                    uid: UID(String(decoding: rows[row.uid], as: UTF8.self)),
-                    version: Version(row.version),
-                    revision: row.revision,
-                    isDeleted: row.isDeleted,
-                    body: Array(rows[row.body]),
-                    digest: digest,
-                    createdAt: Instant(unixMilliseconds: row.created),
-                    updatedAt: Instant(unixMilliseconds: row.updated),
-                    author: String(decoding: rows[row.author], as: UTF8.self)
-                )
-            )
-        }
-        return records
-    }
-
     /// Calls `body` for each row in key order, after verifying the chunk's digest and the row's.
     func forEachRow(
         _ body: (RawRow, ObjectKey) throws(ReplicaError) -> Void

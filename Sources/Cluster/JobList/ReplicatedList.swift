@@ -26,25 +26,17 @@ package protocol ReplicatedList: Sendable {
         after revision: Revision,
         limit: Int
     ) async throws(ReplicaError) -> [ChangeBatch]
-    /// Returns a page of objects and tombstones in key order after `key`.
+    /// Returns the rows after `key`, tombstones included, encoded for another replica.
     ///
     /// Only an empty page marks the end. Positions differ if the replica advances between pages.
-    func snapshot(
-        after key: ObjectKey?,
-        limit: Int
-    ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position)
-    /// Returns a snapshot page encoded for another replica, and the last key in it.
     func chunk(
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?)
-    /// Like ``apply(_:)``, but for batches from other members, which are not authoritative.
-    ///
-    /// - Throws: ``ReplicaError/quarantined(_:why:isNew:)`` at a batch set aside now or earlier.
-    func applyFromPeer(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome
-    /// Applies batches from other members in call order, without waiting.
+    /// Applies other members' batches, which may be invalid, in call order and without waiting.
     ///
     /// `report` is called once, on a thread of the replica, with the outcome and the new position.
+    /// It gets ``ReplicaError/quarantined(_:why:isNew:)`` at a batch set aside now or earlier.
     func applyFromPeer(
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
@@ -69,32 +61,6 @@ package protocol ReplicatedList: Sendable {
     ///
     /// - Returns: The replica's current position.
     func finishInstallation() async throws(ReplicaError) -> Position
-}
-
-extension ReplicatedList {
-    package func applyFromPeer(
-        _ batches: [ChangeBatch],
-        report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
-    ) {
-        Task {
-            let result: Result<ApplyOutcome, ReplicaError>
-            do throws(ReplicaError) { result = .success(try await applyFromPeer(batches)) } catch {
-                result = .failure(error)
-            }
-            report(result, await position())
-        }
-    }
-
-    package func recent(after revision: Revision, limit: Int) -> [ChangeBatch]? { nil }
-
-    package func chunk(
-        after key: ObjectKey?,
-        limit: Int
-    ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?) {
-        let (records, position) = try await snapshot(after: key, limit: limit)
-        let chunk = SnapshotChunk(records, at: position, isLast: records.isEmpty)
-        return (chunk, records.last?.key)
-    }
 }
 
 /// The result of applying batches to a replica.

@@ -1,6 +1,7 @@
 import Foundation
 import Gossip
 import JobList
+import ListFixtures
 import Membership
 import Platform
 import Sealing
@@ -109,8 +110,27 @@ final class MemoryList: ReplicatedList {
         }
     }
 
-    func applyFromPeer(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome {
-        try await apply(batches)
+    func applyFromPeer(
+        _ batches: [ChangeBatch],
+        report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
+    ) {
+        Task {
+            let result: Result<ApplyOutcome, ReplicaError>
+            do throws(ReplicaError) { result = .success(try await apply(batches)) } catch {
+                result = .failure(error)
+            }
+            report(result, current)
+        }
+    }
+
+    func recent(after revision: Revision, limit: Int) -> [ChangeBatch]? { nil }
+
+    func chunk(
+        after key: ObjectKey?,
+        limit: Int
+    ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?) {
+        let (records, position) = try await snapshot(after: key, limit: limit)
+        return (SnapshotChunk(records, at: position, isLast: records.isEmpty), records.last?.key)
     }
 
     func beginInstallation() async throws(ReplicaError) -> any ListInstallation {
