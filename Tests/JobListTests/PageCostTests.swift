@@ -24,7 +24,7 @@ import Vocabulary
 
     /// How many instructions SQLite has carried out for readers.
     private func steps() async throws -> Int64 {
-        try await replica.reading { connection throws(SQLiteError) in
+        try await replica.reading { connection in
             try connection.integer("SELECT sum(nstep) FROM sqlite_stmt")
         }
     }

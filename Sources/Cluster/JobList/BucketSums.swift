@@ -11,11 +11,6 @@ package struct BucketSum: Equatable, Sendable {
     package var count: Int64 = 0
     package var sum: UInt128 = 0
 
-    package init(count: Int64 = 0, sum: UInt128 = 0) {
-        self.count = count
-        self.sum = sum
-    }
-
     mutating func add(_ digest: Digest) {
         count &+= 1
         sum &+= digest.number
@@ -33,11 +28,9 @@ package struct BucketSum: Equatable, Sendable {
 package struct BucketSums: Equatable, Sendable {
     package static let count = 4_096
 
-    package private(set) var buckets: [BucketSum]
+    package private(set) var buckets = Array(repeating: BucketSum(), count: Self.count)
 
-    package init() {
-        buckets = Array(repeating: BucketSum(), count: Self.count)
-    }
+    package init() {}
 
     package subscript(bucket: Int) -> BucketSum {
         get { buckets[bucket] }

@@ -37,13 +37,8 @@ enum ChainRule {
         return batch.previous.revision > current.revision ? .gap : .diverged
     }
 
-    /// Whether each of `batches` is valid, assuming that they are already known to be consecutive.
-    static func isChain(_ batches: [ChangeBatch]) -> Bool {
-        batches.allSatisfy { validationError(in: $0) == nil }
-    }
-
     /// Why `batch` cannot be what the store committed, or `nil`.
-    private static func validationError(in batch: ChangeBatch) -> String? {
+    static func validationError(in batch: ChangeBatch) -> String? {
         let revision = batch.position.revision
         guard revision > batch.previous.revision, revision.sequence <= UInt64(Int64.max) else {
             return """

@@ -100,13 +100,12 @@ package final class ChangeFeed: Sendable {
 
     let replica: Replica
     let settings: FeedSettings
-    private let state: Mutex<State>
+    private let state = Mutex(State())
 
     /// Creates a feed and registers it as an observer of `replica`.
     package init(_ replica: Replica, settings: FeedSettings = FeedSettings()) {
         self.replica = replica
         self.settings = settings
-        state = Mutex(State())
         replica.observe { [weak self] position in self?.advanced(to: position) }
     }
 
@@ -114,8 +113,7 @@ package final class ChangeFeed: Sendable {
     package func advanced(to position: Position) {
         let waiters = state.withLock { state in
             state.head = position.revision
-            defer { state.waiters.removeAll() }
-            return Array(state.waiters.values)
+            return exchange(&state.waiters, with: [:]).values
         }
         for waiter in waiters { waiter.continuation.resume() }
     }

@@ -136,9 +136,9 @@ package final class FeedCursor: Sendable {
         }
         let deadline = SystemClock.monotonic + feed.settings.futureTimeout
         var bounds = try await bounds(of: revision)
-        while bounds.head < revision {
-            guard SystemClock.monotonic < deadline else { throw .future(head: bounds.head) }
-            try await wait(whileAt: bounds.head, until: deadline)
+        while case let head = bounds.meta.position.revision, head < revision {
+            guard SystemClock.monotonic < deadline else { throw .future(head: head) }
+            try await wait(whileAt: head, until: deadline)
             bounds = try await self.bounds(of: revision)
         }
         if let error = mode.startError(of: revision, bounds) { throw error }
@@ -146,9 +146,7 @@ package final class FeedCursor: Sendable {
     }
 
     private func bounds(of revision: Revision) async throws(FeedError) -> HistoryBounds {
-        try await reading(at: revision) { () async throws(ReplicaError) -> HistoryBounds in
-            try await feed.replica.bounds(of: revision)
-        }
+        try await reading(at: revision) { try await $0.bounds(of: revision) }
     }
 
     /// Returns one page of the job list as of `base`.
@@ -158,8 +156,8 @@ package final class FeedCursor: Sendable {
         base: Revision,
         after key: ObjectKey?
     ) async throws(FeedError) -> [FeedItem]? {
-        let (records, position) = try await reading(at: base) { () async throws(ReplicaError) in
-            try await feed.replica.snapshot(after: key, limit: feed.settings.pageLimit)
+        let (records, position) = try await reading(at: base) {
+            try await $0.snapshot(after: key, limit: feed.settings.pageLimit)
         }
         // The replica was reset in the meantime, so the listing cannot continue.
         guard position.revision >= base else {
@@ -172,12 +170,7 @@ package final class FeedCursor: Sendable {
         // Skip unwatched kinds, so a key or calendar watcher reads at most one job page per tenant.
         let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
         try advance(to: .listing(base: base, after: reached))
-        let items = records.compactMap { record -> FeedItem? in
-            guard record.revision <= base, !record.isDeleted, filter.matches(record.key) else {
-                return nil
-            }
-            return .put(record)
-        }
+        let items = items(of: records.filter { $0.revision <= base && !$0.isDeleted })
         return items.isEmpty ? nil : items
     }
 
@@ -231,10 +224,8 @@ package final class FeedCursor: Sendable {
         let head = await feed.replica.position().revision
         let isSameEpoch = head.epoch == revision.epoch && head.sequence >= revision.sequence
         let behind = isSameEpoch ? head.sequence - revision.sequence : head.sequence
-        let isOld =
-            page.records.first.map {
-                $0.updatedAt.duration(to: SystemClock.wall) > feed.settings.lagAge
-            } ?? false
+        let age = page.records.first?.updatedAt.duration(to: SystemClock.wall)
+        let isOld = age.map { $0 > feed.settings.lagAge } ?? false
         guard behind > feed.settings.lagRevisions || isOld else { return [] }
         state.withLock { $0.isLagging = true }
         return [.lagging(behind: behind, head: head)]
@@ -250,23 +241,17 @@ package final class FeedCursor: Sendable {
     /// The next changes; `nil` if there are none.
     private func page(after revision: Revision) async throws(FeedError) -> Page? {
         let limit = feed.settings.pageLimit
-        return try await reading(at: revision) { () async throws(ReplicaError) -> Page? in
+        return try await reading(at: revision) { replica -> Page? in
             switch mode {
             case .every:
-                let batches = try await feed.replica.changes(after: revision, limit: limit)
+                let batches = try await replica.changes(after: revision, limit: limit)
                 return batches.last.map {
                     Page(records: batches.flatMap(\.records), reached: $0.position.revision)
                 }
             case .latest:
-                let (records, position) = try await feed.replica.latest(
-                    after: revision,
-                    limit: limit
-                )
-                if let last = records.last {
-                    return Page(records: records, reached: last.revision)
-                }
-                guard position.revision > revision else { return nil }
-                return Page(records: [], reached: position.revision)
+                let (records, position) = try await replica.latest(after: revision, limit: limit)
+                let reached = records.last?.revision ?? position.revision
+                return reached > revision ? Page(records: records, reached: reached) : nil
             }
         }
     }
@@ -274,13 +259,11 @@ package final class FeedCursor: Sendable {
     /// Runs `work`, converting replica errors to feed errors.
     private func reading<Result>(
         at revision: Revision,
-        _ work: () async throws(ReplicaError) -> Result
+        _ work: (Replica) async throws -> Result
     ) async throws(FeedError) -> Result {
-        do throws(ReplicaError) {
-            return try await work()
-        } catch {
-            guard case .compacted(let horizon) = error else {
-                throw .unavailable(error.description)
+        do { return try await work(feed.replica) } catch {
+            guard case .compacted(let horizon) = ReplicaError(error) else {
+                throw .unavailable("\(error)")
             }
             let head = await feed.replica.position().revision
             guard revision.isOfOtherEpoch(than: head) else {
@@ -325,16 +308,15 @@ package final class FeedCursor: Sendable {
 extension FeedMode {
     /// Returns an error if a watch cannot start after `revision`.
     fileprivate func startError(of revision: Revision, _ bounds: HistoryBounds) -> FeedError? {
+        let (meta, isKnown) = bounds
+        let head = meta.position.revision
         // Only the log records where an earlier epoch ended.
-        if !bounds.isKnown, revision.isOfOtherEpoch(than: bounds.head) {
-            return .reset(head: bounds.head)
-        }
+        if !isKnown, revision.isOfOtherEpoch(than: head) { return .reset(head: head) }
         switch self {
-        case .every:
-            return bounds.isKnown ? nil : .compacted(horizon: bounds.horizon, head: bounds.head)
+        case .every: return isKnown ? nil : .compacted(horizon: meta.horizon.revision, head: head)
         case .latest:
-            guard revision < bounds.tombstoneHorizon else { return nil }
-            return .compacted(horizon: bounds.tombstoneHorizon, head: bounds.head)
+            guard revision < meta.tombstoneHorizon else { return nil }
+            return .compacted(horizon: meta.tombstoneHorizon, head: head)
         }
     }
 }

@@ -107,26 +107,19 @@ extension SnapshotChunk {
     }
 
     /// Calls `body` for each row in key order, after verifying the chunk's digest and the row's.
-    func forEachRow(
-        _ body: (RawRow, ObjectKey) throws(ReplicaError) -> Void
-    ) throws(ReplicaError) {
+    func forEachRow(_ body: (RawRow, ObjectKey) -> Void) throws(ReplicaError) {
+        func corrupt(_ why: String) -> ReplicaError {
+            .refused("corrupt job list snapshot: \(why)")
+        }
         guard Hashing.digest(rows) == digest else {
-            throw .refused(
-                "corrupt job list snapshot: the digest of a chunk of \(count) rows does not match"
-            )
+            throw corrupt("the digest of a chunk of \(count) rows does not match")
         }
         var offset = 0
         var last: RawRow?
         for _ in 0..<count {
             guard let row = ifValid({ try RawRow(rows, at: &offset) }), let key = row.key(in: rows)
-            else {
-                throw .refused(
-                    "corrupt job list snapshot: a chunk has an invalid row at byte \(offset)"
-                )
-            }
-            if let last, !row.follows(last, in: rows) {
-                throw .refused("corrupt job list snapshot: \(key) is out of order")
-            }
+            else { throw corrupt("a chunk has an invalid row at byte \(offset)") }
+            if let last, !row.follows(last, in: rows) { throw corrupt("\(key) is out of order") }
             guard !row.isDeleted || row.body.isEmpty else {
                 throw .refused(
                     "the record of \(key) is corrupt: it is marked deleted but has a body"
@@ -134,23 +127,14 @@ extension SnapshotChunk {
             }
             let digest = ChainDigest.digest(ofBody: rows[row.body])
             guard rows[row.digest].elementsEqual(digest.bytes) else {
-                throw .refused(
-                    "corrupt job list snapshot: the body of \(key) does not match its digest"
-                )
+                throw corrupt("the body of \(key) does not match its digest")
             }
             guard row.revision <= position.revision else {
-                throw .refused(
-                    """
-                    corrupt job list snapshot: \(key) is newer than its chunk's revision \
-                    \(position.revision)
-                    """
-                )
+                throw corrupt("\(key) is newer than its chunk's revision \(position.revision)")
             }
-            try body(row, key)
+            body(row, key)
             last = row
         }
-        guard offset == rows.count else {
-            throw .refused("corrupt job list snapshot: a chunk has extra bytes after its rows")
-        }
+        guard offset == rows.count else { throw corrupt("a chunk has extra bytes after its rows") }
     }
 }

@@ -46,8 +46,7 @@ final class RecentChanges: Sendable {
     /// Empties and closes the cache, which then reports only the replica's last position.
     func close() {
         state.withLock { state in
-            state = State(position: state.position, start: state.position)
-            state.isClosed = true
+            state = State(position: state.position, start: state.position, isClosed: true)
         }
     }
 

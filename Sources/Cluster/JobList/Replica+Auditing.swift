@@ -34,13 +34,8 @@ extension Replica: AuditedList {
                 guard let record = statement.row.record,
                     wanted.contains(BucketSums.bucket(of: record.key))
                 else { continue }
-                rowDigests.append(
-                    RowDigest(
-                        key: record.key,
-                        revision: record.revision,
-                        digest: RowCodec.digest(of: record)
-                    )
-                )
+                let digest = RowCodec.digest(of: record)
+                rowDigests.append(.init(key: record.key, revision: record.revision, digest: digest))
             }
             return (rowDigests, position)
         }
@@ -50,29 +45,18 @@ extension Replica: AuditedList {
     package func fix(
         _ rows: [(key: ObjectKey, record: ObjectRecord?)]
     ) throws(ReplicaError) -> [ObjectKey] {
-        for row in rows {
-            if let record = row.record, let why = ChainRule.validationError(in: record) {
-                throw .refused(why)
-            }
+        for case (_, let record?) in rows {
+            if let why = ChainRule.validationError(in: record) { throw .refused(why) }
         }
         var fixed: [ObjectKey] = []
-        try write { file, meta throws(SQLiteError) in
-            var meta = meta
+        try write { file, meta in
             for (key, record) in rows {
-                let old = try file.connection.records(
-                    where: "tenant=? AND kind=? AND name=?",
-                    key.columns
-                ).first
+                let old = try file.connection.records(where: ObjectKey.isEqual, key.columns).first
                 guard old != record, record.map({ $0.revision <= meta.position.revision }) ?? true
                 else { continue }
-                if let record {
-                    meta.live += try file.put(record)
-                } else {
-                    meta.live += try file.remove(key)
-                }
+                meta.live += try record.map(file.put) ?? file.remove(key)
                 fixed.append(key)
             }
-            return meta
         }
         guard !fixed.isEmpty else { return [] }
         // Readers have seen the old rows, and no new revision will notify them of the fix.
@@ -85,12 +69,9 @@ extension Replica: AuditedList {
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {
         try flush()
         var pass = file.scrub ?? ScrubPass()
-        let records = try attempt { file in
-            try file.connection.records(
-                where: "(tenant, kind, name)>(?, ?, ?) ORDER BY tenant, kind, name LIMIT ?",
-                (pass.lastKey?.columns ?? [.text(""), .text(""), .text("")]) + [.integer(limit)]
-            )
-        }
+        let condition = "\(ObjectKey.isAfter) ORDER BY tenant, kind, name LIMIT ?"
+        let values = pass.lastKey.lowerBound + [.integer(limit)]
+        let records = try attempt { try $0.connection.records(where: condition, values) }
         for record in records {
             pass.lastKey = record.key
             if ChainDigest.digest(ofBody: record.body) != record.digest {
@@ -107,9 +88,8 @@ extension Replica: AuditedList {
         let changed = file.sums.differences(from: pass.sums)
         if !changed.isEmpty {
             // Adopt the disk's checksums, so that comparing with other replicas finds the bad rows.
-            try write { file, meta throws(SQLiteError) in
+            try write { file, _ in
                 for bucket in changed { file.set(bucket, to: pass.sums[bucket]) }
-                return meta
             }
         }
         return ScrubReport(damaged: pass.damaged, changedBuckets: changed)

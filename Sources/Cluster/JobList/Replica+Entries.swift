@@ -100,7 +100,14 @@ extension Replica {
                 )
             }
             if count < limit { page.next = nil }
-            for number in missing { page.outlines[number] = try connection.readOutline(number) }
+            for number in missing {
+                let sql = "SELECT body FROM outline WHERE number=?"
+                let body = try connection.query(sql, [.integer(number)]) { $0.blob(0) }.first
+                guard let body else { continue }
+                page.outlines[number] = Result { () throws(FieldErrors) in
+                    try OutlineCodec.read(body)
+                }
+            }
             return page
         }
     }
@@ -116,39 +123,24 @@ extension Replica {
             var found: [UID: Result<JobDefinition, FieldErrors>] = [:]
             for uid in uids where found[uid] == nil {
                 guard let record = try connection.record(uid: uid) else { continue }
-                found[uid] = Result { () throws(FieldErrors) in
-                    let job = try JobDocument.decodeBody(record.body)
-                    var definition = JobDefinition(
-                        name: record.key,
-                        digest: record.digest,
-                        spec: job.spec,
-                        links: job.links
-                    )
-                    definition.body = StoredBody(record.body, of: job)
-                    return definition
+                let job: Job
+                do throws(FieldErrors) { job = try JobDocument.decodeBody(record.body) } catch {
+                    found[uid] = .failure(error)
+                    continue
                 }
-                guard var definition = ifValid({ try found[uid]?.get() }),
-                    !definition.links.chainRoots.isEmpty
-                else { continue }
-                for first in Set(definition.links.chainRoots.values) {
-                    definition.upstreamCreatedAt[first] = try connection.record(uid: first)?
-                        .createdAt
+                var definition = JobDefinition(
+                    name: record.key,
+                    digest: record.digest,
+                    spec: job.spec,
+                    links: job.links
+                )
+                definition.body = StoredBody(record.body, of: job)
+                for root in Set(job.links.chainRoots.values) {
+                    definition.upstreamCreatedAt[root] = try connection.record(uid: root)?.createdAt
                 }
                 found[uid] = .success(definition)
             }
             return found
         }
-    }
-}
-
-extension Connection {
-    fileprivate func readOutline(
-        _ number: Int64
-    ) throws(SQLiteError) -> Result<JobOutline, FieldErrors>? {
-        let sql = "SELECT body FROM outline WHERE number=?"
-        guard
-            let body = try prepare(sql).first({ $0.put(number) }, row: { $0.blob(0) })
-        else { return nil }
-        return Result { () throws(FieldErrors) in try OutlineCodec.read(body) }
     }
 }

@@ -2,6 +2,7 @@
 
 internal import Platform
 internal import SQLite
+internal import Synchronization
 package import Vocabulary
 
 extension Replica {
@@ -69,19 +70,19 @@ extension Replica {
         let have = file.meta.position
         if have != began, have.revision >= position.revision { return have }
         try ReplicaError.translating { try file.close() }
-        do throws(ReplicaError) {
+        do {
             // SQLite would mistake the old file's WAL for the new file's.
             guard !FileStore.exists(settings.path + "-wal") else {
-                throw .unavailable(
+                throw ReplicaError.unavailable(
                     "another program has \(settings.path) open, so it cannot be replaced by a "
                         + "newer copy of the job list. Find and stop that program: fuser "
                         + "\(settings.path)"
                 )
             }
-            try ReplicaError.translating { try FileStore.move(path, over: settings.path) }
+            try FileStore.move(path, over: settings.path)
         } catch {
             try reopen()
-            throw error
+            throw ReplicaError(error)
         }
         try reopen()
         neededAfter = nil
@@ -91,7 +92,7 @@ extension Replica {
     }
 
     private func reopen() throws(ReplicaError) {
-        reader.generation.advance()
+        reader.generation.withLock { $0 += 1 }
         let (file, damaged) = try ReplicaFile.open(settings.path)
         self.file = file
         if let damaged { filesSetAside.append(damaged) }

@@ -14,8 +14,7 @@ extension Replica {
     }
 
     /// Looks up the names of `jobs` in one transaction, without reading their bodies.
-    private nonisolated func names(of jobs: Set<UID>) async throws(ReplicaError) -> [UID: ObjectKey]
-    {
+    private nonisolated func names(of jobs: Set<UID>) async throws -> [UID: ObjectKey] {
         try await reading { connection in
             var names: [UID: ObjectKey] = [:]
             for job in jobs {

@@ -3,6 +3,7 @@
 package import Gossip
 internal import SQLite
 internal import Sealing
+internal import Synchronization
 package import Vocabulary
 
 extension Replica {
@@ -10,12 +11,8 @@ extension Replica {
     package nonisolated func record(
         _ key: ObjectKey
     ) async throws(ReplicaError) -> ObjectRecord? {
-        try await reading { connection in
-            try connection.records(
-                where: "tenant=? AND kind=? AND name=? AND deleted=0",
-                key.columns
-            ).first
-        }
+        let condition = "\(ObjectKey.isEqual) AND deleted=0"
+        return try await reading { try $0.records(where: condition, key.columns).first }
     }
 
     /// The object whose uid is `uid`; `nil` if there is none or it is deleted.
@@ -41,13 +38,10 @@ extension Replica {
             // are looked up tenant by tenant, to avoid scanning a million jobs.
             let bounds =
                 kind == .job
-                ? "(tenant, kind, name)>(?, ?, ?) AND +kind=?"
+                ? "\(ObjectKey.isAfter) AND +kind=?"
                 : "tenant IN (\(Self.tenants)) AND (+tenant, kind, name)>(?, ?, ?) AND kind=?"
-            return try await page(
-                where: "\(bounds) AND deleted=0",
-                start.columns + [kindValue],
-                limit: limit
-            ).records
+            let values = start.columns + [kindValue]
+            return try await page(where: "\(bounds) AND deleted=0", values, limit: limit).records
         }
         // A key of another tenant or kind sorts before or after this tenant's entire range.
         let first = ObjectKey(tenant: tenant, kind: kind, name: "")
@@ -102,15 +96,12 @@ extension Replica {
         return false
     }
 
+    /// Returns a page of objects and tombstones in key order; only an empty page marks the end.
     package nonisolated func snapshot(
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
-        try await page(
-            where: "(tenant, kind, name)>(?, ?, ?)",
-            key?.columns ?? [.text(""), .text(""), .text("")],
-            limit: limit
-        )
+        try await page(where: ObjectKey.isAfter, key.lowerBound, limit: limit)
     }
 
     /// Returns the rows after `key` in encoded form, as one page of a snapshot for another member.
@@ -118,21 +109,19 @@ extension Replica {
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?) {
-        let pageBytes = settings.pageBytes
-        return try await reading { connection in
+        try await reading { connection in
             let meta = try connection.requireMeta()
             let sql = """
                 SELECT \(RowCodec.columns) FROM object WHERE (tenant, kind, name)>(?, ?, ?)
                 ORDER BY tenant, kind, name LIMIT ?
                 """
-            let start = key?.columns ?? [.text(""), .text(""), .text("")]
             let statement = try connection.prepare(sql)
             defer { statement.reset() }
-            try statement.bind(start + [.integer(max(1, limit))])
+            try statement.bind(key.lowerBound + [.integer(max(1, limit))])
             var rows = ByteWriter(capacity: limit * 512)
             var head = ByteWriter()
             var (count, last) = (0, 0)
-            while rows.bytes.count < pageBytes, try statement.step() {
+            while rows.bytes.count < settings.pageBytes, try statement.step() {
                 last = rows.bytes.count
                 RowCodec.append(statement.row, to: &rows, by: &head)
                 count += 1
@@ -154,32 +143,25 @@ extension Replica {
         after revision: Revision,
         limit: Int
     ) async throws(ReplicaError) -> [ChangeBatch] {
-        let pageBytes = settings.pageBytes
-        if let known = recent.changes(after: revision, limit: limit, bytes: pageBytes) {
-            return known
-        }
-        let (found, horizon) = try await reading { connection -> ([ChangeBatch]?, Revision) in
+        if let known = recent(after: revision, limit: limit) { return known }
+        return try await reading { connection in
             let meta = try connection.requireMeta()
             let horizon = meta.horizon.revision
-            if revision >= meta.position.revision { return ([], horizon) }
+            if revision >= meta.position.revision { return [] }
             var start = (position: meta.horizon, number: meta.firstLogged)
             if revision != horizon {
-                guard let logged = try connection.logged(revision) else { return (nil, horizon) }
+                guard let logged = try connection.logged(revision) else {
+                    throw ReplicaError.compacted(horizon: horizon)
+                }
                 start = (logged.position, logged.number + 1)
             }
             let sizes = try connection.query(
                 "SELECT length(records) FROM log WHERE number>=? ORDER BY number LIMIT ?",
                 [.integer(start.number), .integer(max(0, limit))]
             ) { $0.integer(0) }
-            let count = Int64(sizes.prefixCount(within: pageBytes))
-            let batches = try connection.batches(
-                start.number..<start.number + count,
-                after: start.position
-            )
-            return (batches, horizon)
+            let end = start.number + Int64(sizes.prefixCount(within: settings.pageBytes))
+            return try connection.batches(start.number..<end, after: start.position)
         }
-        guard let found else { throw .compacted(horizon: horizon) }
-        return found
     }
 
     /// Returns the latest state of each object changed after `revision`, including tombstones, in
@@ -191,9 +173,11 @@ extension Replica {
         after revision: Revision,
         limit: Int
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
-        let (found, meta) = try await reading { connection -> ([ObjectRecord]?, ReplicaMeta) in
+        try await reading { connection in
             let meta = try connection.requireMeta()
-            guard revision >= meta.tombstoneHorizon else { return (nil, meta) }
+            guard revision >= meta.tombstoneHorizon else {
+                throw ReplicaError.compacted(horizon: meta.tombstoneHorizon)
+            }
             let ends = try connection.query(
                 """
                 SELECT epoch, sequence FROM object WHERE (epoch, sequence)>(?, ?)
@@ -201,7 +185,7 @@ extension Replica {
                 """,
                 revision.columns + [.integer(max(1, limit))]
             ) { $0.revision(at: 0) }
-            guard let end = ends.last ?? nil else { return ([], meta) }
+            guard let end = ends.last ?? nil else { return ([], meta.position) }
             let records = try connection.records(
                 where: """
                     (epoch, sequence)>(?, ?) AND (epoch, sequence)<=(?, ?)
@@ -209,25 +193,16 @@ extension Replica {
                     """,
                 revision.columns + end.columns
             )
-            return (records, meta)
+            return (records, meta.position)
         }
-        guard let found else { throw .compacted(horizon: meta.tombstoneHorizon) }
-        return (found, meta.position)
     }
 
     /// Locates an arbitrary `revision` relative to this replica's history.
     nonisolated func bounds(of revision: Revision) async throws(ReplicaError) -> HistoryBounds {
         try await reading { connection in
             let meta = try connection.requireMeta()
-            let (head, horizon) = (meta.position.revision, meta.horizon.revision)
-            var isKnown = [head, horizon].contains(revision)
-            if !isKnown { isKnown = try connection.logged(revision) != nil }
-            return HistoryBounds(
-                head: head,
-                horizon: horizon,
-                tombstoneHorizon: meta.tombstoneHorizon,
-                isKnown: isKnown
-            )
+            let isBound = [meta.position.revision, meta.horizon.revision].contains(revision)
+            return (meta, try isBound || connection.logged(revision) != nil)
         }
     }
 
@@ -238,17 +213,13 @@ extension Replica {
         limit: Int
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
         let ordered = "\(condition) ORDER BY tenant, kind, name LIMIT ?"
-        let pageBytes = settings.pageBytes
         return try await reading { connection in
             let sizes = try connection.query(
                 "SELECT length(body) FROM object WHERE \(ordered)",
                 values + [.integer(max(0, limit))]
             ) { $0.integer(0) }
-            let count = sizes.prefixCount(within: pageBytes)
-            let records = try connection.records(
-                where: ordered,
-                values + [.integer(count)]
-            )
+            let count = sizes.prefixCount(within: settings.pageBytes)
+            let records = try connection.records(where: ordered, values + [.integer(count)])
             return (records, try connection.requireMeta().position)
         }
     }
@@ -258,7 +229,7 @@ extension Replica {
         _ work: @Sendable (Connection) throws -> Result
     ) async throws(ReplicaError) -> Result {
         if recent.hasPending { try await flush() }
-        let generation = reader.generation.current
+        let generation = reader.generation.withLock(\.self)
         do throws(ReplicaError) {
             return try await reader.read(work)
         } catch {
@@ -268,40 +239,19 @@ extension Replica {
     }
 }
 
-/// The bounds of a replica's history, and whether a given revision is part of it.
-struct HistoryBounds: Equatable, Sendable {
-    let head: Revision
-    /// The revision after which all changes are still in the log.
-    let horizon: Revision
-    /// The revision up to which records of deleted objects may have been dropped.
-    let tombstoneHorizon: Revision
-    /// Whether the revision is known to be part of this history.
-    let isKnown: Bool
-}
+/// A replica's metadata, which bounds its history, and whether a given revision is part of that.
+typealias HistoryBounds = (meta: ReplicaMeta, isKnown: Bool)
 
 extension Connection {
     /// Returns the replica's metadata, treating a file without any as corrupt.
-    func requireMeta() throws(SQLiteError) -> ReplicaMeta {
-        guard let meta = try meta() else {
-            throw SQLiteError(
-                code: SQLiteError.corrupt,
-                message: "the job list file has no metadata row",
-                sql: ""
-            )
-        }
-        return meta
+    func requireMeta() throws -> ReplicaMeta {
+        if let meta = try meta() { return meta }
+        throw ReplicaError.corrupt("the job list file has no metadata row")
     }
 
-    /// Returns the log entry number and position of `revision`, or `nil` if it is not in the log.
-    func logged(
-        _ revision: Revision
-    ) throws(SQLiteError) -> (number: Int64, position: Position)? {
-        try query(
-            "SELECT number, epoch, sequence, digest FROM log WHERE epoch=? AND sequence=?",
-            revision.columns
-        ) { row -> (number: Int64, position: Position)? in
-            row.position(at: 1).map { (row.integer(0), $0) }
-        }.first ?? nil
+    /// Returns the log entry of `revision`, or `nil` if it is not in the log.
+    func logged(_ revision: Revision) throws -> LogEntry? {
+        try logEntries("WHERE epoch=? AND sequence=?", revision.columns).first
     }
 }
 

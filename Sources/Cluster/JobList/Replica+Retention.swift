@@ -36,8 +36,7 @@ extension Replica {
             return
         }
         let limit = max(Self.dropLimit, 2 * count)
-        try write { file, meta throws(SQLiteError) in
-            var meta = meta
+        try write { file, meta in
             for entry in try file.connection.logged(from: meta.firstLogged, limit: limit) {
                 guard rule.isSurplus(entry, in: meta) else { break }
                 meta.firstLogged = entry.number + 1
@@ -55,7 +54,6 @@ extension Replica {
                 )
                 meta.tombstoneHorizon = max(meta.tombstoneHorizon, horizon)
             }
-            return meta
         }
         file.oldest = nil
         recent.forget(through: file.meta.horizon.revision)
@@ -123,7 +121,7 @@ extension ReplicaFile {
         below horizon: Revision,
         by rule: RetentionRule,
         _ limit: Int
-    ) throws(SQLiteError) -> Revision? {
+    ) throws -> Revision? {
         let rows = try connection.query(
             """
             SELECT epoch, sequence, max(updated) FROM object
@@ -141,21 +139,19 @@ extension ReplicaFile {
 
 extension Connection {
     /// The log's batches from `number` on, without their records.
-    func logged(from number: Int64, limit: Int) throws(SQLiteError) -> [LogEntry] {
-        try query(
-            """
-            SELECT number, epoch, sequence, digest, at, length(records) FROM log
-            WHERE number>=? ORDER BY number LIMIT ?
-            """,
+    func logged(from number: Int64, limit: Int) throws -> [LogEntry] {
+        try logEntries(
+            "WHERE number>=? ORDER BY number LIMIT ?",
             [.integer(number), .integer(limit)]
-        ) { row in
-            row.position(at: 1).map {
-                LogEntry(
-                    number: row.integer(0),
-                    position: $0,
-                    at: Instant(unixMilliseconds: row.integer(4)),
-                    bytes: row.integer(5)
-                )
+        )
+    }
+
+    func logEntries(_ clauses: String, _ values: [SQLValue] = []) throws -> [LogEntry] {
+        let sql = "SELECT number, epoch, sequence, digest, at, length(records) FROM log \(clauses)"
+        return try query(sql, values) { row in
+            let at = Instant(unixMilliseconds: row.integer(4))
+            return row.position(at: 1).map {
+                LogEntry(number: row.integer(0), position: $0, at: at, bytes: row.integer(5))
             }
         }.compactMap(\.self)
     }

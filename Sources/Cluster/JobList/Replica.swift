@@ -48,13 +48,18 @@ package actor Replica: ReplicatedList {
     ///   process, or is some other program's database.
     package init(_ settings: ReplicaSettings) throws(ReplicaError) {
         // A second process on the same replica would be a second node of the same name.
-        lock = try ReplicaLock.acquire(settings.path)
+        let lockPath = settings.path + ".lock"
+        lock = try ReplicaError.translating {
+            let lock = try FileLock(path: lockPath)
+            if try lock.tryLock() { return lock }
+            throw ReplicaError.unavailable("another process has it open")
+        }
         let (file, damaged): (ReplicaFile, String?)
         do throws(ReplicaError) {
             (file, damaged) = try ReplicaFile.open(settings.path)
         } catch {
             // Do not leave our lock file next to a file that may not be ours.
-            FileStore.discard(ReplicaLock.path(settings.path))
+            FileStore.discard(lockPath)
             throw error
         }
         ReplicaBuilder.discard(settings.path)
@@ -87,7 +92,7 @@ package actor Replica: ReplicatedList {
         if let fresh { await fresh.copy.discard() }
         fresh = nil
         // Apply the pending log entries; if this fails, the next process applies them.
-        bestEffort { try file.change { meta throws(SQLiteError) in meta } }
+        bestEffort { try file.change { _ in } }
         bestEffort { try file.close() }
         lock.unlock()
     }
@@ -107,7 +112,11 @@ package actor Replica: ReplicatedList {
     package func apply(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
         let result = try commit(batches)
         if case .refused(_, let why) = result { throw .refused(why) }
-        if quarantineCount > 0 { try forgetQuarantine() }
+        if quarantineCount > 0 {
+            // The store has resolved the revisions up to here.
+            let sql = "DELETE FROM quarantine WHERE (epoch, sequence)<=(?, ?)"
+            try changeQuarantine(sql, file.meta.position.revision.columns)
+        }
         return result.outcome ?? .applied(file.meta.position)
     }
 
@@ -127,7 +136,7 @@ package actor Replica: ReplicatedList {
     /// Applies the pending log entries to the objects.
     func flush() throws(ReplicaError) {
         guard !file.pending.isEmpty else { return }
-        try write { _, meta in meta }
+        try write { _, _ in }
     }
 
     /// Schedules applying the pending log entries, together with any that arrive in the meantime.
@@ -144,18 +153,16 @@ package actor Replica: ReplicatedList {
     }
 
     package func applyFromPeer(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
-        var accepted = batches
         var known: (revision: Revision, why: String)?
-        if quarantineCount > 0 {
-            for (index, batch) in batches.enumerated() {
-                let revision = batch.position.revision
-                guard revision > file.meta.position.revision,
-                    let why = try quarantined(revision)
-                else { continue }
-                known = (revision, why)
-                accepted.removeSubrange(index...)
-                break
+        var accepted = batches
+        for (index, batch) in batches.enumerated() where quarantineCount > 0 {
+            let revision = batch.position.revision
+            guard revision > file.meta.position.revision, let why = try quarantined(revision) else {
+                continue
             }
+            known = (revision, why)
+            accepted.removeSubrange(index...)
+            break
         }
         let result = try commit(accepted)
         if case .refused(let revision, let why) = result {
@@ -188,11 +195,9 @@ package actor Replica: ReplicatedList {
     }
 
     private func quarantined(_ revision: Revision) throws(ReplicaError) -> String? {
-        try attempt { file in
-            try file.connection.query(
-                "SELECT why FROM quarantine WHERE epoch=? AND sequence=?",
-                revision.columns
-            ) { $0.text(0) }.first
+        let sql = "SELECT why FROM quarantine WHERE epoch=? AND sequence=?"
+        return try attempt { file in
+            try file.connection.query(sql, revision.columns) { $0.text(0) }.first
         }
     }
 
@@ -201,24 +206,14 @@ package actor Replica: ReplicatedList {
         quarantineCount = file.quarantineCount
     }
 
-    /// Removes quarantine entries up to the current position, which the store has resolved.
-    private func forgetQuarantine() throws(ReplicaError) {
-        let sql = "DELETE FROM quarantine WHERE (epoch, sequence)<=(?, ?)"
-        try changeQuarantine(sql, file.meta.position.revision.columns)
-    }
-
     func notifyObservers() {
         let position = file.meta.position
         if recent.position != position { recent.restart(at: position) }
         for observer in observers.withLock({ $0 }) { observer(position) }
     }
 
-    func write(
-        _ work: (ReplicaFile, ReplicaMeta) throws(SQLiteError) -> ReplicaMeta
-    ) throws(ReplicaError) {
-        try attempt { file in
-            try file.change { meta throws(SQLiteError) in try work(file, meta) }
-        }
+    func write(_ work: (ReplicaFile, inout ReplicaMeta) throws -> Void) throws(ReplicaError) {
+        try attempt { file in try file.change { try work(file, &$0) } }
         recent.markFlushed()
     }
 
@@ -230,36 +225,25 @@ package actor Replica: ReplicatedList {
             return try work(file)
         } catch {
             let failure = ReplicaError(error)
-            if case .corrupt = failure { try handleDamage(in: reader.generation.current) }
+            if case .corrupt = failure { try handleDamage(in: reader.generation.withLock(\.self)) }
             throw failure
         }
     }
 
     /// Replaces the file after it proved corrupt, unless `generation` is already outdated.
     func handleDamage(in generation: Int) throws(ReplicaError) {
-        guard !isClosed, reader.generation.current == generation else { return }
+        guard !isClosed, reader.generation.withLock(\.self) == generation else { return }
         try ReplicaError.translating { try file.close() }
         try recreateFile()
     }
 
     private func recreateFile() throws(ReplicaError) {
-        reader.generation.advance()
+        reader.generation.withLock { $0 += 1 }
         let (fresh, damaged) = try ReplicaFile.replace(settings.path)
         file = fresh
         quarantineCount = 0
         filesSetAside.append(damaged)
         notifyObservers()
-    }
-}
-
-/// The lock that keeps a second process off a replica.
-private enum ReplicaLock {
-    static func path(_ path: String) -> String { path + ".lock" }
-
-    static func acquire(_ path: String) throws(ReplicaError) -> FileLock {
-        let lock = try ReplicaError.translating { try FileLock(path: self.path(path)) }
-        if try ReplicaError.translating({ try lock.tryLock() }) { return lock }
-        throw .unavailable("another process has it open")
     }
 }
 
@@ -282,14 +266,16 @@ extension ReplicaFile {
     func apply(
         _ batches: [ChangeBatch],
         mayDefer: Bool = false
-    ) throws(SQLiteError) -> (result: ApplyResult, applied: [ChangeBatch]) {
+    ) throws -> (result: ApplyResult, applied: [ChangeBatch]) {
         let waits = mayDefer && pending.hasCapacity(for: batches)
         var result = ApplyResult.all
         var applied: [ChangeBatch] = []
-        func accept(_ before: ReplicaMeta) throws(SQLiteError) -> ReplicaMeta {
-            var meta = before
+        func accept(_ meta: inout ReplicaMeta) throws {
             for batch in batches {
-                switch try classify(batch, at: meta.position) {
+                let revision = batch.position.revision
+                let isOld = revision < meta.position.revision
+                let logged = isOld ? try connection.logged(revision)?.position.digest : nil
+                switch ChainRule.classify(batch, at: meta.position, logged: logged) {
                 case .follows:
                     let bytes = try connection.append(batch, number: meta.nextLogged)
                     meta.advance(over: [batch], bytes: bytes)
@@ -300,29 +286,18 @@ extension ReplicaFile {
                 case .gap:
                     result = .stopped(.gap(have: meta.position, next: batch.previous))
                 case .diverged: result = .stopped(.diverged(have: meta.position))
-                case .refused(let why): result = .refused(batch.position.revision, why)
+                case .refused(let why): result = .refused(revision, why)
                 }
                 break
             }
-            return meta
         }
         if waits {
-            try log { before throws(SQLiteError) in (try accept(before), applied) }
+            try log(accept)
+            for batch in applied { pending.add(batch) }
         } else {
-            try change { before throws(SQLiteError) in try accept(before) }
+            try change(accept)
         }
         return (result, applied)
-    }
-
-    private func classify(
-        _ batch: ChangeBatch,
-        at have: Position
-    ) throws(SQLiteError) -> ChainRule.Verdict {
-        var logged: Digest?
-        if batch.position.revision < have.revision {
-            logged = try connection.logged(batch.position.revision)?.position.digest
-        }
-        return ChainRule.classify(batch, at: have, logged: logged)
     }
 
     var quarantineCount: Int64 {
@@ -336,11 +311,6 @@ extension ChangeBatch {
     var committedAt: Instant { records.first?.updatedAt ?? .epoch }
 }
 
-extension SQLiteError {
-    /// Whether the file itself is corrupt, so that retrying cannot help.
-    var isDamage: Bool { [Self.corrupt, Self.notADatabase].contains(primaryCode) }
-}
-
 extension ReplicaError {
     /// Runs `work`, converting errors of SQLite and of the system to replica errors.
     static func translating<Result>(_ work: () throws -> Result) throws(Self) -> Result {
@@ -349,7 +319,7 @@ extension ReplicaError {
 
     init(_ error: any Error) {
         guard let error = error as? SQLiteError else {
-            self = .unavailable("\(error)")
+            self = error as? Self ?? .unavailable("\(error)")
             return
         }
         switch error.primaryCode {

@@ -71,7 +71,7 @@ actor ReplicaBuilder: ListInstallation {
         var next = installed
         try next.recordChunk(checked.chunk, lastKey: checked.lastKey)
         let bytes = checked.chunk.rows
-        do throws(SQLiteError) {
+        do {
             let connection = try open()
             var entries: [EntryRow] = []
             for (number, row) in zip(Int64(installed.count + 1)..., checked.rows)
@@ -131,7 +131,7 @@ actor ReplicaBuilder: ListInstallation {
         return (path, position)
     }
 
-    private func open() throws(SQLiteError) -> Connection {
+    private func open() throws -> Connection {
         if let loading { return loading }
         FileStore.discard(path)
         let connection = try Connection(path: path)
@@ -152,7 +152,7 @@ actor ReplicaBuilder: ListInstallation {
     }
 
     /// Turns the loaded rows into a replica by writing indexes, metadata and checksums.
-    private func index(_ connection: Connection) throws(SQLiteError) {
+    private func index(_ connection: Connection) throws {
         try outlines.write(to: connection)
         for index in ReplicaSchema.indexes { try connection.execute(index) }
         let base = installed.base ?? .start
@@ -178,7 +178,7 @@ extension Connection {
         into table: String,
         columns: Int,
         row bind: (_ index: Int, inout Binder) -> Void
-    ) throws(SQLiteError) {
+    ) throws {
         let placeholders = "(" + repeatElement("?", count: columns).joined(separator: ",") + ")"
         var next = 0
         for width in [50, 1] {

@@ -13,10 +13,7 @@ struct OutlineCounts {
     private var numbers: [Digest: (number: Int64, users: Int64)] = [:]
 
     /// Returns the number of `outline`, and increments its reference count.
-    mutating func acquire(
-        _ outline: EncodedOutline,
-        in connection: Connection
-    ) throws(SQLiteError) -> Int64 {
+    mutating func acquire(_ outline: EncodedOutline, in connection: Connection) throws -> Int64 {
         let digest = outline.digest
         if let known = numbers[digest] {
             numbers[digest] = (known.number, known.users + 1)
@@ -29,13 +26,10 @@ struct OutlineCounts {
     }
 
     /// Writes the reference counts to the database and clears the cache.
-    mutating func write(to connection: Connection) throws(SQLiteError) {
-        let statement = try connection.prepare("UPDATE outline SET users=? WHERE number=?")
+    mutating func write(to connection: Connection) throws {
+        let sql = "UPDATE outline SET users=? WHERE number=?"
         for (number, users) in numbers.values where users != 1 {
-            try statement.run {
-                $0.put(users)
-                $0.put(number)
-            }
+            try connection.run(sql, [.integer(users), .integer(number)])
         }
         numbers = [:]
     }
@@ -70,22 +64,16 @@ extension Connection {
     /// Updates the entry of the object in row `number` to match `record`.
     ///
     /// `isNew` means that the row did not exist before.
-    func updateEntry(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws(SQLiteError) {
+    func updateEntry(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws {
         guard record.key.kind == .job else { return }
+        guard !record.isDeleted else { return try removeEntry(number) }
         let old = isNew ? nil : try self.outline(of: number)
-        guard !record.isDeleted else {
-            try run("DELETE FROM entry WHERE number=?", [.integer(number)])
-            if let old { try releaseOutline(old) }
-            return
-        }
-        let outline = try EncodedOutline(of: record.body[...], in: record.key.tenant).map(
-            acquireOutline
-        )
+        let encoded = EncodedOutline(of: record.body[...], in: record.key.tenant)
         try write(
             EntryRow(
                 number: number,
                 uid: record.uid,
-                outline: outline,
+                outline: encoded.map(acquireOutline),
                 revision: record.revision,
                 created: record.createdAt.unixMilliseconds
             )
@@ -94,18 +82,18 @@ extension Connection {
         if let old { try releaseOutline(old) }
     }
 
-    func removeEntry(_ number: Int64) throws(SQLiteError) {
+    func removeEntry(_ number: Int64) throws {
         let old = try outline(of: number)
         try run("DELETE FROM entry WHERE number=?", [.integer(number)])
         if let old { try releaseOutline(old) }
     }
 
-    private func write(_ entry: EntryRow) throws(SQLiteError) {
+    private func write(_ entry: EntryRow) throws {
         try prepare("INSERT OR REPLACE INTO entry VALUES (?, ?, ?, ?, ?, ?, ?, ?)").run(entry.bind)
     }
 
     /// Builds the entries from the job documents, for a file that has none.
-    func rebuildEntries() throws(SQLiteError) {
+    func rebuildEntries() throws {
         let objects = try prepare(
             """
             SELECT number, tenant, uid, epoch, sequence, created, body FROM object
@@ -117,15 +105,12 @@ extension Connection {
         while try objects.step() {
             let row = objects.row
             guard let revision = row.revision(at: 3) else { continue }
-            var outline: Int64?
-            if let encoded = EncodedOutline(of: row.blob(6)[...], in: row.text(1)) {
-                outline = try counts.acquire(encoded, in: self)
-            }
+            let encoded = EncodedOutline(of: row.blob(6)[...], in: row.text(1))
             try write(
                 EntryRow(
                     number: row.integer(0),
                     uid: UID(row.text(2)),
-                    outline: outline,
+                    outline: encoded.map { try counts.acquire($0, in: self) },
                     revision: revision,
                     created: row.integer(5)
                 )
@@ -136,45 +121,36 @@ extension Connection {
 
     /// Rebuilds the entries if release 0.1.0 wrote any outlines, since it usually omitted the
     /// tenant.
-    func addTenantsToOutlines() throws(SQLiteError) {
+    func addTenantsToOutlines() throws {
         // The tenant is the last field, and no other field ends in a quotation mark.
         let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"
         guard try integer(sql) == 1 else { return }
-        try inTransaction { () throws(SQLiteError) in
+        try inTransaction {
             try execute("DELETE FROM outline")
             try rebuildEntries()
         }
     }
 
-    fileprivate func addOutline(_ outline: EncodedOutline) throws(SQLiteError) -> Int64 {
+    fileprivate func addOutline(_ outline: EncodedOutline) throws -> Int64 {
         let sql = "INSERT INTO outline(digest, users, body) VALUES (?, 1, ?)"
-        try prepare(sql).run {
-            $0.put(blob: outline.digest.bytes[...])
-            $0.put(blob: outline.bytes[...])
-        }
+        try run(sql, [.blob(outline.digest.bytes), .blob(outline.bytes)])
         return lastInsertedRow
     }
 
-    private func outline(of number: Int64) throws(SQLiteError) -> Int64? {
-        try prepare("SELECT outline FROM entry WHERE number=?").first {
-            $0.put(number)
-        } row: {
-            $0.optionalInteger(0)
-        } ?? nil
+    private func outline(of number: Int64) throws -> Int64? {
+        let sql = "SELECT outline FROM entry WHERE number=?"
+        return try query(sql, [.integer(number)]) { $0.optionalInteger(0) }.first ?? nil
     }
 
-    private func acquireOutline(_ outline: EncodedOutline) throws(SQLiteError) -> Int64 {
-        let known = try prepare("SELECT number FROM outline WHERE digest=?").first {
-            $0.put(blob: outline.digest.bytes[...])
-        } row: {
-            $0.integer(0)
-        }
+    private func acquireOutline(_ outline: EncodedOutline) throws -> Int64 {
+        let sql = "SELECT number FROM outline WHERE digest=?"
+        let known = try query(sql, [.blob(outline.digest.bytes)]) { $0.integer(0) }.first
         guard let known else { return try addOutline(outline) }
         try run("UPDATE outline SET users=users+1 WHERE number=?", [.integer(known)])
         return known
     }
 
-    private func releaseOutline(_ number: Int64) throws(SQLiteError) {
+    private func releaseOutline(_ number: Int64) throws {
         try run("UPDATE outline SET users=users-1 WHERE number=?", [.integer(number)])
         try run("DELETE FROM outline WHERE number=? AND users<=0", [.integer(number)])
     }

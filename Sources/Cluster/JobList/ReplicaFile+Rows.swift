@@ -5,19 +5,16 @@ internal import Vocabulary
 
 extension Connection {
     /// Returns the single integer that `sql` selects, or 0 if there is no row.
-    func integer(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
+    func integer(_ sql: String, _ values: [SQLValue] = []) throws -> Int64 {
         try query(sql, values) { $0.integer(0) }.first ?? 0
     }
 
     /// Runs `work` between `BEGIN` and `COMMIT`, and rolls back if it throws.
-    func inTransaction<Result>(
-        _ work: () throws(SQLiteError) -> Result
-    ) throws(SQLiteError) -> Result {
+    func inTransaction(_ work: () throws -> Void) throws {
         try run("BEGIN IMMEDIATE")
-        do throws(SQLiteError) {
-            let result = try work()
+        do {
+            try work()
             try run("COMMIT")
-            return result
         } catch {
             // SQLite has rolled back by itself after some errors, a full disk among them.
             if isInTransaction { bestEffort { try run("ROLLBACK") } }
@@ -26,7 +23,7 @@ extension Connection {
     }
 
     /// Reads the metadata row: the current position, and how much history is retained.
-    func meta() throws(SQLiteError) -> ReplicaMeta? {
+    func meta() throws -> ReplicaMeta? {
         let sql = """
             SELECT epoch, sequence, digest, floor_epoch, floor_sequence, floor_digest,
                    tomb_epoch, tomb_sequence, live, first, next, log_bytes FROM meta
@@ -48,7 +45,7 @@ extension Connection {
         return rows.count == 1 ? rows[0] : nil
     }
 
-    func write(_ meta: ReplicaMeta) throws(SQLiteError) {
+    func write(_ meta: ReplicaMeta) throws {
         let sql = "INSERT OR REPLACE INTO meta VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
         let numbers = [meta.live, meta.firstLogged, meta.nextLogged, meta.logBytes]
         try run(
@@ -59,10 +56,12 @@ extension Connection {
     }
 
     /// Reads the checksum of each bucket (hash partition) of objects.
-    func bucketSums() throws(SQLiteError) -> BucketSums {
+    func bucketSums() throws -> BucketSums {
         var sums = BucketSums()
         let rows = try query("SELECT number, count, high, low FROM bucket") { row in
-            (Int(row.integer(0)), row.bucketSum(at: 1))
+            let high = UInt128(UInt64(bitPattern: row.integer(2)))
+            let low = UInt128(UInt64(bitPattern: row.integer(3)))
+            return (Int(row.integer(0)), BucketSum(count: row.integer(1), sum: high << 64 | low))
         }
         for (bucket, sum) in rows where sums.buckets.indices.contains(bucket) {
             sums[bucket] = sum
@@ -70,7 +69,7 @@ extension Connection {
         return sums
     }
 
-    func write(_ sum: BucketSum, of bucket: Int) throws(SQLiteError) {
+    func write(_ sum: BucketSum, of bucket: Int) throws {
         let statement = try prepare("INSERT OR REPLACE INTO bucket VALUES (?, ?, ?, ?)")
         try statement.run {
             $0.put(bucket)
@@ -80,16 +79,8 @@ extension Connection {
         }
     }
 
-    /// The log's last batch: its number, and the position it led to.
-    func lastLogged() throws(SQLiteError) -> (number: Int64, position: Position)? {
-        let sql = "SELECT epoch, sequence, digest, number FROM log ORDER BY number DESC LIMIT 1"
-        return try query(sql) { row -> (number: Int64, position: Position)? in
-            row.position(at: 0).map { (row.integer(3), $0) }
-        }.first ?? nil
-    }
-
     /// Appends `batch` to the log and returns its stored size in bytes.
-    func append(_ batch: ChangeBatch, number: Int64) throws(SQLiteError) -> Int64 {
+    func append(_ batch: ChangeBatch, number: Int64) throws -> Int64 {
         let bytes = BatchCodec.bytes(batch.records)
         try run(
             "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?)",
@@ -100,9 +91,7 @@ extension Connection {
     }
 
     /// Looks up `key` in the `object` table without reading the body.
-    func stored(
-        _ key: ObjectKey
-    ) throws(SQLiteError) -> (number: Int64, isLive: Bool, digest: Digest)? {
+    func stored(_ key: ObjectKey) throws -> (number: Int64, isLive: Bool, digest: Digest)? {
         let sql = """
             SELECT tenant, kind, name, uid, version, epoch, sequence, deleted, NULL, digest,
                    created, updated, author, number
@@ -118,14 +107,10 @@ extension Connection {
     }
 
     /// Writes `record` into the row `number`, or into a new one.
-    func write(_ record: ObjectRecord, over number: Int64?) throws(SQLiteError) {
+    func write(_ record: ObjectRecord, over number: Int64?) throws {
         let sql =
             number == nil
-            ? """
-            INSERT INTO object(tenant, kind, name, uid, version, epoch, sequence, deleted, body,
-                               digest, created, updated, author)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-            """
+            ? "INSERT INTO object(\(RowCodec.columns)) VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?)"
             : """
             UPDATE object SET tenant=?, kind=?, name=?, uid=?, version=?, epoch=?, sequence=?,
                 deleted=?, body=?, digest=?, created=?, updated=?, author=? WHERE number=?
@@ -150,57 +135,34 @@ extension Connection {
 
     /// Returns the rows of `object` that match `condition`, in the order it specifies.
     ///
-    /// - Throws: An error whose code is `SQLITE_CORRUPT` if a row cannot be decoded.
-    func records(
-        where condition: String,
-        _ values: [SQLValue]
-    ) throws(SQLiteError) -> [ObjectRecord] {
+    /// - Throws: ``ReplicaError/corrupt(_:)`` if a row cannot be decoded.
+    func records(where condition: String, _ values: [SQLValue]) throws -> [ObjectRecord] {
         let sql = "SELECT \(RowCodec.columns) FROM object WHERE \(condition)"
-        return try query(sql, values) { $0.record }.unwrapped(of: "object")
+        return try query(sql, values) { $0.record }.map { record in
+            guard let record else { throw ReplicaError.corrupt("a row of object cannot be read") }
+            return record
+        }
     }
 
     /// Returns the object with `uid`, unless it is deleted.
-    func record(uid: UID) throws(SQLiteError) -> ObjectRecord? {
+    func record(uid: UID) throws -> ObjectRecord? {
         try records(where: "uid=? AND deleted=0", [.text(uid.text)]).first
     }
 
     /// Batches with numbers in `numbers`; `previous` is the position before the first.
-    func batches(
-        _ numbers: Range<Int64>,
-        after previous: Position
-    ) throws(SQLiteError) -> [ChangeBatch] {
+    func batches(_ numbers: Range<Int64>, after previous: Position) throws -> [ChangeBatch] {
         let rows = try query(
             "SELECT epoch, sequence, digest, records FROM log WHERE number>=? AND number<?"
                 + " ORDER BY number",
             [.integer(numbers.lowerBound), .integer(numbers.upperBound)]
-        ) { row -> (Position, [ObjectRecord])? in
-            guard let position = row.position(at: 0),
-                let records = BatchCodec.records(row.blob(3), revision: position.revision)
-            else { return nil }
-            return (position, records)
-        }
+        ) { ($0.position(at: 0), $0.blob(3)) }
         var last = previous
-        return try rows.unwrapped(of: "log").map { position, records in
+        return try rows.map { position, bytes in
+            guard let position, let records = BatchCodec.records(bytes, revision: position.revision)
+            else { throw ReplicaError.corrupt("a row of log cannot be read") }
             defer { last = position }
             return ChangeBatch(previous: last, position: position, records: records)
         }
-    }
-}
-
-extension Array {
-    /// Unwraps all elements, and reports `table` as corrupt if any is `nil`.
-    fileprivate func unwrapped<Wrapped>(
-        of table: String
-    ) throws(SQLiteError) -> [Wrapped] where Element == Wrapped? {
-        let unwrapped = compactMap(\.self)
-        guard unwrapped.count == count else {
-            throw SQLiteError(
-                code: SQLiteError.corrupt,
-                message: "a row of \(table) cannot be read",
-                sql: ""
-            )
-        }
-        return unwrapped
     }
 }
 
@@ -217,14 +179,6 @@ extension Row {
             return nil
         }
         return Position(revision: revision, digest: digest)
-    }
-
-    func bucketSum(at index: Int32) -> BucketSum {
-        let high = UInt128(UInt64(bitPattern: integer(index + 1)))
-        return BucketSum(
-            count: integer(index),
-            sum: high << 64 | UInt128(UInt64(bitPattern: integer(index + 2)))
-        )
     }
 
     var record: ObjectRecord? {
@@ -257,5 +211,14 @@ extension Position {
 }
 
 extension ObjectKey {
+    /// SQL conditions that compare a row's key with the three values of ``columns``.
+    static let isEqual = "tenant=? AND kind=? AND name=?"
+    static let isAfter = "(tenant, kind, name)>(?, ?, ?)"
+
     var columns: [SQLValue] { [.text(tenant), .text(kind.rawValue), .text(name)] }
+}
+
+extension ObjectKey? {
+    /// The values for ``ObjectKey/isAfter``; `nil` comes before all keys.
+    var lowerBound: [SQLValue] { self?.columns ?? [.text(""), .text(""), .text("")] }
 }

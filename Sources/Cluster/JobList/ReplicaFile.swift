@@ -11,7 +11,7 @@ final class ReplicaFile {
     /// The contents of the `meta` row, advanced over the changes in ``pending``.
     private(set) var meta: ReplicaMeta
     /// Changes that are logged but not yet written to the `object` and `meta` tables.
-    private(set) var pending = WaitingChanges()
+    var pending = WaitingChanges()
     /// The checksum of each bucket (a group of rows), by which replicas are compared.
     private(set) var sums: BucketSums
     /// The new sums of the buckets that the current transaction has changed.
@@ -34,54 +34,30 @@ final class ReplicaFile {
     /// - Throws: ``ReplicaError/unavailable(_:)`` if the file belongs to another program.
     static func open(_ path: String) throws(ReplicaError) -> (file: ReplicaFile, setAside: String?)
     {
-        do throws(SQLiteError) {
-            let connection = try connect(path)
-            switch try inspect(connection) {
-            case .empty: return (try create(connection), nil)
-            case .intact(let file): return (file, nil)
-            case .damaged: break
-            case .foreign:
-                throw SQLiteError(
-                    code: SQLiteError.cannotOpen,
-                    message: notAReplicaMessage(path),
-                    sql: ""
-                )
-            }
-        } catch  where error.isDamage {
-            // Falls through to a fresh file.
+        do {
+            if let file = try load(path) { return (file, nil) }
         } catch {
-            throw ReplicaError(error)
+            guard case .corrupt = ReplicaError(error) else { throw ReplicaError(error) }
         }
         return try replace(path)
     }
 
-    /// Sets the file at `path` aside and makes a fresh one.
+    /// Renames the file at `path` and its journals to `….damaged-<time>`, and makes a fresh one.
+    ///
+    /// The journals go first: a fresh file must never find the old one's log.
     static func replace(
         _ path: String
     ) throws(ReplicaError) -> (file: ReplicaFile, setAside: String) {
-        let suffix = try setAside(path)
-        return (try ReplicaError.translating { try create(connect(path)) }, path + suffix)
-    }
-
-    private static func notAReplicaMessage(_ path: String) -> String {
-        "\(path) is a database, but not a replica of the job list. Use another path for the replica"
-    }
-
-    /// Renames the file and its journals to `….damaged-<instant>`.
-    ///
-    /// The journals go first: a fresh file must never find the old one's log.
-    private static func setAside(_ path: String) throws(ReplicaError) -> String {
         let suffix = ".damaged-\(SystemClock.wall)"
-        try ReplicaError.translating {
-            for journal in ["-wal", "-shm", "-journal"] {
-                try FileStore.setAside(path + journal, suffix: suffix)
+        return try ReplicaError.translating {
+            for ending in ["-wal", "-shm", "-journal", ""] {
+                try FileStore.setAside(path + ending, suffix: suffix)
             }
-            try FileStore.setAside(path, suffix: suffix)
+            return (try create(connect(path)), path + suffix)
         }
-        return suffix
     }
 
-    private static func connect(_ path: String) throws(SQLiteError) -> Connection {
+    private static func connect(_ path: String) throws -> Connection {
         let connection = try Connection(path: path)
         PrivateFile.restrict(path)
         try connection.execute(
@@ -96,56 +72,48 @@ final class ReplicaFile {
         return connection
     }
 
-    private enum Contents {
-        case empty
-        case intact(ReplicaFile)
-        case damaged
-        case foreign
-    }
-
-    private static func inspect(_ connection: Connection) throws(SQLiteError) -> Contents {
+    /// Reads the file at `path`, or initializes it if it is empty; `nil` if it is damaged.
+    private static func load(_ path: String) throws -> ReplicaFile? {
+        let connection = try connect(path)
         let application = try connection.integer("PRAGMA application_id")
         guard application == ReplicaSchema.applicationID else {
             let tables = try connection.integer("SELECT count(*) FROM sqlite_schema")
-            return application == 0 && tables == 0 ? .empty : .foreign
+            if application == 0, tables == 0 { return try create(connection) }
+            throw ReplicaError.unavailable(
+                "\(path) is a database, but not a replica of the job list. "
+                    + "Use another path for the replica"
+            )
         }
         let version = try connection.integer("PRAGMA user_version")
         guard [ReplicaSchema.version, ReplicaSchema.versionWithoutColumns].contains(version),
             let meta = try connection.meta()
-        else { return .damaged }
+        else { return nil }
         if version == ReplicaSchema.versionWithoutColumns {
-            try connection.inTransaction { () throws(SQLiteError) in
+            try connection.inTransaction {
                 try connection.execute(ReplicaSchema.columns)
                 try connection.rebuildEntries()
             }
         }
         try connection.addTenantsToOutlines()
-        let end = try connection.lastLogged()
+        let sums = try connection.bucketSums()
+        let file = ReplicaFile(connection: connection, meta: meta, sums: sums)
+        let end = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
         guard let end, end.number >= meta.nextLogged else {
-            guard (end?.position ?? meta.horizon) == meta.position else { return .damaged }
-            return .intact(
-                ReplicaFile(connection: connection, meta: meta, sums: try connection.bucketSums())
-            )
+            return (end?.position ?? meta.horizon) == meta.position ? file : nil
         }
         // The process ended before the objects were written; the log has all that they need.
         let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)
-        guard ahead.count == Int(end.number + 1 - meta.nextLogged), ChainRule.isChain(ahead) else {
-            return .damaged
-        }
-        let file = ReplicaFile(
-            connection: connection,
-            meta: meta,
-            sums: try connection.bucketSums()
-        )
+        let isValid = ahead.allSatisfy { ChainRule.validationError(in: $0) == nil }
+        guard ahead.count == Int(end.number + 1 - meta.nextLogged), isValid else { return nil }
         let sql = "SELECT sum(length(records)) FROM log WHERE number>=?"
         let bytes = try connection.integer(sql, [.integer(meta.nextLogged)])
         file.meta.advance(over: ahead, bytes: bytes)
         for batch in ahead { file.pending.add(batch) }
-        return .intact(file)
+        return file
     }
 
-    private static func create(_ connection: Connection) throws(SQLiteError) -> ReplicaFile {
-        try connection.inTransaction { () throws(SQLiteError) in
+    private static func create(_ connection: Connection) throws -> ReplicaFile {
+        try connection.inTransaction {
             try connection.execute(ReplicaSchema.tables)
             for index in ReplicaSchema.indexes { try connection.execute(index) }
             try connection.write(ReplicaMeta())
@@ -157,40 +125,32 @@ final class ReplicaFile {
     ///
     /// SQLite finds and removes journals by name, so a connection that outlived the rename could
     /// mistake the new file's journal for its own.
-    func close() throws(SQLiteError) {
+    func close() throws {
         connection = try Connection(path: ":memory:")
         isClosed = true
     }
 
-    /// Runs `work`, which only appends to the log; the next ``change(_:)`` writes the objects.
+    /// Runs `work`, which only appends to the log; the caller adds its batches to ``pending``.
     ///
     /// A small commit then writes two pages instead of eight or more, and an object that changes
     /// again soon is written only once.
-    func log(
-        _ work: (ReplicaMeta) throws(SQLiteError) -> (ReplicaMeta, applied: [ChangeBatch])
-    ) throws(SQLiteError) {
-        let before = meta
-        let (after, applied) = try connection.inTransaction { () throws(SQLiteError) in
-            try work(before)
-        }
-        for batch in applied { pending.add(batch) }
+    func log(_ work: (inout ReplicaMeta) throws -> Void) throws {
+        var after = meta
+        try connection.inTransaction { try work(&after) }
         meta = after
     }
 
-    /// In one transaction, writes the waiting changes, runs `work`, and saves the `meta` it returns
+    /// In one transaction, writes the waiting changes, runs `work`, and saves the `meta` it edits
     /// and the changed bucket sums.
-    func change(
-        _ work: (ReplicaMeta) throws(SQLiteError) -> ReplicaMeta
-    ) throws(SQLiteError) {
+    func change(_ work: (inout ReplicaMeta) throws -> Void) throws {
         touched = [:]
-        do throws(SQLiteError) {
-            let after = try connection.inTransaction { () throws(SQLiteError) in
-                var before = meta
-                for record in pending.newest { before.live += try put(record) }
-                let after = try work(before)
+        do {
+            var after = meta
+            try connection.inTransaction {
+                for record in pending.newest { after.live += try put(record) }
+                try work(&after)
                 if after != meta || !pending.isEmpty { try connection.write(after) }
                 for (bucket, sum) in touched { try connection.write(sum, of: bucket) }
-                return after
             }
             for (bucket, sum) in touched { sums[bucket] = sum }
             pending = WaitingChanges()
@@ -205,7 +165,7 @@ final class ReplicaFile {
     /// Inserts or replaces `record`, and returns the change in the number of live objects.
     ///
     /// Call only inside ``change(_:)``.
-    func put(_ record: ObjectRecord) throws(SQLiteError) -> Int64 {
+    func put(_ record: ObjectRecord) throws -> Int64 {
         let bucket = BucketSums.bucket(of: record.key)
         let old = try connection.stored(record.key)
         if let old, old.isLive { updateSum(bucket, record.key) { $0.remove(old.digest) } }
@@ -222,7 +182,7 @@ final class ReplicaFile {
     /// Removes the row of `key` without a tombstone, and returns the change in live objects.
     ///
     /// Call only inside ``change(_:)``.
-    func remove(_ key: ObjectKey) throws(SQLiteError) -> Int64 {
+    func remove(_ key: ObjectKey) throws -> Int64 {
         guard let old = try connection.stored(key) else { return 0 }
         if old.isLive { updateSum(BucketSums.bucket(of: key), key) { $0.remove(old.digest) } }
         try connection.run("DELETE FROM object WHERE number=?", [.integer(old.number)])

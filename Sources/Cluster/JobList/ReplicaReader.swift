@@ -5,22 +5,14 @@ internal import SQLite
 internal import Synchronization
 internal import Vocabulary
 
-/// Counts replacements of the replica file, so that a reader can detect one and reopen.
-final class FileGeneration: Sendable {
-    private let number = Mutex(0)
-
-    var current: Int { number.withLock(\.self) }
-
-    func advance() { number.withLock { $0 += 1 } }
-}
-
 /// A read-only connection on its own thread; each call sees a consistent snapshot.
 ///
 /// With the write-ahead log, reader and writer never block each other. Hundreds of watchers share
 /// this connection and cost the writer only CPU time. <https://www.sqlite.org/wal.html#concurrency>
 actor ReplicaReader {
     private nonisolated let loop = EventLoop(name: "replica-reader")
-    nonisolated let generation = FileGeneration()
+    /// Counts replacements of the replica's file, so that this reader can detect one and reopen.
+    nonisolated let generation = Mutex(0)
     private let path: String
     private var connection: Connection?
     private var openedGeneration = 0
@@ -56,8 +48,8 @@ actor ReplicaReader {
         }
     }
 
-    private func current() throws(SQLiteError) -> Connection {
-        let wanted = generation.current
+    private func current() throws -> Connection {
+        let wanted = generation.withLock(\.self)
         if let connection, openedGeneration == wanted { return connection }
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=500; PRAGMA cache_size=-4096")

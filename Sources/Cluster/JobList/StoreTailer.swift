@@ -23,7 +23,8 @@ package enum TailReport: Equatable, Sendable {
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
-    package var snapshotThreshold = MissedCommits.snapshotThreshold
+    /// Below this estimated number of changes, replay is preferred so watchers keep their position.
+    package var snapshotThreshold = 100_000
     /// How long a catch-up waits for another caller to finish installing a snapshot.
     package var installationTimeout = Duration.seconds(3)
 
@@ -41,6 +42,11 @@ package actor StoreTailer {
         case pull(for: [CheckedContinuation<Turn, Never>])
         case done(TailReport)
     }
+
+    /// The number of commits that are read to estimate the size of a backlog.
+    private static let samples: UInt64 = 3
+    /// A high estimate of the changes per commit, used to rule out short backlogs without reading.
+    private static let largeCommit = 2_500
 
     private let store: any LeaseStore
     private let list: any ReplicatedList
@@ -115,7 +121,9 @@ package actor StoreTailer {
         do {
             let head = try await store.pulse().head
             var plan = TailPlan(have: have, head: head)
-            if case .changes = plan.next, !hasTriedSnapshot, try await isFar(have, behind: head) {
+            if case .changes = plan.next, !hasTriedSnapshot,
+                try await isFar(have.revision, behind: head.revision)
+            {
                 plan.recordPage(nil)
             }
             while true {
@@ -140,15 +148,23 @@ package actor StoreTailer {
     }
 
     /// Whether the replica lags so much that a snapshot is cheaper than the missed changes.
-    private func isFar(_ have: Position, behind head: Position) async throws(StoreError) -> Bool {
-        try await MissedCommits(
-            from: have.revision,
-            to: head.revision,
-            threshold: settings.snapshotThreshold
-        )
-        .prefersSnapshot(of: list) { revision async throws(StoreError) in
-            try await changes(after: revision, limit: 1)?.first
+    ///
+    /// Uses the median size of a few commits, so that one import does not skew the estimate.
+    private func isFar(_ have: Revision, behind head: Revision) async throws -> Bool {
+        guard have.epoch == head.epoch, have < head else { return false }
+        let commits = head.sequence - have.sequence
+        let threshold = settings.snapshotThreshold
+        guard commits >= Self.samples, commits >= threshold / Self.largeCommit else { return false }
+        var sizes: [Int] = []
+        for sample in 1...Self.samples {
+            let sequence = have.sequence + commits / (Self.samples + 1) * sample
+            let revision = Revision(epoch: have.epoch, sequence: sequence)
+            sizes.append(try await changes(after: revision, limit: 1)?.first?.records.count ?? 0)
         }
+        let median = sizes.sorted()[sizes.count / 2]
+        // A change costs about three times what a row of a snapshot does.
+        let breakEven = max(threshold, await list.count / 3)
+        return median > 0 && commits >= breakEven / median
     }
 
     /// Returns the batches after `revision`, or `nil` if the store has compacted them.

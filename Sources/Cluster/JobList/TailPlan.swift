@@ -52,18 +52,8 @@ package struct TailPlan: Equatable, Sendable {
     ///
     /// Needing a second one means that the store is inconsistent; the next catch-up retries.
     private mutating func requestSnapshot() {
-        next =
-            hasSnapshot
-            ? .done(
-                .replicaFailed(
-                    .refused(
-                        """
-                        the store is inconsistent: its changes do not continue from its job list \
-                        snapshot
-                        """
-                    )
-                )
-            )
-            : .snapshot
+        let why =
+            "the store is inconsistent: its changes do not continue from its job list snapshot"
+        next = hasSnapshot ? .done(.replicaFailed(.refused(why))) : .snapshot
     }
 }
