@@ -209,5 +209,5 @@ extension Transcript {
 
 extension SchedulerMachine {
     /// How many rules its compiled schedules have in common.
-    fileprivate var ruleCount: Int { library.ruleCount }
+    fileprivate var ruleCount: Int { plans.schedules.ruleCount }
 }

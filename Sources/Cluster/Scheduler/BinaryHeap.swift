@@ -6,9 +6,7 @@
 struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
     private var elements: [Element] = []
 
-    init() {}
-
-    init(_ elements: [Element]) {
+    init(_ elements: [Element] = []) {
         // A sorted array is a valid heap.
         self.elements = elements.sorted()
     }
@@ -49,10 +47,4 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
 
     /// The heap's memory use in bytes.
     var footprint: Int { elements.capacity * MemoryLayout<Element>.stride }
-
-    /// Empties the heap; the elements come in no particular order.
-    mutating func removeAll() -> [Element] {
-        defer { elements = [] }
-        return elements
-    }
 }

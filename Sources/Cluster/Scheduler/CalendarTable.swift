@@ -27,9 +27,7 @@ struct CalendarTable: Sendable {
     ///
     /// It may be older than the known entry, since the history may have been rolled back.
     mutating func load(_ entry: CalendarEntry) -> Bool {
-        guard entries[entry.name] != entry else { return false }
-        entries[entry.name] = entry
-        return true
+        entries.updateValue(entry, forKey: entry.name) != entry
     }
 
     /// Removes the calendar, and returns whether it existed.
@@ -66,108 +64,77 @@ struct CalendarTable: Sendable {
     }
 }
 
-/// Compiles the periods of a job's schedule history, splitting them where its calendars changed.
-struct SpanCompiler {
-    /// The scheduling part of the job's definition.
-    let outline: JobOutline
-    let calendars: CalendarTable
-    private(set) var spans: [JobPlan.Span] = []
-    /// Why the job cannot be scheduled: an invalid schedule or a missing calendar.
-    private(set) var compileError: String?
-    /// The end of the latest period that an edit of the job or of its calendars has closed.
-    private(set) var lastEraEnd: Instant?
-
-    init(outline: JobOutline, calendars: CalendarTable) {
-        self.outline = outline
-        self.calendars = calendars
-        lastEraEnd = outline.job.eras.map(\.until).max()
-    }
-
-    /// Acquires a shared schedule for every period; the spans' owner must release them.
-    mutating func compile(with library: inout ScheduleLibrary) {
+extension PlanLibrary {
+    /// Compiles the periods of a job's schedule history, split where its calendars changed.
+    ///
+    /// Acquires a shared schedule for every span; those of the plan's former spans stay retained.
+    mutating func compile(_ outline: JobOutline, into plan: inout JobPlan) {
+        plan.spans = []
+        plan.compileError = nil
+        plan.lastEraEnd = outline.job.eras.map(\.until).max()
         var start = Instant.startOfTime
         for period in outline.job.periods {
-            if let text = period.schedule, let use = period.rules.calendar {
-                compile(text, period, use, after: start, with: &library)
-            } else {
-                let schedule = period.schedule.flatMap {
-                    acquireSchedule($0, period, nil, &library)
-                }
-                append(schedule, period, through: period.through)
-            }
+            compile(period, of: outline.job, after: start, into: &plan)
             start = period.through
         }
+        let isScheduled = plan.lastEraEnd != nil || plan.spans.contains { $0.schedule != nil }
+        plan.hasTimes = plan.compileError == nil && isScheduled
+        plan.uncertainThrough = outline.job.uncertainThrough
+        plan.calendars = calendars.versions(of: outline.job.spec.rules.calendar, in: plan.tenant)
     }
 
     private mutating func compile(
-        _ text: String,
         _ period: JobPeriod,
-        _ use: CalendarUse,
+        of job: Job,
         after start: Instant,
-        with library: inout ScheduleLibrary
+        into plan: inout JobPlan
     ) {
-        let tenant = outline.tenant
-        let missing = use.names.filter { calendars[$0, in: tenant] == nil }
+        func append(_ schedule: ScheduleLibrary.Index?, through: Instant) {
+            plan.spans.append(
+                .init(schedule: schedule, isPaused: period.isPaused, through: through)
+            )
+        }
+        guard let text = period.schedule else { return append(nil, through: period.through) }
+        func acquire(_ calendar: ScheduleLibrary.KeyedRule?) -> ScheduleLibrary.Index? {
+            do throws(ScheduleError) {
+                return try schedules.acquire(
+                    text,
+                    zone: period.timeZone,
+                    rules: period.rules,
+                    jitterChanges: job.jitterChanges,
+                    calendar: calendar
+                )
+            } catch {
+                plan.compileError = plan.compileError ?? error.description
+                return nil
+            }
+        }
+        guard let use = period.rules.calendar else {
+            return append(acquire(nil), through: period.through)
+        }
+        let missing = use.names.filter { calendars[$0, in: plan.tenant] == nil }
         guard missing.isEmpty else {
             // A past period's calendars may have been deleted, but the current ones must exist.
-            if !period.isPast {
-                compileError =
-                    compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
+            if !period.isPast, plan.compileError == nil {
+                plan.compileError = "there is no calendar \(missing.joined(separator: ", "))"
             }
-            return append(nil, period, through: period.through)
+            return append(nil, through: period.through)
         }
-        let named = use.names.compactMap { calendars[$0, in: tenant] }
-        let pieces = use.spans(
-            after: start,
-            through: period.through,
-            of: named.map(\.calendar)
-        )
+        let named = use.names.compactMap { calendars[$0, in: plan.tenant] }
+        let pieces = use.spans(after: start, through: period.through, of: named.map(\.calendar))
         for piece in pieces {
-            var schedule: ScheduleLibrary.Index?
-            if let indexes = piece.versions {
-                let states = zip(named, indexes).map {
-                    ScheduleLibrary.RuleKey.State(digest: $0.digest, position: $1)
-                }
+            let schedule = piece.versions.flatMap { versions in
                 let key = ScheduleLibrary.RuleKey(
-                    states: states,
+                    digests: named.map(\.digest),
+                    versions: versions,
                     hasOnly: use.only != nil,
                     shift: use.shift
                 )
-                let rule = { use.rule(zip(named, indexes).map { $0.calendar[$1] }) }
-                schedule = acquireSchedule(text, period, (key, rule), &library)
+                return acquire((key, { use.rule(zip(named, versions).map { $0.calendar[$1] }) }))
             }
-            append(schedule, period, through: piece.through)
+            append(schedule, through: piece.through)
         }
-        if let cut = pieces.dropLast().last?.through { lastEraEnd = max(lastEraEnd ?? cut, cut) }
-    }
-
-    private mutating func acquireSchedule(
-        _ text: String,
-        _ period: JobPeriod,
-        _ calendar: (key: ScheduleLibrary.RuleKey, rule: () -> CalendarRule)?,
-        _ library: inout ScheduleLibrary
-    ) -> ScheduleLibrary.Index? {
-        do throws(ScheduleError) {
-            return try library.acquire(
-                text,
-                zone: period.timeZone,
-                rules: period.rules,
-                jitterChanges: outline.job.jitterChanges,
-                calendar: calendar
-            )
-        } catch {
-            compileError = compileError ?? error.description
-            return nil
-        }
-    }
-
-    private mutating func append(
-        _ schedule: ScheduleLibrary.Index?,
-        _ period: JobPeriod,
-        through: Instant
-    ) {
-        spans.append(
-            JobPlan.Span(schedule: schedule, isPaused: period.isPaused, through: through)
-        )
+        guard let cut = pieces.dropLast().last?.through else { return }
+        plan.lastEraEnd = max(plan.lastEraEnd ?? cut, cut)
     }
 }

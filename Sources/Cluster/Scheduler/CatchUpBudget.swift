@@ -35,6 +35,6 @@ struct CatchUpBudget: Sendable {
     var nextBatchAt: MonotonicInstant? {
         let missing = max(0, Double(batchSize) - permits)
         let wait = Duration.milliseconds(Int64((missing / Double(rate) * 1_000).rounded(.up)) + 1)
-        return countedAt?.advanced(by: wait)
+        return countedAt.map { $0 + wait }
     }
 }

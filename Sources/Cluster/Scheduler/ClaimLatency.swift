@@ -7,15 +7,10 @@ struct ClaimLatency: Sendable {
     private static let minSamples = 20
 
     private var times: [Duration] = []
-    private var next = 0
 
     mutating func add(_ time: Duration) {
-        if times.count < Self.limit {
-            times.append(time)
-        } else {
-            times[next] = time
-        }
-        next = (next + 1) % Self.limit
+        if times.count == Self.limit { times.removeFirst() }
+        times.append(time)
     }
 
     /// The 99th percentile of claim latency; `nil` until there are enough samples.

@@ -13,7 +13,7 @@ internal import Vocabulary
 /// Ties are ordered by slot, so that a replay gives the same order.
 struct FireQueue: Sendable {
     /// A slot and its due time in Unix milliseconds.
-    struct Fire: Comparable, Sendable {
+    struct Fire: Hashable, Comparable, Sendable {
         let at: Int64
         let slot: UInt32
 
@@ -110,7 +110,9 @@ struct FireQueue: Sendable {
         let time = instant.unixMilliseconds
         jobs[record: slot].links = UInt64(bitPattern: time)
         jobs[record: slot].location = .alarm
-        if alarms.count > 64, alarms.count > 4 * alarmCount { forgetStale(jobs) }
+        if alarms.count > 64, alarms.count > 4 * alarmCount {
+            alarms = BinaryHeap(currentAlarms(jobs))
+        }
         alarms.insert(Fire(at: time, slot: UInt32(slot)))
         alarmCount += 1
         count += 1
@@ -182,7 +184,11 @@ struct FireQueue: Sendable {
 
     /// All slots with an alarm, in order.
     func alarmed(_ jobs: JobTable) -> [JobSlot] {
-        Set(alarms.all.filter { isCurrent($0, .alarm, jobs) }.map { JobSlot($0.slot) }).sorted()
+        currentAlarms(jobs).map { JobSlot($0.slot) }.sorted()
+    }
+
+    private func currentAlarms(_ jobs: JobTable) -> [Fire] {
+        Array(Set(alarms.all.filter { isCurrent($0, .alarm, jobs) }))
     }
 
     private func isCurrent(_ fire: Fire, _ location: JobRecord.Place, _ jobs: JobTable) -> Bool {
@@ -241,14 +247,9 @@ struct FireQueue: Sendable {
 
     private mutating func bucket(of second: Int64) -> UInt32 {
         if let known = bucketBySecond[second] { return known }
-        let bucket: UInt32
-        if let last = vacant.popLast() {
-            bucket = last
-            buckets[Int(bucket)] = Bucket(second: second)
-        } else {
-            bucket = UInt32(buckets.count)
-            buckets.append(Bucket(second: second))
-        }
+        let bucket = vacant.popLast() ?? UInt32(buckets.count)
+        let empty = Bucket(second: second)
+        if bucket == buckets.count { buckets.append(empty) } else { buckets[Int(bucket)] = empty }
         bucketBySecond[second] = bucket
         if seconds.count > 64, seconds.count > 4 * bucketBySecond.count {
             seconds = BinaryHeap(seconds.all.filter { bucketBySecond[$0.second] == $0.bucket })
@@ -261,16 +262,6 @@ struct FireQueue: Sendable {
         bucketBySecond[buckets[Int(bucket)].second] = nil
         buckets[Int(bucket)].second = Self.never
         vacant.append(bucket)
-    }
-
-    private mutating func forgetStale(_ jobs: JobTable) {
-        let current = Set(alarms.all.filter { isCurrent($0, .alarm, jobs) }.map(\.slot))
-        alarms = BinaryHeap(
-            current.map { slot in
-                let links = jobs[record: JobSlot(slot)].links
-                return Fire(at: Int64(bitPattern: links), slot: slot)
-            }
-        )
     }
 
     private static func links(next: UInt32, previous: UInt32) -> UInt64 {

@@ -10,17 +10,6 @@ struct JobKey: Hashable, Comparable, Sendable {
     /// The value of `high` that is reserved for irregular uids.
     fileprivate static let irregular = UInt64.max
 
-    init(high: UInt64, low: UInt64) {
-        self.high = high
-        self.low = low
-    }
-
-    /// Returns `nil` if `bits` is in the range reserved for irregular uids.
-    init?(_ bits: UIDBits) {
-        guard bits.high != Self.irregular else { return nil }
-        self.init(high: bits.high, low: bits.low)
-    }
-
     var isIrregular: Bool { high == Self.irregular }
 
     /// The hash for table lookups, which does not rely on uids being random.
@@ -28,6 +17,14 @@ struct JobKey: Hashable, Comparable, Sendable {
 
     static func < (lhs: Self, rhs: Self) -> Bool {
         (lhs.high, lhs.low) < (rhs.high, rhs.low)
+    }
+}
+
+extension JobKey {
+    /// Returns `nil` if `bits` is in the range reserved for irregular uids.
+    init?(_ bits: UIDBits) {
+        guard bits.high != Self.irregular else { return nil }
+        self.init(high: bits.high, low: bits.low)
     }
 }
 

@@ -81,6 +81,8 @@ struct JobPlan: Sendable {
 ///
 /// A job that was edited or is paused has its own history, and so its own plan.
 struct PlanLibrary: Sendable {
+    var schedules: ScheduleLibrary
+    var calendars = CalendarTable()
     /// A plan without users is vacant.
     private var plans: [JobPlan] = []
     private var shared: [JobPlan.HashedOutline: JobPlan.Index] = [:]
@@ -88,6 +90,8 @@ struct PlanLibrary: Sendable {
 
     /// The number of plans that have timers.
     private(set) var timerCount = 0
+
+    init(_ schedules: ScheduleLibrary) { self.schedules = schedules }
 
     var count: Int { plans.count - vacant.count }
 
@@ -120,15 +124,11 @@ struct PlanLibrary: Sendable {
     /// Retains and returns the plan for `outline`, reusing what is already compiled.
     ///
     /// Returns `nil` if all plan indexes are in use.
-    mutating func acquire(
-        _ outline: JobOutline,
-        _ library: inout ScheduleLibrary,
-        _ ranking: inout Ranking,
-        _ calendars: inout CalendarTable
-    ) -> JobPlan.Index? {
+    mutating func acquire(_ outline: JobOutline, _ ranking: inout Ranking) -> JobPlan.Index? {
         let isShared = outline.job.eras.isEmpty && outline.job.pause == nil
-        let names = outline.calendarNames
-        let kept = isShared || !names.isEmpty ? JobPlan.HashedOutline(outline) : nil
+        let rules = [outline.job.spec.rules] + outline.job.eras.map(\.rules)
+        let usesCalendars = rules.contains { $0.calendar?.names.isEmpty == false }
+        let kept = isShared || usesCalendars ? JobPlan.HashedOutline(outline) : nil
         if isShared, let kept, let index = shared[kept] {
             plans[index].users += 1
             return index
@@ -145,7 +145,7 @@ struct PlanLibrary: Sendable {
             kept: kept,
             worker: WorkerRequirement(of: outline.job.spec.task, in: outline.tenant)
         )
-        Self.compile(outline, into: &plan, &library, calendars)
+        compile(outline, into: &plan)
         // Keep the outline, to compile a faulty plan again when the time zones change.
         if plan.compileError != nil { plan.kept = kept ?? JobPlan.HashedOutline(outline) }
         if plan.hasTimers { timerCount += 1 }
@@ -161,13 +161,7 @@ struct PlanLibrary: Sendable {
     }
 
     /// Drops `count` references to the plan, and frees it if none remain.
-    mutating func release(
-        _ index: JobPlan.Index,
-        by count: Int = 1,
-        _ library: inout ScheduleLibrary,
-        _ ranking: inout Ranking,
-        _ calendars: inout CalendarTable
-    ) {
+    mutating func release(_ index: JobPlan.Index, by count: Int = 1, _ ranking: inout Ranking) {
         plans[index].users -= count
         guard plans[index].users <= 0 else { return }
         let plan = plans[index]
@@ -181,7 +175,7 @@ struct PlanLibrary: Sendable {
             calendars.record(index, uses: nil, in: "")
         }
         ranking.release(plan.audience)
-        Self.releaseSchedules(plan.spans, &library)
+        releaseSchedules(of: plan)
     }
 
     /// The plans that cannot be scheduled because they failed to compile.
@@ -190,45 +184,17 @@ struct PlanLibrary: Sendable {
     }
 
     /// Reads the schedules anew, because a calendar or a time zone has changed.
-    mutating func recompile(
-        _ index: JobPlan.Index,
-        _ library: inout ScheduleLibrary,
-        _ calendars: CalendarTable
-    ) {
+    mutating func recompile(_ index: JobPlan.Index) {
         let old = plans[index]
         guard let outline = old.kept?.outline else { return }
         var plan = old
-        Self.compile(outline, into: &plan, &library, calendars)
+        compile(outline, into: &plan)
         plans[index] = plan
-        Self.releaseSchedules(old.spans, &library)
+        releaseSchedules(of: old)
     }
 
-    private static func compile(
-        _ outline: JobOutline,
-        into plan: inout JobPlan,
-        _ library: inout ScheduleLibrary,
-        _ calendars: CalendarTable
-    ) {
-        var compiler = SpanCompiler(outline: outline, calendars: calendars)
-        compiler.compile(with: &library)
-        let isScheduled =
-            compiler.lastEraEnd != nil || compiler.spans.contains { $0.schedule != nil }
-        plan.spans = compiler.spans
-        plan.compileError = compiler.compileError
-        plan.hasTimes = compiler.compileError == nil && isScheduled
-        plan.lastEraEnd = compiler.lastEraEnd
-        plan.uncertainThrough = outline.job.uncertainThrough
-        plan.calendars = calendars.versions(
-            of: outline.job.spec.rules.calendar,
-            in: outline.tenant
-        )
-    }
-
-    private static func releaseSchedules(_ spans: [JobPlan.Span], _ library: inout ScheduleLibrary)
-    {
-        for span in spans {
-            if let schedule = span.schedule { library.release(schedule) }
-        }
+    private mutating func releaseSchedules(of plan: JobPlan) {
+        for schedule in plan.spans.compactMap(\.schedule) { schedules.release(schedule) }
     }
 
     /// The plans' size in bytes, excluding the outlines kept for sharing.
@@ -240,29 +206,18 @@ struct PlanLibrary: Sendable {
     }
 }
 
-extension JobOutline {
-    /// The names of the calendars used by the job's current rules and by its eras.
-    fileprivate var calendarNames: [String] {
-        ([job.spec.rules] + job.eras.map(\.rules)).flatMap { $0.calendar?.names ?? [] }
-    }
-}
-
 // MARK: Scheduled times
 
 extension PlanLibrary {
     /// The first scheduled time after `time`, whether paused or not.
-    func next(
-        of index: JobPlan.Index,
-        for seed: JobSeed,
-        after time: Instant,
-        _ library: inout ScheduleLibrary
-    ) -> Instant? {
+    mutating func next(of index: JobPlan.Index, for seed: JobSeed, after time: Instant) -> Instant?
+    {
         var start = time
         for spanIndex in plans[index].spans.indices {
             let through = plans[index].spans[spanIndex].through
             guard through > start else { continue }
             if let schedule = plans[index].spans[spanIndex].schedule,
-                let fire = library.next(schedule, for: seed, after: start), fire <= through
+                let fire = schedules.next(schedule, for: seed, after: start), fire <= through
             {
                 return fire
             }
@@ -271,16 +226,12 @@ extension PlanLibrary {
         return nil
     }
 
-    func timeline(
-        of index: JobPlan.Index,
-        for seed: JobSeed,
-        _ library: ScheduleLibrary
-    ) -> Timeline {
+    func timeline(of index: JobPlan.Index, for seed: JobSeed) -> Timeline {
         let plan = plans[index]
         return Timeline(
             periods: plan.spans.map { span in
                 Timeline.Period(
-                    schedule: span.schedule.flatMap { library.schedule($0, for: seed) },
+                    schedule: span.schedule.flatMap { schedules.schedule($0, for: seed) },
                     isPaused: span.isPaused,
                     through: span.through
                 )

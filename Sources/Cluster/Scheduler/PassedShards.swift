@@ -4,15 +4,10 @@ internal import Vocabulary
 
 /// Tracks passes: a node's notice that it leaves the due runs of a shard (a job group) to others.
 struct PassedShards: Sendable {
-    private struct Pass: Sendable {
-        let node: NodeName
-        var through: Instant
-    }
-
     /// The most passing nodes remembered for each shard; the oldest entry is dropped first.
     private static let limit = 8
 
-    private var passedShards: [VirtualShard: [Pass]] = [:]
+    private var passedShards: [VirtualShard: [(node: NodeName, through: Instant)]] = [:]
     private var ownPasses: [VirtualShard: Instant] = [:]
     /// The time up to which this node has already announced a pass, for each shard.
     private var announced: [VirtualShard: Instant] = [:]
@@ -26,7 +21,7 @@ struct PassedShards: Sendable {
                 known[index].through = max(known[index].through, through)
             } else {
                 if known.count >= Self.limit { known.removeFirst() }
-                known.append(Pass(node: node, through: through))
+                known.append((node, through))
             }
             passedShards[note.shard] = known
         }

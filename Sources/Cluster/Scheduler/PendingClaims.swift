@@ -24,25 +24,23 @@ struct Backoff: Sendable {
         until = now + .milliseconds(Int64.random(in: 1...bound.milliseconds, using: &random))
     }
 
-    mutating func succeed() {
-        failures = 0
-        until = nil
-    }
+    mutating func succeed() { self = Self() }
 }
 
 /// A claim that was sent and has no final response yet.
 struct ClaimRequest: Sendable {
     enum Subject: Sendable {
-        case job(JobSlot, JobKey, to: Instant, catchUpRuns: Int?)
+        case job(JobSlot, JobKey, to: Instant, caughtUp: Int?)
         case trigger(TriggerID)
     }
 
-    let id: RequestID
-    var items: [ClaimItem]
+    /// Assigned when the request is complete, so that an empty one uses no random numbers.
+    var id = RequestID("")
+    var items: [ClaimItem] = []
     /// What each item is about, in the items' order.
-    var subjects: [Subject]
+    var subjects: [Subject] = []
     /// The number of run slots that the request reserves.
-    var runs: Int
+    var runs = 0
     let sentAt: Moment
     /// The number of the request's runs that need each kind of worker.
     var workers: [WorkerRequirement: Int] = [:]
@@ -56,11 +54,18 @@ struct ClaimRequest: Sendable {
     var lane: String?
 
     var isInLane: Bool { lane != nil }
+
+    mutating func add(_ item: ClaimItem, about subject: Subject, for worker: WorkerRequirement?) {
+        if let worker { workers[worker, default: 0] += item.runCount }
+        items.append(item)
+        subjects.append(subject)
+        runs += item.runCount
+    }
 }
 
 /// This node's unanswered claims, which are requests to the store for the right to start runs.
 struct PendingClaims: Sendable {
-    private(set) var requests: [ClaimRequest] = []
+    var requests: [ClaimRequest] = []
     /// Until when this node may rely on its session in the store, and so may send claims.
     var trustedUntil: MonotonicInstant?
     /// The node's last reported capacity for more runs, minus the runs started since.
@@ -87,10 +92,6 @@ struct PendingClaims: Sendable {
         trustedUntil.map { now < $0 } ?? false
     }
 
-    mutating func send(_ request: ClaimRequest) {
-        requests.append(request)
-    }
-
     /// Removes and returns a completed request; `nil` if it was already dropped.
     mutating func finish(_ id: RequestID) -> ClaimRequest? {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return nil }
@@ -111,50 +112,14 @@ struct PendingClaims: Sendable {
         from id: RequestID
     ) -> [(ClaimRequest.Subject, ClaimItem)] {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return [] }
-        var request = requests[index]
-        var withdrawn: [(ClaimRequest.Subject, ClaimItem)] = []
-        let pairs = zip(request.subjects, request.items)
-        (request.items, request.subjects) = ([], [])
-        for (subject, item) in pairs {
-            if jobs.contains(item.job) {
-                withdrawn.append((subject, item))
-                request.runs -= item.runCount
-            } else {
-                request.items.append(item)
-                request.subjects.append(subject)
-            }
-        }
-        if request.items.isEmpty { requests.remove(at: index) } else { requests[index] = request }
+        let pairs = zip(requests[index].subjects, requests[index].items)
+        let withdrawn = pairs.filter { jobs.contains($1.job) }
+        let kept = pairs.filter { !jobs.contains($1.job) }
+        requests[index].subjects = kept.map { subject, _ in subject }
+        requests[index].items = kept.map { _, item in item }
+        for (_, item) in withdrawn { requests[index].runs -= item.runCount }
+        if kept.isEmpty { requests.remove(at: index) }
         return withdrawn
-    }
-
-    /// Moves the items of `jobs` from a request to the end of `target`, which is made if need be.
-    ///
-    /// - Returns: Whether there was anything to move.
-    mutating func moveToLane(
-        _ jobs: Set<UID>,
-        of tenant: String,
-        from id: RequestID,
-        to target: RequestID,
-        needing workers: [UID: WorkerRequirement]
-    ) -> Bool {
-        guard let sentAt = requests.first(where: { $0.id == id })?.sentAt else { return false }
-        let moved = withdraw(jobs, from: id)
-        var laneRequest =
-            finish(target)
-            ?? ClaimRequest(id: target, items: [], subjects: [], runs: 0, sentAt: sentAt)
-        laneRequest.lane = tenant
-        let source = requests.firstIndex { $0.id == id }
-        for (subject, item) in moved {
-            laneRequest.items.append(item)
-            laneRequest.subjects.append(subject)
-            laneRequest.runs += item.runCount
-            guard let worker = workers[item.job] else { continue }
-            laneRequest.workers[worker, default: 0] += item.runCount
-            if let source { requests[source].workers[worker]? -= item.runCount }
-        }
-        if !laneRequest.items.isEmpty { send(laneRequest) }
-        return !moved.isEmpty
     }
 
     func mayHaveCommitted(_ id: RequestID) -> Bool {
@@ -166,11 +131,6 @@ struct PendingClaims: Sendable {
         guard let index = requests.firstIndex(where: \.isUnknown) else { return nil }
         requests[index].isUnknown = false
         return requests[index]
-    }
-
-    mutating func dropAll() -> [ClaimRequest] {
-        defer { requests = [] }
-        return requests
     }
 }
 

@@ -10,13 +10,7 @@ internal import Vocabulary
 ///
 /// A clock that jumped forward may also be wrong. Until it has been compared with the other nodes'
 /// clocks, it causes no run to count as missed.
-struct PlanClock: Equatable, Sendable {
-    private struct Reading: Equatable {
-        let clock: Instant
-        let at: MonotonicInstant
-        let until: MonotonicInstant
-    }
-
+struct PlanClock: Sendable {
     /// How long a reading of the store's clock is used.
     ///
     /// After that, this node's clock may have been corrected, and the two clocks may have drifted.
@@ -24,16 +18,17 @@ struct PlanClock: Equatable, Sendable {
     /// The longest time a node needs to measure its clock's offset from the other nodes.
     private static let offsetMeasuringTime = Duration.seconds(3)
 
-    private var reading: Reading?
+    /// The trusted time, when it was read, and until when it is used.
+    private var reading: (clock: Instant, at: MonotonicInstant, until: MonotonicInstant)?
 
     /// Records the store's time from a response that has just arrived.
     mutating func recordStoreTime(at clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now + Self.readingLifetime)
+        reading = (clock, at: now, until: now + Self.readingLifetime)
     }
 
     /// Records that this node's clock jumped forward from `clock`.
     mutating func recordJump(from clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now + Self.offsetMeasuringTime)
+        reading = (clock, at: now, until: now + Self.offsetMeasuringTime)
     }
 
     /// The time to plan by, which is never later than this node's clock.

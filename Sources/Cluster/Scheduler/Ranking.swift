@@ -92,13 +92,11 @@ struct Ranking: Sendable {
     }
 
     mutating func release(_ audience: Audience) {
-        guard var cache = caches[audience] else { return }
-        cache.referenceCount -= 1
-        caches[audience] = cache.referenceCount > 0 ? cache : nil
-        if cache.referenceCount == 0 {
-            indexes[cache.key] = nil
-            vacant.append(audience)
-        }
+        caches[audience]?.referenceCount -= 1
+        guard let cache = caches[audience], cache.referenceCount == 0 else { return }
+        caches[audience] = nil
+        indexes[cache.key] = nil
+        vacant.append(audience)
     }
 
     func route(of audience: Audience) -> RoutePolicy {
@@ -182,11 +180,7 @@ struct Ranking: Sendable {
 
 extension Candidate {
     fileprivate var withoutLoad: Candidate {
-        var plain = self
-        plain.running = 0
-        plain.slots = 0
-        plain.clockOffset = nil
-        return plain
+        modified(self) { ($0.running, $0.slots, $0.clockOffset) = (0, 0, nil) }
     }
 }
 

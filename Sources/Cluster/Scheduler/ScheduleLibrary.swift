@@ -9,6 +9,7 @@ internal import Vocabulary
 /// entry, compiled on first use for each set of values. Jitter is applied at each lookup.
 struct ScheduleLibrary: Sendable {
     typealias Index = Int
+    typealias KeyedRule = (key: RuleKey, rule: () -> CalendarRule)
 
     private struct Key: Hashable {
         let text: String
@@ -26,12 +27,8 @@ struct ScheduleLibrary: Sendable {
     /// A schedule with its last result cached, for other jobs that ask about the same time.
     private struct Compiled {
         let schedule: Schedule
-        private var from = Instant.endOfTime
-        private var next: Instant?
-
-        init(_ schedule: Schedule) {
-            self.schedule = schedule
-        }
+        var from = Instant.endOfTime
+        var next: Instant?
 
         mutating func next(after instant: Instant) -> Instant? {
             if from <= instant, next.map({ instant < $0 }) ?? true { return next }
@@ -64,26 +61,17 @@ struct ScheduleLibrary: Sendable {
         mutating func store(_ schedule: Schedule, for seed: JobSeed) -> Int? {
             guard let hashFields, !positions.isEmpty else { return nil }
             positions[Int(hashFields.variant(after: seed.hash))] = Int32(compiled.count)
-            compiled.append(Compiled(schedule))
+            compiled.append(Compiled(schedule: schedule))
             return compiled.count - 1
         }
     }
 
     /// Identifies a calendar rule by its calendars' versions and how they are applied.
     struct RuleKey: Hashable {
-        struct State: Hashable {
-            let digest: Digest
-            let position: Int
-        }
-
-        let states: [State]
+        let digests: [Digest]
+        let versions: [Int]
         let hasOnly: Bool
         let shift: CalendarShift?
-    }
-
-    private struct RuleCache {
-        let rule: CalendarRule
-        var referenceCount: Int
     }
 
     /// Expressions with more combinations of `H` values than this are compiled at every lookup.
@@ -93,7 +81,7 @@ struct ScheduleLibrary: Sendable {
     private var indexes: [Key: Index] = [:]
     private var caches: [Cache?] = []
     /// Calendar rules, shared between schedules because they are large and few.
-    private var ruleCaches: [RuleKey: RuleCache] = [:]
+    private var ruleCaches: [RuleKey: (rule: CalendarRule, referenceCount: Int)] = [:]
     private var vacant: [Index] = []
 
     init(zones: ZoneCatalog) {
@@ -107,7 +95,7 @@ struct ScheduleLibrary: Sendable {
                 let schedule = ifValid({ try compile(cache.key, cache.rule, seed: "") })
             else { continue }
             cache.positions = Array(repeating: -1, count: cache.positions.count)
-            cache.compiled = cache.hashFields == nil ? [Compiled(schedule)] : []
+            cache.compiled = cache.hashFields == nil ? [Compiled(schedule: schedule)] : []
             caches[index] = cache
         }
     }
@@ -127,7 +115,7 @@ struct ScheduleLibrary: Sendable {
         zone: String,
         rules: ScheduleRules = .standard,
         jitterChanges: [JitterChange] = [],
-        calendar: (key: RuleKey, rule: () -> CalendarRule)? = nil
+        calendar: KeyedRule? = nil
     ) throws(ScheduleError) -> Index {
         let key = Key(
             text: text,
@@ -149,10 +137,10 @@ struct ScheduleLibrary: Sendable {
         if let count = cache.hashFields?.count, count <= Self.variantLimit {
             cache.positions = Array(repeating: -1, count: Int(count))
         } else if cache.hashFields == nil {
-            cache.compiled = [Compiled(schedule)]
+            cache.compiled = [Compiled(schedule: schedule)]
         }
         if let use = key.calendar, let rule {
-            ruleCaches[use, default: RuleCache(rule: rule, referenceCount: 0)].referenceCount += 1
+            ruleCaches[use, default: (rule, 0)].referenceCount += 1
         }
         let index = vacant.popLast() ?? caches.count
         if index == caches.count { caches.append(cache) } else { caches[index] = cache }
@@ -181,13 +169,9 @@ struct ScheduleLibrary: Sendable {
         caches[index] = nil
         indexes[cache.key] = nil
         vacant.append(index)
-        if let use = cache.key.calendar { releaseRule(use) }
-    }
-
-    private mutating func releaseRule(_ key: RuleKey) {
-        guard var cache = ruleCaches[key] else { return }
-        cache.referenceCount -= 1
-        ruleCaches[key] = cache.referenceCount > 0 ? cache : nil
+        guard let use = cache.key.calendar else { return }
+        ruleCaches[use]?.referenceCount -= 1
+        if ruleCaches[use]?.referenceCount == 0 { ruleCaches[use] = nil }
     }
 
     // MARK: Asking

@@ -22,9 +22,9 @@ extension SchedulerMachine {
         guard pendingClaims.count < settings.requestLimit, !ready.isEmpty else {
             return []
         }
-        var batch = ClaimBatch(capacity: max(0, pendingClaims.available), sentAt: now)
+        var batch = ClaimBatch(slots: max(0, pendingClaims.available), request: .init(sentAt: now))
         let limit = pendingClaims.isInBurst ? settings.batchLimit : settings.firstBatch
-        while batch.items.count < limit, batch.examined < settings.timesPerCall,
+        while batch.request.items.count < limit, batch.examined < settings.timesPerCall,
             let item = ready.popFirst()
         {
             if quotaWaits.hold(item) { continue }
@@ -36,24 +36,19 @@ extension SchedulerMachine {
                 lanes.hold(item)
                 continue
             }
-            defer {
-                if isForLane {
-                    batch.laneRuns[item.tenant, default: 0] += capacity - batch.capacity
-                }
-            }
             switch item.subject {
             case .job(let slot, let key):
-                guard jobs.holds(slot, key, in: .ready) else { continue }
-                plan(slot, as: item, in: &batch, at: now)
+                if jobs.holds(slot, key, in: .ready) { plan(slot, as: item, in: &batch, at: now) }
             case .trigger(let id):
                 plan(id, as: item, in: &batch, at: now)
             }
+            if isForLane { batch.laneRuns[item.tenant, default: 0] += capacity - batch.capacity }
         }
         pendingClaims.isInBurst = !ready.isEmpty
-        guard !batch.items.isEmpty else { return [] }
-        let id = RequestID(Self.randomID(using: &random))
-        pendingClaims.send(batch.request(named: id))
-        return [.claim(id, batch.items)]
+        guard !batch.request.items.isEmpty else { return [] }
+        batch.request.id = makeRequestID()
+        pendingClaims.requests.append(batch.request)
+        return [.claim(batch.request.id, batch.request.items)]
     }
 
     private mutating func plan(
@@ -79,7 +74,7 @@ extension SchedulerMachine {
         let plan = VerdictPlan(
             from: cursor,
             at: clock,
-            along: plans.timeline(of: index, for: jobs.seed(of: slot), library),
+            along: plans.timeline(of: index, for: jobs.seed(of: slot)),
             under: rules,
             within: PlanLimits(
                 scheduledTimes: settings.timesPerItem,
@@ -98,18 +93,19 @@ extension SchedulerMachine {
             }
             return
         }
-        add(plan, of: slot, shared, judgedAt: clock, to: &batch, at: now)
+        add(plan, of: slot, shared, to: &batch.request, at: now)
     }
 
     private mutating func add(
         _ plan: VerdictPlan,
         of slot: JobSlot,
         _ shared: JobPlan,
-        judgedAt clock: Instant,
-        to batch: inout ClaimBatch,
+        to request: inout ClaimRequest,
         at now: Moment
     ) {
         let cursor = jobs[slot].position
+        let clock = planClock.time(at: now)
+        let isComplete = plan.end == .complete
         budget.spend(plan.runs.count { $0.cause == .catchUp })
         let runs = plan.runs.map {
             let id = RunID.make(at: now.wall, using: &random)
@@ -124,14 +120,11 @@ extension SchedulerMachine {
         )
         if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
         if case .all(let limit) = shared.misfires.policy, plan.catchUpRuns > 0 {
-            claim.catchUp = CatchUpLimit(
-                limit,
-                continuesThrough: plan.end == .complete ? nil : clock
-            )
+            claim.catchUp = CatchUpLimit(limit, continuesThrough: isComplete ? nil : clock)
         }
         let key = jobs[record: slot].key
-        let used = plan.end == .complete ? nil : plan.catchUpRuns
-        batch.add(claim, about: .job(slot, key, to: plan.to, catchUpRuns: used), for: shared.worker)
+        let used = isComplete ? nil : plan.catchUpRuns
+        request.add(claim, about: .job(slot, key, to: plan.to, caughtUp: used), for: shared.worker)
     }
 
     func worker(of slot: JobSlot) -> WorkerRequirement? {
@@ -141,14 +134,13 @@ extension SchedulerMachine {
     /// How many more runs `batch` may have of a job that needs `worker`.
     private func capacity(in batch: ClaimBatch, for worker: WorkerRequirement?) -> Int {
         guard let worker else { return batch.capacity }
-        let reserved = pendingClaims.workers.merging(batch.workers, uniquingKeysWith: +)
+        let reserved = pendingClaims.workers.merging(batch.request.workers, uniquingKeysWith: +)
         return min(batch.capacity, workerWaits.capacity(for: worker, besides: reserved))
     }
 
     /// Makes a job wait for its next run, even one that only this node's clock shows as due.
     private mutating func waitForNextRun(_ slot: JobSlot, by clock: Instant, at now: Moment) {
-        guard clock < now.wall, let due = nextDueTime(slot, after: jobs[slot].position),
-            clock < due, due <= now.wall
+        guard clock < now.wall, let due = dueTime(slot, at: now), clock < due
         else { return waitUntilDue(slot, at: now) }
         hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
     }
@@ -198,7 +190,7 @@ extension SchedulerMachine {
             revision: jobs.revision(of: slot),
             subject: .trigger(id, run: RunID.make(at: now.wall, using: &random))
         )
-        batch.add(claim, about: .trigger(id), for: worker)
+        batch.request.add(claim, about: .trigger(id), for: worker)
     }
 
     /// Retries the items that waited for a slot, once slots are free.
@@ -230,13 +222,18 @@ extension SchedulerMachine {
         }
     }
 
-    mutating func retry(_ item: ReadyItem, at now: Moment) {
+    /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.
+    mutating func retry(_ item: ReadyItem, mayHavePassed: Bool = true, at now: Moment) {
         switch item.subject {
         case .trigger(let id): if triggers.entries[id] != nil { ready.insert(item) }
         case .job(let slot, let key):
             guard jobs.holds(slot, key, in: .ready) else { return }
-            let isPassed = passedShards.hasPassed(jobs[record: slot].shard, at: item.scheduledTime)
-            resume(slot, as: item, rereading: isPassed, at: now)
+            let due = item.scheduledTime
+            let isPassed =
+                mayHavePassed && passedShards.hasPassed(jobs[record: slot].shard, at: due)
+            let isOld = due.duration(to: now.wall) > stagger(for: slot)
+            guard hasCompetitors(slot), isPassed || isOld else { return ready.insert(item) }
+            rereadAndClaim(slot)
         }
     }
 
@@ -247,10 +244,7 @@ extension SchedulerMachine {
         guard permits >= budget.batchSize else { return }
         for _ in 0..<permits {
             guard let item = paced.popFirst() else { return }
-            guard case .job(let slot, let key) = item.subject,
-                jobs.holds(slot, key, in: .ready)
-            else { continue }
-            resume(slot, as: item, rereading: false, at: now)
+            retry(item, mayHavePassed: false, at: now)
         }
     }
 
@@ -281,25 +275,13 @@ extension SchedulerMachine {
         }
     }
 
-    /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.
-    private mutating func resume(
-        _ slot: JobSlot,
-        as item: ReadyItem,
-        rereading mustReread: Bool,
-        at now: Moment
-    ) {
-        let isOld = item.scheduledTime.duration(to: now.wall) > stagger(for: slot)
-        guard hasCompetitors(slot), mustReread || isOld else { return ready.insert(item) }
-        rereadAndClaim(slot)
-    }
-
     /// Whether this node and at least one other may run the job.
     private mutating func hasCompetitors(_ slot: JobSlot) -> Bool {
         audience(of: slot).map { ranking.count($0) > 1 } ?? false
     }
 
-    static func randomID(using random: inout SeededGenerator) -> String {
-        Digest(high: random.next(), low: random.next()).description
+    mutating func makeRequestID() -> RequestID {
+        RequestID(Digest(high: random.next(), low: random.next()).description)
     }
 
     // MARK: Trust
@@ -311,7 +293,7 @@ extension SchedulerMachine {
         guard let until else {
             outages.begin(.untrusted, at: now.wall)
             // The next session sends its own requests; the cursors will show how these ended.
-            for request in pendingClaims.dropAll() { abandon(request, at: now) }
+            for request in exchange(&pendingClaims.requests, with: []) { abandon(request, at: now) }
             return
         }
         guard until > now.monotonic else { return }
@@ -399,15 +381,13 @@ extension SchedulerMachine {
                 jobs[slot].knowsCursor = false
                 return waitUntilDue(slot, at: now)
             }
-            if case .disabled = outcome {
-                return hold(slot, as: .aside, for: settings.holdBack, at: now)
-            }
-            jobsToRefresh.append(item.job)
-            hold(slot, as: outcome == .gone ? .aside : .held, for: settings.holdBack, at: now)
+            if outcome != .disabled { jobsToRefresh.append(item.job) }
+            let isBarred = outcome == .disabled || outcome == .gone
+            hold(slot, as: isBarred ? .aside : .held, for: settings.holdBack, at: now)
         case .early(let clock):
             planClock.recordStoreTime(at: clock, now.monotonic)
             // By the store's clock, the first run may be due even though the last is not.
-            let due = nextDueTime(slot, after: jobs[slot].position) ?? to
+            let due = nextDueTime(slot) ?? to
             hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
         }
     }
@@ -508,39 +488,14 @@ extension SchedulerMachine {
 
 /// A claim request that is being built.
 private struct ClaimBatch {
-    /// How many more runs may be planned.
-    private(set) var capacity: Int
-    let sentAt: Moment
+    /// The run slots that were free at the start.
+    let slots: Int
+    var request: ClaimRequest
     /// The number of scheduled times examined so far.
     var examined = 0
     /// The number of runs planned for each tenant's lane, its separate queue to the store.
     var laneRuns: [String: Int] = [:]
-    private(set) var items: [ClaimItem] = []
-    private(set) var subjects: [ClaimRequest.Subject] = []
-    private(set) var runs = 0
-    private(set) var workers: [WorkerRequirement: Int] = [:]
 
-    mutating func add(
-        _ item: ClaimItem,
-        about subject: ClaimRequest.Subject,
-        for worker: WorkerRequirement?
-    ) {
-        let runs = item.runCount
-        if let worker { workers[worker, default: 0] += runs }
-        items.append(item)
-        subjects.append(subject)
-        capacity -= runs
-        self.runs += runs
-    }
-
-    func request(named id: RequestID) -> ClaimRequest {
-        ClaimRequest(
-            id: id,
-            items: items,
-            subjects: subjects,
-            runs: runs,
-            sentAt: sentAt,
-            workers: workers
-        )
-    }
+    /// How many more runs may be planned.
+    var capacity: Int { slots - request.runs }
 }

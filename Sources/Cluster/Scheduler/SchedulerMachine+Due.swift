@@ -92,17 +92,17 @@ extension SchedulerMachine {
     /// jump.
     private mutating func shortenDelays(at now: Moment) {
         let latest = now.wall + settings.holdBack
-        for slot in fires.alarmed(jobs) {
-            switch jobs[record: slot].phase {
-            case .turn, .reading, .held, .aside:
-                guard let time = fires.alarm(of: slot, jobs), time > latest else { continue }
-                fires.remove(slot, &jobs)
-                fires.alarm(slot, at: latest, &jobs)
-            case .resting, .unread, .dormant, .wantsRead, .ready, .claiming:
-                break
-            }
+        for slot in fires.alarmed(jobs)
+        where [.turn, .reading, .held, .aside].contains(jobs[record: slot].phase) {
+            if let time = fires.alarm(of: slot, jobs), time > latest { moveAlarm(slot, to: latest) }
         }
         triggers.makeAllDue(at: now.wall)
+    }
+
+    /// Sets the job's alarm, in place of whatever it was queued for.
+    mutating func moveAlarm(_ slot: JobSlot, to time: Instant) {
+        fires.remove(slot, &jobs)
+        fires.alarm(slot, at: time, &jobs)
     }
 
     // MARK: Due
@@ -140,7 +140,7 @@ extension SchedulerMachine {
         fires.reserveCapacity(list.slots.count)
         for slot in list.slots {
             var at = start
-            if !list.isWhole, let due = nextDueTime(slot, after: jobs[slot].position) {
+            if !list.isWhole, let due = nextDueTime(slot) {
                 // Clamp to the list's second, so that no job is lost or delayed further.
                 at = min(max(due, start), end)
             }
@@ -160,15 +160,10 @@ extension SchedulerMachine {
             if settled >= due { return pass(slot, through: settled, at: now) }
             enter(slot, .turn)
             turns.append(PendingRead(slot: slot, key: jobs[record: slot].key))
-            let waitsLonger = mustCatchUpAll(slot, due: due, at: now)
-            fires.alarm(
-                slot,
-                at: waitsLonger
-                    ? now.wall + settings.catchUpTimeout
-                    : turn(of: slot, due: due, rank: left, at: now),
-                &jobs
-            )
-            return
+            let time =
+                mustCatchUpAll(slot, due: due, at: now)
+                ? now.wall + settings.catchUpTimeout : turn(of: slot, due: due, rank: left, at: now)
+            return fires.alarm(slot, at: time, &jobs)
         }
         jobs[record: slot].hasTurn = true
         let job = jobs[slot]
@@ -182,9 +177,7 @@ extension SchedulerMachine {
 
     /// Ends the wait for higher-ranked nodes, and goes on to claim the run if it is undecided.
     private mutating func takeTurn(_ slot: JobSlot, at now: Moment) {
-        guard let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall else {
-            return waitUntilDue(slot, at: now)
-        }
+        guard let due = dueTime(slot, at: now) else { return waitUntilDue(slot, at: now) }
         guard rank(slot, due: due) != nil else {
             return pass(slot, through: now.wall, at: now)
         }
@@ -220,14 +213,11 @@ extension SchedulerMachine {
 
     /// The number of nodes ahead of this node's `rank` that have passed on the run at `due`.
     private mutating func passedNodeCount(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
-        let passing = passedShards.passing(jobs[record: slot].shard, at: due)
+        let shard = jobs[record: slot].shard
+        let passing = passedShards.passing(shard, at: due)
         guard rank > 0, !passing.isEmpty, let audience = audience(of: slot) else { return 0 }
-        let order = ranking.order(
-            audience,
-            jobs[record: slot].shard,
-            routeContext(slot, audience, due: due)
-        )
-        return order.prefix(rank).filter { passing.contains($0) }.count
+        let order = ranking.order(audience, shard, routeContext(slot, audience, due: due))
+        return order.prefix(rank).count(where: passing.contains)
     }
 
     /// Records that `node` has no free slot, and moves this node's turns forward accordingly.
@@ -237,16 +227,14 @@ extension SchedulerMachine {
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
         for pending in turns where shards.contains(jobs[record: pending.slot].shard) {
             let slot = pending.slot
-            guard let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall,
-                let rank = rank(slot, due: due)
-            else { continue }
+            guard let due = dueTime(slot, at: now), let rank = rank(slot, due: due) else {
+                continue
+            }
             let count = passedNodeCount(slot, due: due, before: rank)
             guard count > 0 else { continue }
             if count < rank {
                 let turn = turn(of: slot, due: due, rank: rank - count, at: now)
-                let time = min(turn, fires.alarm(of: slot, jobs) ?? turn)
-                fires.remove(slot, &jobs)
-                fires.alarm(slot, at: time, &jobs)
+                moveAlarm(slot, to: min(turn, fires.alarm(of: slot, jobs) ?? turn))
             } else if settledThrough(slot) < due {
                 fires.remove(slot, &jobs)
                 jobs[record: slot].hasTurn = true
@@ -281,12 +269,8 @@ extension SchedulerMachine {
         if jitters?.base != base {
             let short = stagger.milliseconds / 4
             let long = stagger.milliseconds
-            jitters = (
-                base,
-                [short, short, long].map {
-                    .milliseconds(Int64.random(in: 0...$0, using: &random))
-                }
-            )
+            let draws = [short, short, long].map { Int64.random(in: 0...$0, using: &random) }
+            jitters = (base, draws.map { .milliseconds($0) })
         }
         let step = min(rank, 3)
         let jitter = jitters?.delays[step - 1] ?? .zero
@@ -366,12 +350,12 @@ extension SchedulerMachine {
         {
             wakes.append(now.wall + .seconds(1))
         }
-        if !ready.isEmpty || pendingClaims.requests.contains(where: \.isUnknown) {
+        let hasUnknown = pendingClaims.requests.contains(where: \.isUnknown)
+        if !ready.isEmpty || hasUnknown {
             if let until = pendingClaims.backoff.until, until > now.monotonic {
                 add(until)
             } else if pendingClaims.isTrusted(at: now.monotonic),
-                pendingClaims.count < settings.requestLimit
-                    || pendingClaims.requests.contains(where: \.isUnknown)
+                pendingClaims.count < settings.requestLimit || hasUnknown
             {
                 wakes.append(now.wall)
             }

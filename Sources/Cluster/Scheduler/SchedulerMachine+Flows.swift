@@ -69,7 +69,7 @@ extension SchedulerMachine {
         let firstPlan = first.flatMap { jobs.plan(of: $0) }
         let inherited = schedule?.zoneName ?? firstPlan.map { plans[$0].timeZone }
         let zone = hasOwnZone ? spec.timeZone : inherited ?? spec.timeZone
-        return library.zones.offset(at: time, in: zone).map {
+        return plans.schedules.zones.offset(at: time, in: zone).map {
             LocalTime(time, offsetSeconds: $0, zone: zone)
         }
     }

@@ -25,7 +25,7 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot),
             plans.compileError(of: plan) == nil
         else { return nil }
-        let next = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
+        let next = plans.next(of: plan, for: jobs.seed(of: slot), after: instant)
         return max(next ?? .endOfTime, plans.pause(of: plan, at: now)?.end ?? .epoch)
     }
 }

@@ -6,19 +6,23 @@ internal import Vocabulary
 extension SchedulerMachine {
     // MARK: The job list
 
-    mutating func put(_ entry: JobEntry, at now: Moment) {
+    /// Adds or updates a job; a full load also overrides a newer revision, as after a rollback.
+    mutating func put(_ entry: JobEntry, isFullLoad: Bool = false, at now: Moment) {
         let outline = JobOutline(of: entry.job, in: entry.name.tenant)
         if let slot = jobs.slot(of: entry.uid) {
             jobs[record: slot].loadMarker = loading.generation
-            guard entry.revision > jobs.revision(of: slot) else { return }
-            guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
+            guard isFullLoad || entry.revision > jobs.revision(of: slot) else { return }
+            guard let plan = plans.acquire(outline, &ranking) else {
                 remove(slot)
                 return markIndexFull(entry.uid)
             }
-            lanes.jobs.remove(slot)
+            guard entry.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan else {
+                return plans.release(plan, &ranking)
+            }
+            if !isFullLoad { lanes.jobs.remove(slot) }
             return redefine(slot, plan, entry.revision, at: now)
         }
-        guard let plan = plans.acquire(outline, &library, &ranking, &calendars),
+        guard let plan = plans.acquire(outline, &ranking),
             let slot = jobs.insert(entry.uid)
         else { return markIndexFull(entry.uid) }
         startScheduling(slot, plan, entry.revision, createdAt: entry.createdAt, at: now)
@@ -62,7 +66,7 @@ extension SchedulerMachine {
         let old = jobs.plan(of: slot)
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
-        if let old { plans.release(old, &library, &ranking, &calendars) }
+        if let old { plans.release(old, &ranking) }
         reschedule(slot, at: now)
     }
 
@@ -73,18 +77,13 @@ extension SchedulerMachine {
         }
     }
 
-    mutating func remove(_ uid: UID) {
-        guard let slot = jobs.slot(of: uid) else { return }
-        remove(slot)
-    }
-
     mutating func remove(_ slot: JobSlot) {
         enter(slot, .dormant)
         fires.remove(slot, &jobs)
         catchUps[slot] = nil
         lastNodes[slot] = nil
         lanes.jobs.remove(slot)
-        if let plan = jobs.plan(of: slot) { plans.release(plan, &library, &ranking, &calendars) }
+        if let plan = jobs.plan(of: slot) { plans.release(plan, &ranking) }
         jobs.remove(slot)
     }
 
@@ -94,9 +93,9 @@ extension SchedulerMachine {
     ///
     /// - Complexity: O(jobs), as there is no index from plans to jobs; calendars change rarely.
     mutating func recompile(using calendar: ObjectKey, at now: Moment) {
-        let changed = calendars.plans(using: calendar)
+        let changed = plans.calendars.plans(using: calendar)
         guard !changed.isEmpty else { return }
-        for plan in changed { plans.recompile(plan, &library, calendars) }
+        for plan in changed { plans.recompile(plan) }
         let changedSet = Set(changed)
         for slot in 0..<jobs.end {
             guard let plan = jobs.plan(of: slot), changedSet.contains(plan) else { continue }
@@ -108,8 +107,8 @@ extension SchedulerMachine {
     ///
     /// - Complexity: O(jobs), a few times a year.
     mutating func renewZones(at now: Moment) {
-        library.recompileAll()
-        for plan in plans.invalid { plans.recompile(plan, &library, calendars) }
+        plans.schedules.recompileAll()
+        for plan in plans.invalid { plans.recompile(plan) }
         for slot in 0..<jobs.end where jobs.plan(of: slot) != nil {
             reschedule(slot, at: now)
         }
@@ -201,15 +200,14 @@ extension SchedulerMachine {
     }
 
     private mutating func enqueueNext(_ slot: JobSlot) {
-        guard let due = nextDueTime(slot, after: jobs[slot].position) else { return }
+        guard let due = nextDueTime(slot) else { return }
         fires.file(slot, at: due, &jobs)
     }
 
     /// Continues after this node's turn: makes the job ready if still due, and otherwise waits.
     mutating func proceed(_ slot: JobSlot, at now: Moment) {
         guard let plan = jobs.plan(of: slot), !plans.isPaused(plan, at: now.wall),
-            let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall,
-            rank(slot, due: due) != nil
+            let due = dueTime(slot, at: now), rank(slot, due: due) != nil
         else { return waitUntilDue(slot, at: now) }
         makeReady(slot, due: due, at: now)
     }
@@ -243,10 +241,16 @@ extension SchedulerMachine {
 
     // MARK: Queries
 
-    /// The job's next scheduled time after `instant`, or its last schedule change if that is first.
-    mutating func nextDueTime(_ slot: JobSlot, after instant: Instant) -> Instant? {
+    /// The job's first undecided time, if that has come.
+    mutating func dueTime(_ slot: JobSlot, at now: Moment) -> Instant? {
+        nextDueTime(slot).flatMap { $0 <= now.wall ? $0 : nil }
+    }
+
+    /// The next scheduled time after the job's position, or its last schedule change if earlier.
+    mutating func nextDueTime(_ slot: JobSlot) -> Instant? {
+        let instant = jobs[slot].position
         guard let plan = jobs.plan(of: slot) else { return nil }
-        let due = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
+        let due = plans.next(of: plan, for: jobs.seed(of: slot), after: instant)
         guard let lastEraEnd = plans.lastEraEnd(of: plan), lastEraEnd > instant else { return due }
         return min(due ?? lastEraEnd, lastEraEnd)
     }
@@ -303,7 +307,7 @@ extension SchedulerMachine {
     }
 
     func timeline(of slot: JobSlot) -> Timeline? {
-        jobs.plan(of: slot).map { plans.timeline(of: $0, for: jobs.seed(of: slot), library) }
+        jobs.plan(of: slot).map { plans.timeline(of: $0, for: jobs.seed(of: slot)) }
     }
 
     // MARK: Where jobs ran

@@ -1,5 +1,6 @@
 // Keeps the slower claims of chains, shards and pools from delaying others or taking all run slots.
 
+internal import LockLease
 package import Vocabulary
 
 /// The state of the lanes: per-tenant queues to the store for claims of chains, shards and pools.
@@ -39,21 +40,23 @@ extension SchedulerMachine {
         from id: RequestID,
         joining other: RequestID?
     ) -> RequestID? {
-        let target = other ?? RequestID(Self.randomID(using: &random))
-        var workers: [UID: WorkerRequirement] = [:]
-        for uid in uids {
-            guard let slot = jobs.slot(of: uid) else { continue }
-            workers[uid] = worker(of: slot)
-            lanes.jobs.insert(slot)
+        let target = other ?? makeRequestID()
+        lanes.jobs.formUnion(uids.compactMap { jobs.slot(of: $0) })
+        guard let sentAt = pendingClaims.requests.first(where: { $0.id == id })?.sentAt else {
+            return nil
         }
-        let hasMoved = pendingClaims.moveToLane(
-            uids,
-            of: tenant,
-            from: id,
-            to: target,
-            needing: workers
-        )
-        return hasMoved ? target : nil
+        let moved = pendingClaims.withdraw(uids, from: id)
+        var request = pendingClaims.finish(target) ?? ClaimRequest(id: target, sentAt: sentAt)
+        request.lane = tenant
+        let source = pendingClaims.requests.firstIndex { $0.id == id }
+        for (subject, item) in moved {
+            let worker = jobs.slot(of: item.job).flatMap(worker)
+            request.add(item, about: subject, for: worker)
+            guard let source, let worker else { continue }
+            pendingClaims.requests[source].workers[worker]? -= item.runCount
+        }
+        if !request.items.isEmpty { pendingClaims.requests.append(request) }
+        return moved.isEmpty ? nil : target
     }
 
     /// Whether `item` is expected to go to a tenant's lane, because its job's last claim did.

@@ -67,14 +67,14 @@ extension SchedulerMachine {
     mutating func load(_ page: JobPage, at now: Moment) {
         if page.isFirst { beginLoading(of: page.total) }
         for outline in page.outlines {
-            let plan = plans.acquire(outline, &library, &ranking, &calendars)
+            let plan = plans.acquire(outline, &ranking)
             if let plan { plans.retain(plan, by: Loading.reservedReferences - 1) }
             loading.entries.append(plan.map { Loading.Entry(plan: UInt32($0)) })
         }
         if now.wall < loading.since { clearFirstDueCache() }
         loading.since = now.wall
         load(page.rows, at: now)
-        for entry in page.others { load(entry, at: now) }
+        for entry in page.others { put(entry, isFullLoad: true, at: now) }
         guard page.isLast else { return }
         for slot in 0..<jobs.end
         where jobs.plan(of: slot) != nil && jobs[record: slot].loadMarker != loading.generation {
@@ -116,7 +116,7 @@ extension SchedulerMachine {
         guard case .spread(let number) = first else { return first }
         let spread = Int(number)
         let schedule = loading.spreads[spread].schedule
-        let variant = library.variant(schedule, for: seed)
+        let variant = plans.schedules.variant(schedule, for: seed)
         first = loading.spreads[spread].firsts[variant]
         if isOutdated(first, at: now) {
             first = computeFirstDue(of: schedule, for: .bits(row.uid), at: now)
@@ -138,7 +138,7 @@ extension SchedulerMachine {
         at now: Moment
     ) -> Loading.FirstDue {
         guard let schedule = plans.onlySchedule(of: plan) else { return .other }
-        switch library.spreading(of: schedule) {
+        switch plans.schedules.spreading(of: schedule) {
         // The result does not depend on the seed.
         case .none: return computeFirstDue(of: schedule, for: .text(""), at: now)
         case .hash: return .spread(spread(of: schedule))
@@ -151,7 +151,9 @@ extension SchedulerMachine {
         for seed: JobSeed,
         at now: Moment
     ) -> Loading.FirstDue {
-        guard let due = library.next(schedule, for: seed, after: now.wall) else { return .never }
+        guard let due = plans.schedules.next(schedule, for: seed, after: now.wall) else {
+            return .never
+        }
         return .at(fires.bucketRef(at: due))
     }
 
@@ -160,7 +162,7 @@ extension SchedulerMachine {
         let number = UInt32(loading.spreads.count)
         let firsts = Array(
             repeating: Loading.FirstDue.other,
-            count: library.variantCount(of: schedule)
+            count: plans.schedules.variantCount(of: schedule)
         )
         loading.spreads.append(Loading.Spread(schedule: schedule, firsts: firsts))
         loading.spreadNumbers[schedule] = number
@@ -254,7 +256,7 @@ extension SchedulerMachine {
                 return insertNew(row, record, prepared.hash, at: vacancy, first)
             }
         }
-        loadOnSlowPath(at: row, plan, at: now)
+        loadSlowly(row, plan, at: now)
     }
 
     /// Inserts an ordinary new job on the fast path.
@@ -276,8 +278,7 @@ extension SchedulerMachine {
     }
 
     /// Loads a row on the slow path: its job may already exist, or need more than a record.
-    private mutating func loadOnSlowPath(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment)
-    {
+    private mutating func loadSlowly(_ row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment) {
         let key = JobKey(row.uid)
         let present = if let key { jobs.slot(of: key) } else { jobs.slot(of: row.uid.uid) }
         if let slot = present {
@@ -295,26 +296,11 @@ extension SchedulerMachine {
         startScheduling(slot, plan, row.revision, createdAt: row.createdAt, at: now)
     }
 
-    /// Loads a job with an irregular uid; as with rows, the job list overrides the index.
-    private mutating func load(_ entry: JobEntry, at now: Moment) {
-        guard let slot = jobs.slot(of: entry.uid) else { return put(entry, at: now) }
-        jobs[record: slot].loadMarker = loading.generation
-        let outline = JobOutline(of: entry.job, in: entry.name.tenant)
-        guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
-            remove(slot)
-            return markIndexFull(entry.uid)
-        }
-        guard entry.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan else {
-            return plans.release(plan, &library, &ranking, &calendars)
-        }
-        redefine(slot, plan, entry.revision, at: now)
-    }
-
     /// Releases the plan references that no job has used.
     private mutating func finishLoading() {
         for case let entry? in loading.entries {
             let rest = Loading.reservedReferences - Int(entry.used)
-            plans.release(JobPlan.Index(entry.plan), by: rest, &library, &ranking, &calendars)
+            plans.release(JobPlan.Index(entry.plan), by: rest, &ranking)
         }
         loading = Loading(generation: loading.generation)
     }

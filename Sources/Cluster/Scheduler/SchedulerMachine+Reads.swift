@@ -18,37 +18,33 @@ extension SchedulerMachine {
     mutating func nextReads(at now: Moment) -> [SchedulerAction] {
         guard !pendingReads.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
         else { return [] }
-        var batches: [[UID]] = []
+        var uids: [UID] = []
         var taken = 0
         for pending in pendingReads {
             guard readingCount < settings.readLimit else { break }
             taken += 1
             guard jobs.holds(pending.slot, pending.key, in: .wantsRead) else { continue }
-            read(pending.slot, in: &batches, at: now)
+            uids.append(beginRead(pending.slot, at: now))
         }
         pendingReads.removeFirst(taken)
-        readUnread(in: &batches, at: now)
-        return batches.map { .readCursors($0) }
+        readUnread(into: &uids, at: now)
+        return stride(from: 0, to: uids.count, by: settings.readBatch).map {
+            .readCursors(Array(uids[$0...].prefix(settings.readBatch)))
+        }
     }
 
-    private mutating func read(_ slot: JobSlot, in batches: inout [[UID]], at now: Moment) {
+    private mutating func beginRead(_ slot: JobSlot, at now: Moment) -> UID {
         enter(slot, .reading)
-        fires.remove(slot, &jobs)
-        fires.alarm(slot, at: now.wall + settings.readTimeout, &jobs)
-        let uid = jobs.uid(of: slot)
-        if let last = batches.indices.last, batches[last].count < settings.readBatch {
-            batches[last].append(uid)
-        } else {
-            batches.append([uid])
-        }
+        moveAlarm(slot, to: now.wall + settings.readTimeout)
+        return jobs.uid(of: slot)
     }
 
     /// Scans the next part of the table for jobs whose cursor was never read, and reads them.
-    private mutating func readUnread(in batches: inout [[UID]], at now: Moment) {
+    private mutating func readUnread(into uids: inout [UID], at now: Moment) {
         guard var slot = unreadSlot else { return }
         let end = min(jobs.end, slot + 100 * settings.jobsPerCall)
         while slot < end, readingCount < settings.readLimit {
-            if jobs[record: slot].phase == .unread { read(slot, in: &batches, at: now) }
+            if jobs[record: slot].phase == .unread { uids.append(beginRead(slot, at: now)) }
             slot += 1
         }
         unreadSlot = slot < jobs.end ? slot : nil
@@ -81,7 +77,7 @@ extension SchedulerMachine {
     ///
     /// The caller has checked that the cursor moved since this node last read it.
     private mutating func isCaughtUpElsewhere(_ slot: JobSlot, at now: Moment) -> Bool {
-        guard let due = nextDueTime(slot, after: jobs[slot].position),
+        guard let due = nextDueTime(slot),
             due.duration(to: now.wall) > settings.lateAfter, let rank = rank(slot, due: due)
         else { return false }
         return rank > 0

@@ -32,13 +32,8 @@ extension SchedulerMachine {
             // Each lane borrows the node ranking of a different job group, to spread the load.
             let number =
                 jobs[record: slot].shard.number + lane * VirtualShard.count / TimerLanes.count
-            guard
-                let rank = ranking.rank(
-                    audience,
-                    VirtualShard(number: number % VirtualShard.count),
-                    context
-                )
-            else { return nil }
+            let shard = VirtualShard(number: number % VirtualShard.count)
+            guard let rank = ranking.rank(audience, shard, context) else { return nil }
             if rank == 0 { lanes.insert(TimerLanes(lane: lane)) }
         }
         return TimerAssignment(

@@ -38,11 +38,9 @@ package struct SchedulerMachine: Sendable {
     /// The clock readings at the last call, used to detect a jump of the wall clock.
     var lastMoment: Moment?
 
-    var library: ScheduleLibrary
     var ranking: Ranking
-    var calendars = CalendarTable()
     var jobs = JobTable()
-    var plans = PlanLibrary()
+    var plans: PlanLibrary
     var loading = Loading()
     var fires = FireQueue()
     var triggers = TriggerTable()
@@ -101,7 +99,7 @@ package struct SchedulerMachine: Sendable {
         precondition(errors.isEmpty, "scheduler settings: \(errors.joined(separator: "; "))")
         self.settings = settings
         random = SeededGenerator(seed: seed)
-        library = ScheduleLibrary(zones: zones)
+        plans = PlanLibrary(ScheduleLibrary(zones: zones))
         ranking = Ranking(me: me)
         budget = CatchUpBudget(rate: settings.catchUpRate)
         stagger = settings.stagger
@@ -120,18 +118,19 @@ package struct SchedulerMachine: Sendable {
         var actions: [SchedulerAction] = []
         switch event {
         case .put(let entries): for entry in entries { put(entry, at: now) }
-        case .removed(let uids): for uid in uids { remove(uid) }
+        case .removed(let uids):
+            for uid in uids { if let slot = jobs.slot(of: uid) { remove(slot) } }
         case .load(let page): load(page, at: now)
         case .calendars(let entries):
-            for entry in entries where calendars.put(entry) {
+            for entry in entries where plans.calendars.put(entry) {
                 recompile(using: entry.name, at: now)
             }
         case .loadCalendars(let entries):
-            for entry in entries where calendars.load(entry) {
+            for entry in entries where plans.calendars.load(entry) {
                 recompile(using: entry.name, at: now)
             }
         case .calendarsRemoved(let names):
-            for name in names where calendars.remove(name) { recompile(using: name, at: now) }
+            for name in names where plans.calendars.remove(name) { recompile(using: name, at: now) }
         case .zonesRenewed: renewZones(at: now)
         case .members(let candidates): update(candidates, at: now)
         case .trusted(let until): setTrusted(until: until, at: now)
@@ -167,7 +166,7 @@ package struct SchedulerMachine: Sendable {
         return actions
     }
 
-    package var calendarNames: Set<ObjectKey> { calendars.names }
+    package var calendarNames: Set<ObjectKey> { plans.calendars.names }
 
     /// The index's size in bytes, including reserved and vacant capacity.
     ///
@@ -178,7 +177,7 @@ package struct SchedulerMachine: Sendable {
     package var status: SchedulerStatus {
         SchedulerStatus(
             jobs: jobs.count,
-            schedules: library.count,
+            schedules: plans.schedules.count,
             due: ready.count + starved.count + paced.count + quotaWaits.count + lanes.waitingCount,
             waitingForSlots: starved.count,
             catchingUp: paced.count,

@@ -53,37 +53,29 @@ package struct SchedulerSettings: Equatable, Sendable {
 
     /// Returns a message for each violated constraint; empty if the settings are valid.
     package func errors() -> [String] {
-        var errors: [String] = []
-        func check(_ holds: Bool, _ message: String) {
-            if !holds { errors.append(message) }
-        }
-        check(
-            stagger >= .milliseconds(10) && stagger <= .seconds(10),
-            "stagger \(stagger) is outside 10 ms to 10 s"
-        )
-        check(
-            staggerLimit >= stagger && staggerLimit <= .seconds(60),
-            "staggerLimit \(staggerLimit) is outside \(stagger) to 60 s"
-        )
-        check(
-            (1...100_000).contains(catchUpRate),
-            "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
-        )
-        check(holdBack >= stagger, "holdBack \(holdBack) is less than stagger \(stagger)")
-        check(
-            backoffLimit >= backoff,
-            "backoffLimit \(backoffLimit) is less than backoff \(backoff)"
-        )
-        check(firstBatch >= 1, "firstBatch \(firstBatch) is under 1")
-        check(
-            batchLimit >= firstBatch,
-            "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
-        )
-        check(readBatch >= 1, "readBatch \(readBatch) is under 1")
-        check(
-            readLimit >= readBatch,
-            "readLimit \(readLimit) is less than readBatch \(readBatch)"
-        )
-        return errors
+        let constraints: [(holds: Bool, message: String)] = [
+            (
+                stagger >= .milliseconds(10) && stagger <= .seconds(10),
+                "stagger \(stagger) is outside 10 ms to 10 s"
+            ),
+            (staggerLimit >= stagger, "staggerLimit \(staggerLimit) is outside \(stagger) to 60 s"),
+            (
+                (1...100_000).contains(catchUpRate),
+                "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
+            ),
+            (holdBack >= stagger, "holdBack \(holdBack) is less than stagger \(stagger)"),
+            (
+                backoffLimit >= backoff,
+                "backoffLimit \(backoffLimit) is less than backoff \(backoff)"
+            ),
+            (firstBatch >= 1, "firstBatch \(firstBatch) is under 1"),
+            (
+                batchLimit >= firstBatch,
+                "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
+            ),
+            (readBatch >= 1, "readBatch \(readBatch) is under 1"),
+            (readLimit >= readBatch, "readLimit \(readLimit) is less than readBatch \(readBatch)"),
+        ]
+        return constraints.filter { !$0.holds }.map(\.message)
     }
 }

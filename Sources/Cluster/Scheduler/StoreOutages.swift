@@ -26,22 +26,17 @@ struct StoreOutages: Equatable, Sendable {
         guard let since = open[reason.rawValue] else { return }
         open[reason.rawValue] = nil
         guard since < now else { return }
+        var outage = OutagePeriod(from: since, through: now)
         if let last = past.last, since <= last.through {
-            past[past.count - 1] = OutagePeriod(
-                from: min(since, last.from),
-                through: max(now, last.through)
-            )
-        } else {
-            past.append(OutagePeriod(from: since, through: now))
-            if past.count > Self.limit { past.removeFirst() }
+            outage = OutagePeriod(from: min(since, last.from), through: max(now, last.through))
+            past.removeLast()
         }
+        past = past.suffix(Self.limit - 1) + [outage]
     }
 
     /// All outages, with ongoing ones ending at `now`.
     func all(at now: Instant) -> [OutagePeriod] {
-        past
-            + open.compactMap { $0 }.filter { $0 < now }.map {
-                OutagePeriod(from: $0, through: now)
-            }
+        let starts = open.compactMap(\.self).filter { $0 < now }
+        return past + starts.map { OutagePeriod(from: $0, through: now) }
     }
 }

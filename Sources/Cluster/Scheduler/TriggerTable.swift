@@ -90,23 +90,22 @@ struct TriggerTable: Sendable {
     mutating func popDue(at now: Instant) -> Entry? {
         while let alarm = alarms.first, alarm.at <= now {
             _ = alarms.popFirst()
-            guard let entry = entries[alarm.id], entry.at == alarm.at else { continue }
-            switch entry.step {
-            case .waiting, .turn: return entry
-            case .ready, .claiming: continue
-            }
+            if let entry = waitingEntry(for: alarm) { return entry }
         }
         return nil
     }
 
     /// Makes all waiting triggers due at `now`, after the clock jumped back.
     mutating func makeAllDue(at now: Instant) {
-        for alarm in alarms.removeAll() where entries[alarm.id]?.at == alarm.at {
-            guard let entry = entries[alarm.id] else { continue }
-            switch entry.step {
-            case .waiting, .turn: wait(alarm.id, entry.step, until: min(alarm.at, now))
-            case .ready, .claiming: break
-            }
+        for alarm in exchange(&alarms, with: BinaryHeap()).all {
+            guard let entry = waitingEntry(for: alarm) else { continue }
+            wait(alarm.id, entry.step, until: min(alarm.at, now))
         }
+    }
+
+    /// The trigger that `alarm` is for; `nil` if the alarm is stale.
+    private func waitingEntry(for alarm: Alarm) -> Entry? {
+        guard let entry = entries[alarm.id], entry.at == alarm.at else { return nil }
+        return entry.step == .waiting || entry.step == .turn ? entry : nil
     }
 }
