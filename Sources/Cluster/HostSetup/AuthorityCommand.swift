@@ -26,23 +26,18 @@ package enum AuthorityCommand {
     )
 
     package static func run(_ invocation: Invocation) throws -> Int32 {
-        let layout = HostLayout(
-            settingsFolder: invocation.argument("FOLDER") ?? ".",
-            dataFolder: ""
-        )
-        if let path = [layout.authorityFile, layout.authorityKeyFile].first(where: FileStore.exists)
-        {
+        let folder = invocation.argument("FOLDER") ?? "."
+        let layout = HostLayout(settingsFolder: folder, dataFolder: "")
+        let (certificateFile, keyFile) = (layout.authorityFile, layout.authorityKeyFile)
+        if let path = [certificateFile, keyFile].first(where: FileStore.exists) {
             throw MemberError("\(path) already exists. Choose another folder")
         }
         let authority = try makeAuthority()
-        try FileStore.makeFolder(layout.settingsFolder)
-        try FileStore.replace(layout.authorityKeyFile, with: Array(authority.key.pem.utf8))
-        try FileStore.replace(
-            layout.authorityFile,
-            with: Array(authority.certificate.pem.utf8),
-            mode: 0o644
-        )
-        print("✓ created \(layout.authorityFile) and \(layout.authorityKeyFile)")
+        let certificate = Array(authority.certificate.pem.utf8)
+        try FileStore.makeFolder(folder)
+        try FileStore.replace(keyFile, with: Array(authority.key.pem.utf8))
+        try FileStore.replace(certificateFile, with: certificate, mode: 0o644)
+        print("✓ created \(certificateFile) and \(keyFile)")
         return 0
     }
 

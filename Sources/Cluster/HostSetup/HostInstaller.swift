@@ -40,8 +40,8 @@ struct HostInstaller {
     /// The store URL from the command line, if one was given.
     let givenStore: String?
     private let programs: [MemberProgram]
-    /// The user that the members will run as.
-    private var user = HostUser.own
+    /// The user that the members will run as; work done as that user fails wherever they would.
+    private(set) var user = HostUser.own
     private let mayStart: Bool
     /// The script that creates this host's users and systemd units, if no package has done so.
     private let installer: String?
@@ -115,36 +115,25 @@ struct HostInstaller {
             user = service
         }
         try FileStore.makeFolder(plan.layout.settingsFolder)
-        guard !FileStore.exists(plan.layout.dataFolder) else { return }
-        try FileStore.makePrivateFolder(plan.layout.dataFolder)
-        try FileStore.setOwner(
-            plan.layout.dataFolder,
-            to: user.userID,
-            group: user.groupID,
-            mode: 0o700
-        )
+        let folder = plan.layout.dataFolder
+        guard !FileStore.exists(folder) else { return }
+        try FileStore.makePrivateFolder(folder)
+        try FileStore.setOwner(folder, to: user.userID, group: user.groupID, mode: 0o700)
     }
 
-    /// Runs `work` as the members' user, so that it fails wherever the members would.
-    func asMember<Result>(_ work: () async throws -> Result) async throws -> Result {
-        try await user.impersonate(work)
-    }
-
-    /// Writes secrets and settings.
+    /// Writes the settings, the cluster's keys, the store's URL and the certificate authority.
     ///
     /// The cluster key is written last: until it exists, the whole setup can be repeated.
-    func write(_ secrets: ClusterSecrets) throws {
+    func write(_ ring: KeyRing, storeURL: String, authority: String, authorityKey: String?) throws {
         let layout = plan.layout
         let secret: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
         for (path, text) in try settingsTexts() {
             try write(text, to: path, mode: FileStore.mode(of: path) ?? 0o644)
         }
-        try write(secrets.authority, to: layout.authorityFile, mode: 0o644)
-        if let key = secrets.authorityKey {
-            try write(key, to: layout.authorityKeyFile, mode: secret)
-        }
-        try write(secrets.storeURL + "\n", to: layout.storeFile, mode: secret)
-        try write(secrets.ring.text, to: layout.keyFile, mode: secret)
+        try write(authority, to: layout.authorityFile, mode: 0o644)
+        if let authorityKey { try write(authorityKey, to: layout.authorityKeyFile, mode: secret) }
+        try write(storeURL + "\n", to: layout.storeFile, mode: secret)
+        try write(ring.text, to: layout.keyFile, mode: secret)
         try FileStore.sync(layout.settingsFolder)
         print("✓ settings and keys are in \(layout.settingsFolder)")
     }

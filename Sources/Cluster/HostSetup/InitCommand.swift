@@ -55,7 +55,7 @@ package enum InitCommand {
             host.plan.address?.host ?? Machine.hostName,
             host.plan.port
         )
-        let (token, link) = try await host.asMember {
+        let (token, link) = try await host.user.impersonate {
             let store = try openStore(url)
             try await requireUnused(store)
             return try await makeAdmin(store, "https://\(address)")
@@ -67,14 +67,7 @@ package enum InitCommand {
         try await save(
             ClusterContext(urls: [masterURL(host.plan)], token: token.text, authority: trusted)
         )
-        try host.write(
-            ClusterSecrets(
-                ring: ring,
-                storeURL: url,
-                authority: trusted,
-                authorityKey: authority.key.pem
-            )
-        )
+        try host.write(ring, storeURL: url, authority: trusted, authorityKey: authority.key.pem)
         try host.start()
         if let link { print("Sign in as admin (one-time link): \(link)") }
         let isSingleHost = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true

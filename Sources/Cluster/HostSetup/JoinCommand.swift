@@ -58,20 +58,20 @@ package enum JoinCommand {
         }
         var host = try HostInstaller(invocation, for: program)
         let response = try await redeem(ticket, of: invitation, for: try host.names)
-        let secrets = ClusterSecrets(
-            ring: try KeyRing(text: response.secrets.keys),
-            storeURL: host.givenStore ?? response.secrets.storeURL,
-            authority: response.secrets.authority,
-            authorityKey: response.secrets.authorityKey
-        )
-        try requireNoOtherCluster(than: secrets.ring, in: host.plan.layout)
-        try await host.asMember {
-            try await requireStore(response.storeID, at: secrets.storeURL)
-        }
+        let secrets = response.secrets
+        let ring = try KeyRing(text: secrets.keys)
+        let url = host.givenStore ?? secrets.storeURL
+        try requireNoOtherCluster(than: ring, in: host.plan.layout)
+        try await host.user.impersonate { try await requireStore(response.storeID, at: url) }
         print("✓ the master at \(invitation.address) and the store are reachable")
         host.chooseAddress(seen: response.seenAt)
         try host.prepareHost()
-        try host.write(secrets)
+        try host.write(
+            ring,
+            storeURL: url,
+            authority: secrets.authority,
+            authorityKey: secrets.authorityKey
+        )
         try host.start()
         return 0
     }

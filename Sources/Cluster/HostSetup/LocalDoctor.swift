@@ -90,13 +90,8 @@ package enum LocalDoctor {
             try openStore(settings.storeURL, mustExist: true, witness: HistoryWitness(seen: seen))
         }
         if port == 0 {
-            results.append(
-                .warn(
-                    .members,
-                    "the member listens on a random port, so it cannot be checked",
-                    fix: "set listen = HOST:PORT"
-                )
-            )
+            let why = "the member listens on a random port, so it cannot be checked"
+            results.append(.warn(.members, why, fix: "set listen = HOST:PORT"))
         } else if let response = await ifSuccessful({
             try await client.send(
                 "GET",
@@ -110,13 +105,8 @@ package enum LocalDoctor {
             if store.status != .ok { results.append(store) }
             return (results + [.ok(.members, "it is running")]).views(of: name) + own
         } else {
-            results.append(
-                .fail(
-                    .members,
-                    "the member does not respond at \(address)",
-                    fix: "systemctl start \(program.name); journalctl -u \(program.name)"
-                )
-            )
+            let fix = "systemctl start \(program.name); journalctl -u \(program.name)"
+            results.append(.fail(.members, "the member does not respond at \(address)", fix: fix))
         }
         results +=
             CheckResult.ofHost(folder: settings.dataFolder)

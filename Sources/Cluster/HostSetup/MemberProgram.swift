@@ -27,12 +27,8 @@ package enum MemberProgram: String, CaseIterable, Sendable {
         }
         do throws(UsageError) {
             switch try table.parse(arguments) {
-            case .help(let path):
-                print(table.help(for: path))
-                return 0
-            case .version:
-                print("\(table.program) \(table.version)")
-                return 0
+            case .help(let path): print(table.help(for: path))
+            case .version: print("\(table.program) \(table.version)")
             case .run(let invocation):
                 let options = table.command(at: invocation.path)?.options ?? []
                 return await attempt(table.program) {
@@ -42,6 +38,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
                     return try await withSettings(invocation, for: options, run)
                 }
             }
+            return 0
         } catch {
             printError("\(error)")
             return 2
