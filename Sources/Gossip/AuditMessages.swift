@@ -1,4 +1,4 @@
-// The messages with which two members compare their replicas (local copies of the job list).
+// Audit messages, with which two members compare their replicas (local copies of the job list).
 
 package import Vocabulary
 
@@ -16,9 +16,9 @@ package struct RowDigest: Equatable, Sendable {
 }
 
 package enum ReplicaAuditRequest: Equatable, Sendable {
-    /// Asks whether the peer's replica has this root digest at this position.
+    /// Asks whether the checksum of the peer's whole replica is this one, at this position.
     case root(Digest, at: Position)
-    /// Asks for the peer's row digests in these buckets.
+    /// Asks for the peer's row digests in these buckets (groups of rows, by the hash of their key).
     case rowDigests([Int])
 }
 

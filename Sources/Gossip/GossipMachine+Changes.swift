@@ -1,4 +1,4 @@
-// Applies gossiped changes to the local job list (the replica), and fetches missing ones.
+// Applies gossiped commits (batches) to the local job list (the replica), and fetches missing ones.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// Handles membership updates about other members and about this peer.
+// Handles received frames, and merges statements (updates about members) into the member table.
 
 internal import Vocabulary
 

@@ -1,5 +1,5 @@
-// Disseminates changes: pushed immediately at low volume, batched at higher volume, and only
-// announced for fetching at high volume.
+// Spreads job list commits (batches): pushed at once at low volume, grouped at higher volume, and
+// only announced, for peers to fetch, at high volume.
 
 internal import Vocabulary
 

@@ -30,7 +30,7 @@ struct NewcomerProbes: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    /// Whether `statement` is a member's own claim to be new or to have a new address.
+    /// Whether `statement` is a member's own announcement that it is new or has a new address.
     func isUnverified(_ statement: Statement) -> Bool {
         guard tuning.probesNewcomers, statement.accuser == statement.member.name,
             statement.member.isPresent

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// Tracks the probe in flight, the probe order, and the probes relayed for other members.
+/// Tracks the probe (a ping that checks a member) in flight, the order of probes, and relayed ones.
 struct Prober: Sendable {
     struct Probe: Equatable, Sendable {
         let number: UInt64

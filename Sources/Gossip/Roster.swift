@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// The table of other members; frequent operations take constant time.
+/// The table of other members; a slot is an index into `records`, and most operations are O(1).
 struct Roster: Equatable, Sendable {
     struct Record: Equatable, Sendable {
         var member: Member

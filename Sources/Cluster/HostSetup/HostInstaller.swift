@@ -111,7 +111,9 @@ struct HostInstaller {
         if let installer {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
                 let service = try HostUser.named(Self.serviceUser)
-            else { throw MemberError("\(installer) failed, and nothing else was done") }
+            else {
+                throw MemberError("the installer \(installer) failed, so this host was not set up")
+            }
             user = service
         }
         try FileStore.makeFolder(plan.layout.settingsFolder)

@@ -28,7 +28,7 @@ package enum InitCommand {
             ),
             Example(
                 "rota-master init --store postgres://rota@db1/rota",
-                "The first host of a fleet"
+                "Create the first host of a fleet, with PostgreSQL as its store"
             ),
         ]
     )

@@ -1,4 +1,4 @@
-// Checks the replica against other replicas and against its own rows on disk.
+// Checks the replica (the local job list) against other replicas and against its own rows on disk.
 
 package import Gossip
 internal import LockLease

@@ -1,4 +1,4 @@
-// Reading what the scheduler's index needs: columns of all jobs, and single definitions.
+// Reads from the replica (the local job list) what the scheduler needs: job summaries, definitions.
 
 internal import Manifests
 internal import SQLite

@@ -6,33 +6,33 @@ internal import Synchronization
 package import Vocabulary
 
 extension Replica {
-    package var isInstalling: Bool { fresh?.isTaken == true }
+    package var isInstalling: Bool { replacement?.isTaken == true }
 
     /// Starts building the new file, or resumes a paused build; only one caller may at a time.
     package func beginInstallation() async throws(ReplicaError) -> any ListInstallation {
-        if let fresh {
-            guard !fresh.isTaken else { throw .installing }
-            self.fresh?.isTaken = true
-            return fresh.copy
+        if let replacement {
+            guard !replacement.isTaken else { throw .installing }
+            self.replacement?.isTaken = true
+            return replacement.copy
         }
         ReplicaBuilder.discard(settings.path)
         let copy = ReplicaBuilder(beside: settings.path, at: file.meta.position)
-        fresh = (copy, isTaken: true)
+        replacement = (copy, isTaken: true)
         return copy
     }
 
     package func pauseInstallation() {
-        fresh?.isTaken = false
+        replacement?.isTaken = false
     }
 
     package func dropInstallation() async {
-        guard let copy = fresh?.copy else { return }
-        fresh = nil
+        guard let copy = replacement?.copy else { return }
+        replacement = nil
         await copy.discard()
     }
 
     package func finishInstallation() async throws(ReplicaError) -> Position {
-        guard let copy = fresh?.copy else {
+        guard let copy = replacement?.copy else {
             throw .refused("no job list snapshot is being installed")
         }
         do throws(ReplicaError) {

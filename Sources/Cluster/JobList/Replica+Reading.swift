@@ -1,4 +1,4 @@
-// Reads from the replica: single objects, pages of objects, and pages of history.
+// Reads from the replica (the local job list): single objects, pages of objects, and past changes.
 
 package import Gossip
 internal import SQLite

@@ -34,8 +34,8 @@ package actor Replica: ReplicatedList {
     /// The revision after which members seen within the last hour still need changes.
     var neededAfter: Revision?
     /// The copy being built to replace this one, and whether a caller is working on it.
-    var fresh: (copy: ReplicaBuilder, isTaken: Bool)?
-    /// Where damaged files were put since this replica was opened.
+    var replacement: (copy: ReplicaBuilder, isTaken: Bool)?
+    /// The paths to which damaged files were renamed since this replica was opened.
     package var filesSetAside: [String] = []
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -89,8 +89,8 @@ package actor Replica: ReplicatedList {
         isClosed = true
         recent.close()
         await reader.close()
-        if let fresh { await fresh.copy.discard() }
-        fresh = nil
+        if let replacement { await replacement.copy.discard() }
+        replacement = nil
         // Apply the pending log entries; if this fails, the next process applies them.
         bestEffort { try file.change { _ in } }
         bestEffort { try file.close() }
@@ -239,8 +239,8 @@ package actor Replica: ReplicatedList {
 
     private func recreateFile() throws(ReplicaError) {
         reader.generation.withLock { $0 += 1 }
-        let (fresh, damaged) = try ReplicaFile.replace(settings.path)
-        file = fresh
+        let (replacement, damaged) = try ReplicaFile.replace(settings.path)
+        file = replacement
         quarantineCount = 0
         filesSetAside.append(damaged)
         notifyObservers()

@@ -66,7 +66,7 @@ actor ReplicaBuilder: ListInstallation {
             throw .refused("more rows arrived, but the job list snapshot is already complete")
         }
         if let key = checked.firstKey, let before = installed.lastKey, key <= before {
-            throw .refused("\(key) appears twice in a snapshot")
+            throw .refused("\(key) appears twice in a snapshot of the job list")
         }
         var next = installed
         try next.recordChunk(checked.chunk, lastKey: checked.lastKey)
@@ -124,7 +124,7 @@ actor ReplicaBuilder: ListInstallation {
     /// Closes the file and waits until all of it is on the disk.
     func finalize() throws(ReplicaError) -> (path: String, position: Position) {
         guard let file, case .finished(let position) = installed.next else {
-            throw .refused("the snapshot is incomplete")
+            throw .refused("the job list snapshot is incomplete, so it cannot be installed")
         }
         try ReplicaError.translating { try file.close() }
         try ReplicaError.translating { try FileStore.sync(path) }

@@ -1,4 +1,4 @@
-// Reads the replica concurrently with the thread that writes it.
+// Reads the replica (the local job list) concurrently with the thread that writes it.
 
 internal import Platform
 internal import SQLite

@@ -1,4 +1,4 @@
-// A node's calendars, and the plans (compiled job schedules) that use them.
+// A node's calendars, and how plans (compiled job schedules) are built from them.
 
 internal import CronEval
 internal import LockLease

@@ -51,8 +51,8 @@ struct FireQueue: Sendable {
     private var seconds = BinaryHeap<Second>()
     private var alarms = BinaryHeap<Fire>()
     private var alarmCount = 0
-    /// The due slots from opened lists, latest first.
-    private var run: [Fire] = []
+    /// The slots from opened lists, at their exact times, latest first.
+    private var opened: [Fire] = []
 
     private(set) var count = 0
 
@@ -124,7 +124,7 @@ struct FireQueue: Sendable {
         case .unfiled: return
         case .bucket: unlink(record, &jobs)
         case .alarm: alarmCount -= 1
-        case .run: break
+        case .opened: break
         }
         jobs[record: slot].location = .unfiled
         count -= 1
@@ -158,12 +158,12 @@ struct FireQueue: Sendable {
 
     /// Returns the head of the queue, discarding stale entries along the way.
     mutating func first(_ jobs: JobTable) -> First? {
-        while let fire = run.last, !isCurrent(fire, .run, jobs) { run.removeLast() }
+        while let fire = opened.last, !isCurrent(fire, .opened, jobs) { opened.removeLast() }
         while let fire = alarms.first, !isCurrent(fire, .alarm, jobs) { _ = alarms.popFirst() }
         while let entry = seconds.first, bucketBySecond[entry.second] != entry.bucket {
             _ = seconds.popFirst()
         }
-        var fire = run.last
+        var fire = opened.last
         if let alarm = alarms.first, fire.map({ alarm < $0 }) ?? true { fire = alarm }
         if let entry = seconds.first {
             let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].minOffset)
@@ -228,18 +228,18 @@ struct FireQueue: Sendable {
 
     /// Requeues the slots of an opened list, each at its exact time.
     mutating func requeue(_ list: [(slot: JobSlot, at: Instant)], _ jobs: inout JobTable) {
-        // For a few slots, heap inserts are cheaper than sorting a long `run` again.
-        guard run.count < 8 * list.count else {
+        // For a few slots, heap inserts are cheaper than sorting a long `opened` again.
+        guard opened.count < 8 * list.count else {
             for (slot, at) in list { alarm(slot, at: at, &jobs) }
             return
         }
-        run.reserveCapacity(run.count + list.count)
+        opened.reserveCapacity(opened.count + list.count)
         for (slot, at) in list {
             jobs[record: slot].links = UInt64(bitPattern: at.unixMilliseconds)
-            jobs[record: slot].location = .run
-            run.append(Fire(at: at.unixMilliseconds, slot: UInt32(slot)))
+            jobs[record: slot].location = .opened
+            opened.append(Fire(at: at.unixMilliseconds, slot: UInt32(slot)))
         }
-        run.sort(by: >)
+        opened.sort(by: >)
         count += list.count
     }
 
@@ -272,7 +272,7 @@ struct FireQueue: Sendable {
     var footprint: Int {
         buckets.capacity * MemoryLayout<Bucket>.stride + vacant.capacity * 4
             + bucketBySecond.capacity * 16 + seconds.footprint + alarms.footprint
-            + run.capacity * MemoryLayout<Fire>.stride
+            + opened.capacity * MemoryLayout<Fire>.stride
     }
 }
 

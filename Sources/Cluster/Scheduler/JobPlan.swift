@@ -146,7 +146,7 @@ struct PlanLibrary: Sendable {
             worker: WorkerRequirement(of: outline.job.spec.task, in: outline.tenant)
         )
         compile(outline, into: &plan)
-        // Keep the outline, to compile a faulty plan again when the time zones change.
+        // Keep the outline, to compile an invalid plan again when the time zones change.
         if plan.compileError != nil { plan.kept = kept ?? JobPlan.HashedOutline(outline) }
         if plan.hasTimers { timerCount += 1 }
         let index = vacant.popLast() ?? plans.count

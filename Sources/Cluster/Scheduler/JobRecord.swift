@@ -75,7 +75,7 @@ struct JobState: Equatable, Sendable {
 struct JobRecord: Sendable {
     /// Where ``FireQueue`` has the job: nowhere, a one-second bucket, the alarms, or the due list.
     enum Place: UInt64, Sendable {
-        case unfiled, bucket, alarm, run
+        case unfiled, bucket, alarm, opened
     }
 
     var key: JobKey

@@ -174,7 +174,7 @@ struct ScheduleLibrary: Sendable {
         if ruleCaches[use]?.referenceCount == 0 { ruleCaches[use] = nil }
     }
 
-    // MARK: Asking
+    // MARK: Queries
 
     /// The schedule for the job with `seed`; `nil` if the entry has been freed.
     func schedule(_ index: Index, for seed: JobSeed) -> Schedule? {

@@ -151,7 +151,7 @@ extension SchedulerMachine {
         _ slot: JobSlot,
         for worker: WorkerRequirement?
     ) {
-        if let worker { workerWaits.hold(item, for: worker) } else { starved.insert(item) }
+        if let worker { workerWaits.hold(item, for: worker) } else { slotWaits.insert(item) }
         if hasCompetitors(slot) {
             passedShards.pass(jobs[record: slot].shard, through: item.scheduledTime)
         }
@@ -177,7 +177,7 @@ extension SchedulerMachine {
             )
             return triggers.wait(id, .waiting, until: next)
         }
-        guard batch.capacity > 0 else { return starved.insert(item) }
+        guard batch.capacity > 0 else { return slotWaits.insert(item) }
         var worker = worker(of: slot)
         // Another node's shard is claimed only to abandon it, so it needs no worker.
         if case .shard(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
@@ -194,11 +194,11 @@ extension SchedulerMachine {
     }
 
     /// Retries the items that waited for a slot, once slots are free.
-    mutating func retryStarved(at now: Moment) {
-        guard !starved.isEmpty, ready.isEmpty else { return }
+    mutating func retrySlotWaits(at now: Moment) {
+        guard !slotWaits.isEmpty, ready.isEmpty else { return }
         var capacity = pendingClaims.available
         var planned: [String: Int] = [:]
-        while capacity > 0, let item = starved.popFirst() {
+        while capacity > 0, let item = slotWaits.popFirst() {
             if isForLane(item) {
                 // Otherwise the slot would stay empty while later items keep waiting.
                 guard laneCapacity(of: item.tenant, free: capacity, planned: planned) > 0 else {
@@ -299,7 +299,7 @@ extension SchedulerMachine {
         guard until > now.monotonic else { return }
         outages.end(.untrusted, at: now.wall)
         guard !wasTrusted else { return }
-        let waiting = starved.removeAll() + paced.removeAll() + lanes.removeAllWaiting()
+        let waiting = slotWaits.removeAll() + paced.removeAll() + lanes.removeAllWaiting()
         for item in ready.removeAll() + waiting {
             switch item.subject {
             case .trigger: ready.insert(item)

@@ -1,4 +1,4 @@
-// Finds due jobs and triggers, and decides when this node's turn to claim them comes.
+// Finds due jobs and triggers (pending starts), and decides when it is this node's turn to claim.
 
 internal import Vocabulary
 
@@ -159,7 +159,7 @@ extension SchedulerMachine {
         guard left == 0 else {
             if settled >= due { return pass(slot, through: settled, at: now) }
             enter(slot, .turn)
-            turns.append(PendingRead(slot: slot, key: jobs[record: slot].key))
+            turns.append(JobHandle(slot: slot, key: jobs[record: slot].key))
             let time =
                 mustCatchUpAll(slot, due: due, at: now)
                 ? now.wall + settings.catchUpTimeout : turn(of: slot, due: due, rank: left, at: now)
@@ -345,7 +345,8 @@ extension SchedulerMachine {
         }
         if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextBatchAt { add(next) }
-        if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
+        if !ready.isEmpty || !slotWaits.isEmpty || !pendingClaims.requests.isEmpty
+            || readingCount > 0
             || !pendingReads.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
         {
             wakes.append(now.wall + .seconds(1))

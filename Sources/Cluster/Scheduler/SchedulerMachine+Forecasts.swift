@@ -1,4 +1,4 @@
-// Queries about a job's cursor and its next run.
+// Queries about how far a job's runs are claimed or skipped (its cursor), and about its next run.
 
 package import Vocabulary
 

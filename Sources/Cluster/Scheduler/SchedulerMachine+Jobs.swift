@@ -1,4 +1,4 @@
-// Adds, updates and removes jobs, and tracks each job's phase until it is due.
+// Adds, updates and removes jobs, each known by its slot (row in the job table), and tracks phases.
 
 internal import LockLease
 internal import Vocabulary

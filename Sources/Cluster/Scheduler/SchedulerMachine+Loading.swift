@@ -1,4 +1,4 @@
-// Loads the full job list in bulk, from columns rather than documents.
+// Loads the full job list in bulk, from one compact row per job instead of its whole definition.
 
 internal import Vocabulary
 

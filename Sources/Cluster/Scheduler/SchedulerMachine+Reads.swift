@@ -5,7 +5,7 @@ internal import Vocabulary
 extension SchedulerMachine {
     mutating func requestRead(_ slot: JobSlot) {
         enter(slot, .wantsRead)
-        pendingReads.append(PendingRead(slot: slot, key: jobs[record: slot].key))
+        pendingReads.append(JobHandle(slot: slot, key: jobs[record: slot].key))
     }
 
     /// Takes this node's turn, but reads the cursor first in case another node has claimed the run.

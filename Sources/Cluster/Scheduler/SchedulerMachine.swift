@@ -27,7 +27,8 @@ package import Vocabulary
 ///
 /// The same events with the same seed produce the same actions.
 package struct SchedulerMachine: Sendable {
-    struct PendingRead: Sendable {
+    /// A job's row in the table, with its key to detect that another job has taken over the row.
+    struct JobHandle: Sendable {
         let slot: JobSlot
         let key: JobKey
     }
@@ -48,7 +49,7 @@ package struct SchedulerMachine: Sendable {
     var settledShards = SettledShards()
     var passedShards = PassedShards()
     /// Jobs that wait for higher-ranked nodes to try first; may contain stale entries.
-    var turns: [PendingRead] = []
+    var turns: [JobHandle] = []
     var turnCount = 0
     /// The node on which each job with a sticky route last ran.
     var lastNodes: [JobSlot: LastNode] = [:]
@@ -60,7 +61,7 @@ package struct SchedulerMachine: Sendable {
     /// Items ready to be claimed; tenants take turns, each with its oldest item first.
     var ready = FairQueue()
     /// Items that wait for a free slot.
-    var starved = FairQueue()
+    var slotWaits = FairQueue()
     /// Missed runs that wait for the catch-up rate limit.
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
@@ -75,7 +76,7 @@ package struct SchedulerMachine: Sendable {
     /// The store enforces the limit. This count only spares claims that it would turn into skips.
     var catchUps: [JobSlot: (cursor: Instant, runs: Int)] = [:]
 
-    var pendingReads: [PendingRead] = []
+    var pendingReads: [JobHandle] = []
     var readingCount = 0
     /// The slot at which the scan for unread jobs continues; `nil` if there are none.
     var unreadSlot: JobSlot?
@@ -151,7 +152,7 @@ package struct SchedulerMachine: Sendable {
         }
         findDue(at: now)
         audit(at: now)
-        retryStarved(at: now)
+        retrySlotWaits(at: now)
         retryLaneWaits(at: now)
         retryWorkerWaits(at: now)
         retryPaced(at: now)
@@ -178,8 +179,9 @@ package struct SchedulerMachine: Sendable {
         SchedulerStatus(
             jobs: jobs.count,
             schedules: plans.schedules.count,
-            due: ready.count + starved.count + paced.count + quotaWaits.count + lanes.waitingCount,
-            waitingForSlots: starved.count,
+            due: ready.count + slotWaits.count + paced.count + quotaWaits.count
+                + lanes.waitingCount,
+            waitingForSlots: slotWaits.count,
             catchingUp: paced.count,
             stagger: stagger,
             claims: pendingClaims.requests.count,

@@ -18,6 +18,7 @@ struct TriggerTable: Sendable {
         var step: Step
         /// When a waiting trigger is next examined.
         var at: Instant
+        /// Whether the store's latest list has the trigger, and whether any had since the claim.
         var isListed = true
         var isListedSinceClaim = false
     }

@@ -53,8 +53,8 @@ extension GossipDriver {
                 "gossip.other-cluster",
                 [
                     "peer": peer, "theirs": theirs, "ours": keys.ring.clusterFingerprint,
-                    "fix": "give both the same --cluster-key-file, or take the address out of "
-                        + "--join",
+                    "fix": "the peer belongs to another cluster: give both the same "
+                        + "--cluster-key-file, or take the address out of --join",
                 ]
             )
         case .unknownKey(let id): warn(ofKey: id, from: peer)

@@ -14,7 +14,7 @@ extension GossipDriver {
     /// Reports this peer's load to the others with its next heartbeats.
     package nonisolated func setLoad(_ load: MemberLoad) async { await report(.load, .load(load)) }
 
-    /// Reports to the others why this peer cannot take runs, and any other faults.
+    /// Reports to the others why this peer cannot take runs, and any other problems.
     package nonisolated func setFlags(_ flags: MemberFlags) async {
         await report(.flags, .flags(flags))
     }

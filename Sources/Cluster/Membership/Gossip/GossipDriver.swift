@@ -40,7 +40,9 @@ package actor GossipDriver {
         func release() { free.withLock { $0 += 1 } }
     }
 
+    /// The most socket reads per wake-up, so that a flood of packets cannot starve the timers.
     static let callsPerTurn = 4
+    /// The most new commits that are pushed to peers; more are only announced.
     static let relayLimit = 16
     static let savePeriod = Duration.seconds(5)
     static let publishPeriod = Duration.milliseconds(500)
@@ -243,7 +245,7 @@ package actor GossipDriver {
         handle(.addContacts(others.map { PeerAddress($0) }))
     }
 
-    /// Announces that this peer is leaving, waits up to a second for three others, and stops.
+    /// Announces that this peer is leaving, waits briefly for three acknowledgements, and stops.
     package func leave() async {
         guard running != nil, !isStopped else { return }
         await withCheckedContinuation { continuation in

@@ -6,7 +6,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Serves and opens streams, so that a slow peer or a large snapshot never delays a probe.
+/// Serves and opens streams (encrypted TCP connections), so that slow peers never delay a ping.
 actor StreamService {
     static let timeout = Duration.seconds(5)
     /// The timeout of an audit request, for which the peer may have to read its whole replica.

@@ -1,4 +1,4 @@
-// Changes to the cluster's keys, which a master makes on request.
+// Changes the key ring (the cluster's encryption keys) in the store, on a request to a master.
 
 package import LockLease
 package import Sealing
