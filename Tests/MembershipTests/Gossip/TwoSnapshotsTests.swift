@@ -20,9 +20,10 @@ import Vocabulary
         await driver.start()
         _ = try await replica.beginInstallation()
         let own = try #require(SocketAddress("127.0.0.1:\(driver.boundPort)"))
-        await #expect(throws: SnapshotFetchError.busy) {
+        await #expect(throws: ReplicaError.installing) {
             try await driver.fetchList(from: own, above: .zero)
         }
+        #expect(SnapshotFetchError(ReplicaError.installing) == .busy)
         await driver.stop()
         await replica.close()
     }
