@@ -29,9 +29,7 @@ package enum JSON {
         as context: TextFields.Place = .other,
         verbatim: [[String]] = []
     ) throws(DocumentError) -> Value {
-        guard bytes.count <= limit else {
-            throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
-        }
+        try DocumentLimits.checkSize(of: bytes, limit: limit)
         var reader = JSONReader(bytes, textFields: texts)
         reader.verbatimPaths = verbatim
         return try reader.document(as: context)

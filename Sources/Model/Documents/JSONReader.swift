@@ -120,7 +120,9 @@ struct JSONReader {
 
     private mutating func literal(_ context: TextFields.Place) throws(DocumentError) -> Value {
         let start = position
-        while let byte = current, Self.isLiteralByte(byte) { position += 1 }
+        while let byte = current, byte.isLetterOrDigit || byte == UInt8(ascii: "_") {
+            position += 1
+        }
         let literal = String(decoding: bytes[start..<position], as: UTF8.self)
         switch literal {
         case "true", "false": return context.isText ? .string(literal) : .bool(literal == "true")
@@ -261,15 +263,6 @@ struct JSONReader {
 
     private static func isSpace(_ byte: UInt8) -> Bool {
         byte == 0x20 || byte == 0x0A || byte == 0x0D || byte == 0x09
-    }
-
-    private static func isLiteralByte(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
-            true
-        default: false
-        }
     }
 
     private func unexpected(expected: String) -> DocumentError {

@@ -105,14 +105,8 @@ struct JSONWriter {
         case UInt8(ascii: "\n"): write("\\n")
         case UInt8(ascii: "\r"): write("\\r")
         case UInt8(ascii: "\t"): write("\\t")
-        default:
-            write("\\u00")
-            bytes.append(contentsOf: [byte >> 4, byte & 15].map(Self.hexDigit))
+        default: write((byte < 0x10 ? "\\u000" : "\\u00") + String(byte, radix: 16))
         }
-    }
-
-    private static func hexDigit(_ number: UInt8) -> UInt8 {
-        number < 10 ? UInt8(ascii: "0") + number : UInt8(ascii: "a") + number - 10
     }
 
     private mutating func write(_ text: StaticString) {

@@ -20,16 +20,12 @@ enum PlainScalar: Equatable {
         }
     }
 
-    static func isNull(_ text: String) -> Bool {
-        switch text {
-        case "", "~", "null", "Null", "NULL": true
-        default: false
-        }
-    }
+    private static let nulls = ["", "~", "null", "Null", "NULL"]
+
+    static func isNull(_ text: String) -> Bool { nulls.contains(text) }
 
     private static func number(_ text: String) -> Self? {
-        let isNegative = text.hasPrefix("-")
-        let unsigned = isNegative || text.hasPrefix("+") ? text.dropFirst() : text[...]
+        let unsigned = text.hasPrefix("-") || text.hasPrefix("+") ? text.dropFirst() : text[...]
         switch unsigned {
         case ".inf", ".Inf", ".INF": return .notFinite
         case _ where [".nan", ".NaN", ".NAN"].contains(text): return .notFinite

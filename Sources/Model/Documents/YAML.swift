@@ -18,9 +18,7 @@ package enum YAML {
         limit: Int = 4 << 20,
         texts: TextFields = .none
     ) throws(DocumentError) -> [Value] {
-        guard bytes.count <= limit else {
-            throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
-        }
+        try DocumentLimits.checkSize(of: bytes, limit: limit)
         var reader = YAMLReader(removingByteOrderMarks(bytes), textFields: texts)
         return try reader.documents()
     }
@@ -30,9 +28,7 @@ package enum YAML {
     /// Aliases and `<<` are resolved, and the last of duplicate keys wins. The limits of
     /// ``parse(_:limit:texts:)`` apply, also after aliases are expanded.
     package static func parse(foreign bytes: [UInt8], limit: Int) throws(DocumentError) -> [Value] {
-        guard bytes.count <= limit else {
-            throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
-        }
+        try DocumentLimits.checkSize(of: bytes, limit: limit)
         var reader = YAMLReader(removingByteOrderMarks(bytes))
         reader.aliasLimit = limit
         return try reader.documents()
@@ -49,11 +45,8 @@ package enum YAML {
         clean.reserveCapacity(bytes.count)
         var mayBegin = true
         for line in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
-            var rest = line
-            let hasByteOrderMark = line.starts(with: byteOrderMark)
-            if hasByteOrderMark, mayBegin || line.dropFirst(3).starts(with: "---".utf8) {
-                rest = line.dropFirst(3)
-            }
+            let beginsDocument = mayBegin || line.dropFirst(3).starts(with: "---".utf8)
+            let rest = beginsDocument && line.starts(with: byteOrderMark) ? line.dropFirst(3) : line
             mayBegin = rest.starts(with: "---".utf8) || rest.starts(with: "...".utf8)
             clean += rest
             clean.append(0x0A)

@@ -24,15 +24,16 @@ struct YAMLAdvice {
                 advice: "write a space instead"
             )
         }
-        let rest = line(failure.line).unicodeScalars.dropFirst(failure.column - 1)
+        let text = line(failure.line)
+        let indent = text.prefix { $0 == " " || $0 == "\t" }
+        let rest = text.unicodeScalars.dropFirst(failure.column - 1)
         let value = String(rest.prefix { $0 != "\r" })
         switch (rest.first, failure.message) {
         case ("\t", _): return .tab
         case (_?, "found character that cannot start any token"),
             (_?, "did not find expected alphabetic or numeric character"):
             return .reservedStart(value)
-        case (_, let message) where indentHasTab(line: failure.line) && !message.isEmpty:
-            return .tab
+        case (_, let message) where indent.contains("\t") && !message.isEmpty: return .tab
         default: return .syntax(sentence(for: failure), advice: advice(for: failure))
         }
     }
@@ -110,9 +111,5 @@ struct YAMLAdvice {
             omittingEmptySubsequences: false
         )
         return number <= lines.count ? String(decoding: lines[number - 1], as: UTF8.self) : ""
-    }
-
-    private func indentHasTab(line number: Int) -> Bool {
-        line(number).prefix { $0 == " " || $0 == "\t" }.contains("\t")
     }
 }

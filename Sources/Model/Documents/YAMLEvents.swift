@@ -5,8 +5,6 @@ internal import CYAML
 /// One event from libyaml's parser, with its start position.
 struct YAMLEvent {
     enum Kind {
-        case documentStart
-        case documentEnd
         case streamEnd
         /// A scalar, which is plain if it is unquoted.
         case scalar(String, isPlain: Bool)
@@ -23,6 +21,11 @@ struct YAMLEvent {
     /// The line and column of the event, both counted from 1.
     let line: Int
     let column: Int
+
+    /// Returns an error at this event's position.
+    func error(_ kind: DocumentError.Kind) -> DocumentError {
+        DocumentError(kind, line: line, column: column)
+    }
 }
 
 /// An error as libyaml reports it.
@@ -31,8 +34,6 @@ struct YAMLParseFailure {
     /// The line, counted from 1; for an unterminated construct, the line where it starts.
     let line: Int
     let column: Int
-    /// What libyaml was doing, such as `while scanning an alias`; may be empty.
-    let context: String
     let isEncoding: Bool
 }
 
@@ -63,9 +64,7 @@ struct YAMLEvents: ~Copyable {
             var event = unsafe yaml_event_t()
             guard unsafe yaml_parser_parse(parser, &event) == 1 else { return nil }
             defer { unsafe yaml_event_delete(&event) }
-            if let kind = unsafe Self.kind(of: event) {
-                return unsafe Self.event(kind, of: event)
-            }
+            if let converted = unsafe Self.converted(event) { return converted }
         }
     }
 
@@ -80,7 +79,6 @@ struct YAMLEvents: ~Copyable {
             message: message,
             line: isReader ? lines(before: state.problem_offset) : Int(mark.line) + 1,
             column: isReader ? 1 : Int(mark.column) + 1,
-            context: context,
             isEncoding: isReader
         )
     }
@@ -96,51 +94,36 @@ struct YAMLEvents: ~Copyable {
         unsafe input.prefix(offset).count { $0 == UInt8(ascii: "\n") } + 1
     }
 
-    private static func kind(of event: yaml_event_t) -> YAMLEvent.Kind? {
-        switch unsafe event.type {
-        case YAML_STREAM_END_EVENT: .streamEnd
-        case YAML_DOCUMENT_START_EVENT: .documentStart
-        case YAML_DOCUMENT_END_EVENT: .documentEnd
-        case YAML_ALIAS_EVENT: unsafe .alias(text(event.data.alias.anchor) ?? "")
-        case YAML_SEQUENCE_START_EVENT: .sequenceStart
-        case YAML_SEQUENCE_END_EVENT: .sequenceEnd
-        case YAML_MAPPING_START_EVENT: .mappingStart
-        case YAML_MAPPING_END_EVENT: .mappingEnd
-        case YAML_SCALAR_EVENT:
-            unsafe .scalar(
-                scalar(event.data.scalar.value, length: event.data.scalar.length),
-                isPlain: event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
-            )
-        default: nil
-        }
-    }
-
-    private static func event(_ kind: YAMLEvent.Kind, of event: yaml_event_t) -> YAMLEvent {
+    /// Copies `event`; `nil` for the start of the stream and the bounds of a document.
+    private static func converted(_ event: yaml_event_t) -> YAMLEvent? {
+        let kind: YAMLEvent.Kind
         var anchor: String?
         var tag: String?
-        switch kind {
-        case .scalar:
-            anchor = unsafe text(event.data.scalar.anchor)
-            tag = unsafe text(event.data.scalar.tag)
-        case .sequenceStart:
+        switch unsafe event.type {
+        case YAML_STREAM_END_EVENT: kind = .streamEnd
+        case YAML_SEQUENCE_END_EVENT: kind = .sequenceEnd
+        case YAML_MAPPING_END_EVENT: kind = .mappingEnd
+        case YAML_ALIAS_EVENT: kind = unsafe .alias(text(event.data.alias.anchor) ?? "")
+        case YAML_SEQUENCE_START_EVENT:
+            kind = .sequenceStart
             anchor = unsafe text(event.data.sequence_start.anchor)
             tag = unsafe text(event.data.sequence_start.tag)
-        case .mappingStart:
+        case YAML_MAPPING_START_EVENT:
+            kind = .mappingStart
             anchor = unsafe text(event.data.mapping_start.anchor)
             tag = unsafe text(event.data.mapping_start.tag)
-        case .documentStart, .documentEnd, .streamEnd, .sequenceEnd, .mappingEnd, .alias: break
+        case YAML_SCALAR_EVENT:
+            let scalar = unsafe event.data.scalar
+            let bytes = unsafe UnsafeBufferPointer<UInt8>(start: scalar.value, count: scalar.length)
+            let isPlain = unsafe scalar.style == YAML_PLAIN_SCALAR_STYLE
+            kind = unsafe .scalar(String(decoding: bytes, as: UTF8.self), isPlain: isPlain)
+            anchor = unsafe text(scalar.anchor)
+            tag = unsafe text(scalar.tag)
+        default: return nil
         }
-        return unsafe YAMLEvent(
-            kind: kind,
-            anchor: anchor,
-            tag: tag,
-            line: Int(event.start_mark.line) + 1,
-            column: Int(event.start_mark.column) + 1
-        )
-    }
-
-    private static func scalar(_ start: UnsafePointer<UInt8>?, length: Int) -> String {
-        unsafe String(decoding: UnsafeBufferPointer(start: start, count: length), as: UTF8.self)
+        let line = unsafe Int(event.start_mark.line) + 1
+        let column = unsafe Int(event.start_mark.column) + 1
+        return YAMLEvent(kind: kind, anchor: anchor, tag: tag, line: line, column: column)
     }
 
     private static func text(_ start: UnsafePointer<UInt8>?) -> String? {

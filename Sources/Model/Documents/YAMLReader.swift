@@ -2,6 +2,7 @@
 
 internal import Vocabulary
 
+/// Reads the documents of one YAML text.
 struct YAMLReader: ~Copyable {
     private let bytes: [UInt8]
     /// The fields whose numbers and Booleans are read as strings, as written.
@@ -9,8 +10,7 @@ struct YAMLReader: ~Copyable {
     private var events: YAMLEvents
     private var depth = 0
     private var count = 0
-    /// The size limit in bytes after expanding aliases; `nil` in Rota's own YAML, which forbids
-    /// them.
+    /// The limit in bytes after expanding aliases; `nil` in Rota's own YAML, which forbids them.
     var aliasLimit: Int?
     private var textBytes = 0
     private var deepest = 0
@@ -26,20 +26,11 @@ struct YAMLReader: ~Copyable {
     mutating func documents() throws(DocumentError) -> [Value] {
         var documents: [Value] = []
         while true {
-            let event = try next()
-            switch event.kind {
-            case .streamEnd: return documents
-            case .documentStart:
-                anchors = [:]
-                let root = try next()
-                if case .scalar("", isPlain: true) = root.kind, root.anchor == nil {
-                    continue
-                }
-                documents.append(try value(root, .other))
-            case .documentEnd: continue
-            case .scalar, .sequenceStart, .sequenceEnd, .mappingStart, .mappingEnd, .alias:
-                preconditionFailure("libyaml sent \(event.kind) between documents")
-            }
+            let root = try next()
+            if case .streamEnd = root.kind { return documents }
+            if case .scalar("", isPlain: true) = root.kind, root.anchor == nil { continue }
+            anchors = [:]
+            documents.append(try value(root, .other))
         }
     }
 
@@ -48,11 +39,9 @@ struct YAMLReader: ~Copyable {
             throw YAMLAdvice(bytes: bytes).error(for: events.failure)
         }
         if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
-        if let anchor = event.anchor, aliasLimit == nil {
-            throw makeError(.alias("&" + anchor), at: event)
-        }
+        if let anchor = event.anchor, aliasLimit == nil { throw event.error(.alias("&" + anchor)) }
         if let tag = event.tag, short(tag) != "!!str" || aliasLimit == nil {
-            throw makeError(.tag(short(tag)), at: event)
+            throw event.error(.tag(short(tag)))
         }
         return event
     }
@@ -72,26 +61,18 @@ struct YAMLReader: ~Copyable {
 
     private mutating func alias(_ name: String, at event: YAMLEvent) throws(DocumentError) -> Value
     {
-        guard let aliasLimit else { throw makeError(.alias("*" + name), at: event) }
+        guard let aliasLimit else { throw event.error(.alias("*" + name)) }
         guard let anchor = anchors[name] else {
             let advice = "write the anchor first, or put the value in quotes"
-            throw makeError(
-                .syntax("this alias has no anchor before it", advice: advice),
-                at: event
-            )
+            throw event.error(.syntax("this alias has no anchor before it", advice: advice))
         }
-        count += anchor.count
+        try countValues(anchor.count, at: event)
         textBytes += anchor.textBytes
         deepest = max(deepest, depth + anchor.height)
-        guard count <= DocumentLimits.values else {
-            throw makeError(.tooManyValues(limit: DocumentLimits.values), at: event)
-        }
         guard textBytes <= aliasLimit else {
-            throw makeError(.tooLarge(bytes: textBytes, limit: aliasLimit), at: event)
+            throw event.error(.tooLarge(bytes: textBytes, limit: aliasLimit))
         }
-        guard deepest <= DocumentLimits.depth else {
-            throw makeError(.tooDeep(limit: DocumentLimits.depth), at: event)
-        }
+        try checkDepth(at: event)
         return anchor.value
     }
 
@@ -99,38 +80,42 @@ struct YAMLReader: ~Copyable {
         _ event: YAMLEvent,
         _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
-        count += 1
-        guard count <= DocumentLimits.values else {
-            throw makeError(.tooManyValues(limit: DocumentLimits.values), at: event)
-        }
+        try countValues(1, at: event)
         switch event.kind {
         case .scalar(let text, isPlain: false): return .string(text)
         case .scalar(let text, isPlain: true):
             if event.tag != nil { return .string(text) }
             if context.isText, !PlainScalar.isNull(text) { return .string(text) }
-            return try plain(text, at: event)
-        case .sequenceStart: return try sequence(event, context)
-        case .mappingStart: return try mapping(event, context)
+            switch PlainScalar(text) {
+            case .value(let value): return value
+            case .tooBig: throw event.error(.numberOutOfRange(text))
+            case .notFinite: throw event.error(.notFinite(text))
+            }
+        case .sequenceStart, .mappingStart:
+            depth += 1
+            defer { depth -= 1 }
+            deepest = max(deepest, depth)
+            try checkDepth(at: event)
+            if case .sequenceStart = event.kind { return try sequence(context) }
+            return try mapping(context)
         case .alias(let name): return try alias(name, at: event)
-        case .documentStart, .documentEnd, .streamEnd, .sequenceEnd, .mappingEnd:
+        case .streamEnd, .sequenceEnd, .mappingEnd:
             preconditionFailure("libyaml sent \(event.kind) for a value")
         }
     }
 
-    private mutating func enter(_ event: YAMLEvent) throws(DocumentError) {
-        depth += 1
-        deepest = max(deepest, depth)
-        guard depth <= DocumentLimits.depth else {
-            throw makeError(.tooDeep(limit: DocumentLimits.depth), at: event)
-        }
+    private mutating func countValues(_ added: Int, at event: YAMLEvent) throws(DocumentError) {
+        count += added
+        guard count > DocumentLimits.values else { return }
+        throw event.error(.tooManyValues(limit: DocumentLimits.values))
     }
 
-    private mutating func sequence(
-        _ start: YAMLEvent,
-        _ context: TextFields.Place
-    ) throws(DocumentError) -> Value {
-        try enter(start)
-        defer { depth -= 1 }
+    private func checkDepth(at event: YAMLEvent) throws(DocumentError) {
+        guard deepest > DocumentLimits.depth else { return }
+        throw event.error(.tooDeep(limit: DocumentLimits.depth))
+    }
+
+    private mutating func sequence(_ context: TextFields.Place) throws(DocumentError) -> Value {
         var items: [Value] = []
         while true {
             let event = try next()
@@ -139,25 +124,18 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    private mutating func mapping(
-        _ start: YAMLEvent,
-        _ context: TextFields.Place
-    ) throws(DocumentError) -> Value {
-        try enter(start)
-        defer { depth -= 1 }
+    private mutating func mapping(_ context: TextFields.Place) throws(DocumentError) -> Value {
         var fields: [String: Value] = [:]
         var lines: [String: Int] = [:]
         while true {
             let event = try next()
             if case .mappingEnd = event.kind { return .object(fields) }
             guard case .scalar(let key, let isPlain) = event.kind else {
-                if case .alias(let name) = event.kind {
-                    throw makeError(.alias("*" + name), at: event)
-                }
-                throw makeError(.nonStringKey, at: event)
+                if case .alias(let name) = event.kind { throw event.error(.alias("*" + name)) }
+                throw event.error(.nonStringKey)
             }
             if let first = lines.updateValue(event.line, forKey: key), aliasLimit == nil {
-                throw makeError(.duplicateKey(key, firstLine: first), at: event)
+                throw event.error(.duplicateKey(key, firstLine: first))
             }
             let member = try value(try next(), textFields.context(of: key, in: context))
             if key == "<<", isPlain, aliasLimit != nil {
@@ -170,24 +148,9 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    private func plain(_ text: String, at event: YAMLEvent) throws(DocumentError) -> Value {
-        switch PlainScalar(text) {
-        case .value(let value): return value
-        case .tooBig: throw makeError(.numberOutOfRange(text), at: event)
-        case .notFinite: throw makeError(.notFinite(text), at: event)
-        }
-    }
-
     /// Restores the short form of a tag; libyaml expands `!!str` to `tag:yaml.org,2002:str`.
     private func short(_ tag: String) -> String {
         let prefix = "tag:yaml.org,2002:"
         return tag.hasPrefix(prefix) ? "!!" + tag.dropFirst(prefix.count) : tag
-    }
-
-    private func makeError(
-        _ kind: DocumentError.Kind,
-        at event: YAMLEvent
-    ) -> DocumentError {
-        DocumentError(kind, line: event.line, column: event.column)
     }
 }

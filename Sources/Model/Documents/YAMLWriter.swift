@@ -78,10 +78,6 @@ struct YAMLWriter {
 
     // MARK: Quotes
 
-    private func quotedIfNeeded(_ text: String) -> String {
-        Self.isPlain(text) ? text : quoted(text)
-    }
-
     /// Whether `text` without quotes reads back as itself, here and in YAML 1.1.
     private static func isPlain(_ text: String) -> Bool {
         guard PlainScalar(text) == .value(.string(text)), !isAmbiguousInOldYAML(text),
@@ -131,7 +127,8 @@ struct YAMLWriter {
         return "|\(indentation)\(endsInEmptyLine ? "+" : "")"
     }
 
-    private func quoted(_ text: String) -> String {
+    private func quotedIfNeeded(_ text: String) -> String {
+        guard !Self.isPlain(text) else { return text }
         let escaped = text.replacingScalars { scalar in
             switch scalar {
             case "\"": "\\\""
