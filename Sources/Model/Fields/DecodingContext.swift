@@ -9,7 +9,7 @@ package final class DecodingContext {
     package let zones: ZoneCatalog?
     /// Whether to accept every value of the right type, even out of bounds, and report no errors.
     package let isLenient: Bool
-    package private(set) var errors: [FieldError] = []
+    package internal(set) var errors: [FieldError] = []
 
     package init(zones: ZoneCatalog? = nil, isLenient: Bool = false) {
         self.zones = zones
@@ -25,16 +25,6 @@ package final class DecodingContext {
     /// Whether to look for more errors; a response reports only a limited number.
     package var collectsErrors: Bool { !isLenient && errors.count <= Problem.errorLimit }
 
-    func add(_ reason: Reason, at pointer: String, span: Range<Int>?) {
-        errors.append(
-            FieldError(
-                pointer: pointer.truncated(to: Problem.textBytes),
-                reason.truncated(to: Problem.textBytes),
-                span: span
-            )
-        )
-    }
-
     /// Decodes the document at `pointer` with `read`, and returns the result.
     ///
     /// - Throws: All errors at once.
@@ -47,5 +37,16 @@ package final class DecodingContext {
         let result = read(Place(pointer, in: context))
         guard let result, context.errors.isEmpty else { throw FieldErrors(context.errors) }
         return result
+    }
+
+    /// Like ``result(zones:at:of:)``, but throws the refusal of a request.
+    package static func checked<Result>(
+        zones: ZoneCatalog? = nil,
+        at pointer: String = "#",
+        _ read: (Place) -> Result?
+    ) throws(Problem) -> Result {
+        do { return try result(zones: zones, at: "#", of: read) } catch {
+            throw Problem(error, pointer: pointer)
+        }
     }
 }

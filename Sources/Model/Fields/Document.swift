@@ -24,10 +24,8 @@ extension Document {
         zones: ZoneCatalog? = nil,
         at pointer: String = "#"
     ) throws(Problem) {
-        do throws(FieldErrors) {
-            self = try DecodingContext.result(zones: zones, at: "#") { Self.format.read(value, $0) }
-        } catch {
-            throw Problem(error, pointer: pointer)
+        self = try DecodingContext.checked(zones: zones, at: pointer) {
+            Self.format.read(value, $0)
         }
     }
 

@@ -7,16 +7,11 @@ package struct Place {
     package let context: DecodingContext
     private let parent: String
     /// The last path component; separate from `parent`, since most locations never need a pointer.
-    private let component: String?
+    private var component: String?
 
     /// The place at a JSON pointer such as `#/spec`.
     package init(_ pointer: String, in context: DecodingContext) {
-        self.init(parent: pointer, component: nil, in: context)
-    }
-
-    private init(parent: String, component: String?, in context: DecodingContext) {
-        self.parent = parent
-        self.component = component
+        parent = pointer
         self.context = context
     }
 
@@ -24,7 +19,11 @@ package struct Place {
     package var pointer: String { component.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
 
     /// The place of a member.
-    package subscript(name: String) -> Self { Self(parent: pointer, component: name, in: context) }
+    package subscript(name: String) -> Self {
+        var member = Self(pointer, in: context)
+        member.component = name
+        return member
+    }
 
     /// The place of an element.
     package subscript(index: Int) -> Self { self[String(index)] }
@@ -33,7 +32,9 @@ package struct Place {
     ///
     /// `span` is the range of offending characters in the string.
     package func report(_ reason: @autoclosure () -> Reason, span: Range<Int>? = nil) {
-        if context.collectsErrors { context.add(reason(), at: pointer, span: span) }
+        guard context.collectsErrors else { return }
+        let error = FieldError(pointer: pointer, reason(), span: span)
+        context.errors.append(error)
     }
 
     /// Reports an error in the usual form: "this is …; write …".
@@ -61,9 +62,7 @@ package struct Place {
 
     /// Reports "this is …; write …" unless a constraint `holds`; returns whether to accept `value`.
     package func require(_ holds: Bool, of value: Value, write: @autoclosure () -> String) -> Bool {
-        if holds || context.isLenient { return true }
-        reportInvalid(value, write: write())
-        return false
+        require(holds, Reasons.validation.wrongValue(value.forDisplay, write()))
     }
 
     /// Returns the members of the mapping `value`, and reports every name that is not `known`.

@@ -17,27 +17,22 @@ package enum CalendarCheck {
         at pointer: String = "#/spec"
     ) -> [FieldError] {
         guard let use = spec.rules.calendar else { return [] }
-        var errors: [FieldError] = []
-        func add(_ path: String, _ detail: String) {
-            errors.append(FieldError(pointer: "\(pointer)/calendar\(path)", .relaying(detail)))
+        func error(at path: String = "", _ detail: String) -> FieldError {
+            FieldError(pointer: "\(pointer)/calendar\(path)", .relaying(detail))
         }
         let paths =
             (use.only.map { [("/only", $0)] } ?? [])
             + use.except.enumerated().map { ("/except/\($0)", $1) }
-        for (path, name) in paths where calendars[name] == nil {
-            add(path, missing(name, known: known))
-        }
-        guard errors.isEmpty else { return errors }
+        let unknown = paths.filter { calendars[$1] == nil }
+        if !unknown.isEmpty { return unknown.map { error(at: $0, missing($1, known: known)) } }
         if let only = use.only, calendars[only]?.periods.isEmpty == false {
-            add(
-                "/only",
-                """
+            let detail = """
                 \(only) has periods, but calendar.only requires whole days; list it in except, or \
                 move its periods to a separate calendar
                 """
-            )
+            return [error(at: "/only", detail)]
         }
-        guard errors.isEmpty, let text = spec.schedule else { return errors }
+        guard let text = spec.schedule else { return [] }
         let rule = use.rule(use.names.compactMap { calendars[$0] })
         let schedule = ifValid {
             try Schedule(
@@ -49,17 +44,12 @@ package enum CalendarCheck {
                 calendar: rule
             )
         }
-        if schedule?.neverFires == true {
-            let names = use.names.joined(separator: ", ")
-            add(
-                "",
-                """
-                with \(names) the job is never due: no day of its schedule is allowed; change the \
-                schedule, or write shift: next
-                """
-            )
-        }
-        return errors
+        guard schedule?.neverFires == true else { return [] }
+        let detail = """
+            with \(use.names.joined(separator: ", ")) the job is never due: no day of its schedule \
+            is allowed; change the schedule, or write shift: next
+            """
+        return [error(detail)]
     }
 
     private static func missing(_ name: String, known: [String]) -> String {

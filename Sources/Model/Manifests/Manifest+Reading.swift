@@ -105,14 +105,9 @@ private struct Envelope {
     var unknownKind: Problem {
         let others = ManifestKind.allCases.map(Manifest.Subject.object).filter { $0 != .standard }
         let words = ([.standard] + others).map(\.kindName)
-        return fieldProblem(
-            Problems.manifests.noSuchManifestKind(
-                item[Manifest.Key.kind]?.string ?? "",
-                words,
-                Manifest.Subject.tenant.kindName
-            ),
-            at: .kind
-        )
+        let kind = item[Manifest.Key.kind]?.string ?? ""
+        let last = Manifest.Subject.tenant.kindName
+        return fieldProblem(Problems.manifests.noSuchManifestKind(kind, words, last), at: .kind)
     }
 
     func require(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
@@ -132,36 +127,24 @@ private struct Envelope {
 
     func version() throws(Problem) -> Version? {
         guard let value = given(.version) else { return nil }
-        guard let number = value.integer else {
-            throw fieldProblem(Problems.manifests.versionNotANumber(), at: .version)
-        }
-        return Version(number)
+        if let number = value.integer { return Version(number) }
+        throw fieldProblem(Problems.manifests.versionNotANumber(), at: .version)
     }
 
     /// Decodes the pause, which begins at `time`; `nil` if it has ended by then.
     func pause(from time: Instant) throws(Problem) -> Pause? {
         guard let value = given(.pause) else { return nil }
-        do {
-            var pause = try DecodingContext.result(at: "#/pause") {
-                Pause.manifestFormat.read(value, $0)
-            }
-            if let until = pause.until, until <= time { return nil }
-            pause.since = time
-            return pause
-        } catch {
-            throw Problem(error, pointer: pointer)
+        let pause = try DecodingContext.checked(at: pointer) {
+            Pause.manifestFormat.read(value, $0[Manifest.Key.pause.rawValue])
         }
+        return pause.end <= time ? nil : modified(pause) { $0.since = time }
     }
 
     func takesTenantDefaults() throws(Problem) -> Bool {
         guard let value = given(.tenantDefaults) else { return true }
-        guard let flag = value.bool else {
-            throw fieldProblem(
-                Reasons.validation.wrongValue(value.forDisplay, "true or false"),
-                at: .tenantDefaults
-            )
-        }
-        return flag
+        if let flag = value.bool { return flag }
+        let reason = Reasons.validation.wrongValue(value.forDisplay, "true or false")
+        throw fieldProblem(reason, at: .tenantDefaults)
     }
 
     func applySet() throws(Problem) -> String? {

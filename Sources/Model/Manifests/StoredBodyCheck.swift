@@ -16,31 +16,19 @@ package enum StoredBodyCheck {
         do throws(FieldErrors) {
             if let type = edit.key.kind.manifestKind?.descriptor.body {
                 _ = try type.init(stored: body)
-            } else if edit.key.kind == .token {
-                try checkToken(body)
-            } else {
-                _ = try mapping(body)
+                return []
             }
-            return []
+            let value = try Value(stored: body)
+            if value.object == nil { return [FieldError(pointer: "#", Reasons.jobs.notAMapping())] }
+            guard edit.key.kind == .token, !isTokenName(value.text("name")) else { return [] }
+            let reason = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
+            return [FieldError(pointer: "#/name", reason)]
         } catch {
             return error.errors
         }
     }
 
-    private static func checkToken(_ body: [UInt8]) throws(FieldErrors) {
-        let token = try mapping(body)
-        let name = token["name"]?.string ?? ""
-        guard !name.isEmpty, name.utf8.count <= tokenNameBytes, name == name.sanitized else {
-            let reason = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
-            throw FieldErrors([FieldError(pointer: "#/name", reason)])
-        }
-    }
-
-    private static func mapping(_ body: [UInt8]) throws(FieldErrors) -> Value {
-        let value = try Value(stored: body)
-        guard value.object != nil else {
-            throw FieldErrors([FieldError(pointer: "#", Reasons.jobs.notAMapping())])
-        }
-        return value
+    private static func isTokenName(_ name: String) -> Bool {
+        (1...tokenNameBytes).contains(name.utf8.count) && name == name.sanitized
     }
 }

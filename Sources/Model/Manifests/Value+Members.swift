@@ -9,10 +9,8 @@ extension Value {
             .prefix(Problem.errorLimit + 1)
         guard !unknown.isEmpty else { return }
         let errors = unknown.map { name in
-            Problem.FieldDetail(
-                pointer: "\(pointer)/\(name.pointerEscaped)",
-                Problems.manifests.noSuchField(name.nearest(among: known))
-            )
+            let reason = Problems.manifests.noSuchField(name.nearest(among: known))
+            return FieldError(pointer: "\(pointer)/\(name.pointerEscaped)", reason)
         }
         throw Problems.manifests.noSuchFields(Array(unknown), known).with(errors: errors)
     }

@@ -12,8 +12,8 @@ package struct FieldError: Error, Equatable, Sendable {
     package var span: Range<Int>?
 
     package init(pointer: String, _ reason: Reason, span: Range<Int>? = nil) {
-        self.pointer = pointer
-        self.reason = reason
+        self.pointer = pointer.truncated(to: Problem.textBytes)
+        self.reason = reason.truncated(to: Problem.textBytes)
         self.span = span
     }
 

@@ -15,6 +15,11 @@ package enum InputName {
     }
     package static func parameter(_ name: String) -> String { parameterPrefix + name }
 
+    /// Returns the `values` of parameters, keyed by their names as inputs.
+    package static func inputs(ofParameters values: [String: String]) -> [String: String] {
+        Dictionary(uniqueKeysWithValues: values.map { (parameter($0), $1) })
+    }
+
     package static func matches(_ name: String) -> Bool {
         name.hasPrefix(resultPrefix) || name.hasPrefix(parameterPrefix)
     }

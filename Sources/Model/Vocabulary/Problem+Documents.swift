@@ -6,7 +6,7 @@ extension Problem {
         let rebased = errors.errors.map { fieldError in
             let start = fieldError.pointer.hasPrefix("#/spec") ? 6 : 1
             let rest = fieldError.pointer.dropFirst(start)
-            return FieldDetail(pointer: pointer + rest, fieldError.reason)
+            return FieldError(pointer: pointer + rest, fieldError.reason)
         }
         let isSchedule = errors.errors.allSatisfy { $0.pointer.hasSuffix("/schedule") }
         self.init(

@@ -27,34 +27,19 @@ package struct Problem: Error, Equatable, Sendable {
     }
 
     /// One error in a request.
-    package struct FieldDetail: Equatable, Sendable {
-        /// A JSON pointer, such as `#/spec/schedule`.
-        package let pointer: String
-        package let reason: Reason
-
-        package init(pointer: String, _ reason: Reason) {
-            self.pointer = pointer.truncated(to: Problem.textBytes)
-            self.reason = reason.truncated(to: Problem.textBytes)
-        }
-
-        package var detail: String { reason.text }
-    }
+    package typealias FieldDetail = FieldError
 
     /// The maximum number of errors reported; validation stops after finding one more.
     package static let errorLimit = 100
     /// The size limit in bytes for each string of a refusal, since it may quote the request.
     package static let textBytes = 4_096
-    private static let moreErrors = FieldDetail(
-        pointer: "#",
-        Reasons.validation.moreErrors(errorLimit)
-    )
 
     package let kind: Kind
     /// The explanation of the refusal, including the values involved.
     package let reason: Reason
     /// A suggested command or fix; empty if there is none.
     package let hint: String
-    package let errors: [FieldDetail]
+    package private(set) var errors: [FieldError]
     /// Extension members, such as the current version of an object that has changed.
     package let extra: [String: Value]
 
@@ -63,29 +48,29 @@ package struct Problem: Error, Equatable, Sendable {
         _ kind: Kind,
         _ reason: Reason,
         hint: String = "",
-        errors: [FieldDetail] = [],
+        errors: [FieldError] = [],
         extra: [String: Value] = [:]
     ) {
         self.kind = kind
         self.reason = reason.truncated(to: Self.textBytes)
         self.hint = hint.truncated(to: Self.textBytes)
-        self.errors =
-            errors.count > Self.errorLimit
-            ? Array(errors.prefix(Self.errorLimit)) + [Self.moreErrors] : errors
+        self.errors = Array(errors.prefix(Self.errorLimit))
         self.extra = extra
+        guard errors.count > Self.errorLimit else { return }
+        self.errors.append(FieldError(pointer: "#", Reasons.validation.moreErrors(Self.errorLimit)))
     }
 
     package var detail: String { reason.text }
 }
 
 extension Problem {
-    package func with(errors: [FieldDetail]) -> Self {
+    package func with(errors: [FieldError]) -> Self {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
     /// Returns a copy with one error at `pointer`; `cause` defaults to the refusal's own reason.
     package func at(_ pointer: String, _ cause: Reason? = nil) -> Self {
-        with(errors: [FieldDetail(pointer: pointer, cause ?? reason)])
+        with(errors: [FieldError(pointer: pointer, cause ?? reason)])
     }
 
     package func with(extra: [String: Value]) -> Self {
@@ -95,15 +80,11 @@ extension Problem {
     /// Returns a copy with error pointers rebased from `prefix` to `other`, to match the caller's
     /// input.
     package func rebased(from prefix: String, to other: String) -> Self {
-        with(
-            errors: errors.map { cause in
-                guard cause.pointer.hasPrefix(prefix) else { return cause }
-                return FieldDetail(
-                    pointer: other + cause.pointer.dropFirst(prefix.count),
-                    cause.reason
-                )
-            }
-        )
+        let rebased = errors.map { cause in
+            guard cause.pointer.hasPrefix(prefix) else { return cause }
+            return FieldError(pointer: other + cause.pointer.dropFirst(prefix.count), cause.reason)
+        }
+        return with(errors: rebased)
     }
 
     /// The refusal of one field of a request.

@@ -7,8 +7,7 @@ extension JobParameter: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("type", \.kind, .enumeration, help: "The parameter's type.").encoded { _ in true
-        },
+        Field("type", \.kind, .enumeration, help: "The parameter's type.").alwaysEncoded,
         Field(
             "description",
             \.description,
@@ -70,18 +69,13 @@ extension JobSpec {
     /// - Throws: An error under `#/parameters` for each unknown, invalid or missing parameter.
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
-        do throws(FieldErrors) {
-            return try DecodingContext.result(at: "#/parameters") { location in
-                let values = given == .null ? [:] : format.read(given ?? [:], location) ?? [:]
-                for name in flow.missingParameters(in: values) {
-                    location.report(Reasons.jobs.parameterNeeded(name))
-                }
-                return Dictionary(
-                    uniqueKeysWithValues: values.map { (InputName.parameter($0), $1) }
-                )
+        return try DecodingContext.checked { request in
+            let location = request["parameters"]
+            let values = given == .null ? [:] : format.read(given ?? [:], location) ?? [:]
+            for name in flow.missingParameters(in: values) {
+                location.report(Reasons.jobs.parameterNeeded(name))
             }
-        } catch {
-            throw Problem(error, pointer: "#")
+            return InputName.inputs(ofParameters: values)
         }
     }
 }
@@ -127,10 +121,8 @@ extension Format<[String: String]> {
             var values: [String: String] = [:]
             for (name, member) in location.sortedMembers(of: value) ?? []
             where member != .null && location.context.collectsErrors {
-                values[name] = (declared?[name] ?? JobParameter()).values.read(
-                    member,
-                    location[name]
-                )
+                let parameter = declared?[name] ?? .blank
+                values[name] = parameter.values.read(member, location[name])
             }
             return values
         } write: {

@@ -176,9 +176,7 @@ package struct TimerRecord: Equatable, Sendable {
             kill: attempt.kill
         )
         if attempts.suffix(started).contains(attempt) {
-            for (name, value) in plan.data.parameters {
-                record.values.inputs[InputName.parameter(name)] = value
-            }
+            record.values.inputs = InputName.inputs(ofParameters: plan.data.parameters)
         }
         return record
     }
