@@ -48,11 +48,9 @@ extension Field {
             description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
-                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
-                    return false
-                }
-                owner[keyPath: path] = content
-                return true
+                let content = (narrowed?(owner) ?? format).read(value, location)
+                if let content { owner[keyPath: path] = content }
+                return content != nil
             },
             write: { format.write($0[keyPath: path]) },
             isEncoded: { $0[keyPath: path] != defaultValue }
@@ -76,11 +74,9 @@ extension Field {
             description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
-                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
-                    return false
-                }
-                owner[keyPath: path] = content
-                return true
+                let content = (narrowed?(owner) ?? format).read(value, location)
+                if let content { owner[keyPath: path] = content }
+                return content != nil
             },
             write: { $0[keyPath: path].map(format.write) },
             isEncoded: { _ in true }
@@ -114,6 +110,11 @@ extension Field {
 
     /// A copy that treats `null` as a value rather than as an omission.
     package var readingNull: Self { modified(self) { $0.readsNull = true } }
+
+    /// Returns a copy with `traits` added.
+    package func with(_ traits: Set<FieldTrait>) -> Self {
+        modified(self) { $0.description.traits.formUnion(traits) }
+    }
 
     /// Returns a copy that is one of several mutually exclusive fields, unless `other` is present.
     package func alternative(unless other: String? = nil) -> Self {

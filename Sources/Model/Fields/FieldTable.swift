@@ -122,10 +122,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         over defaults: Owner = .blank
     ) -> (document: Owner, isWhole: Bool)? {
         guard let given = location.members(of: value, known: known) else { return nil }
-        var members = MappingMembers<Owner>(
-            given,
-            at: Place(location.pointer, in: location.context)
-        )
+        var members = MappingMembers<Owner>(given, at: location)
         var owner = defaults
         members.require(names: requiredNames)
         let positions = index.indicesToProcess(for: given.keys)
@@ -133,12 +130,9 @@ package struct FieldTable<Owner: Document>: Sendable {
         var isComplete = choice == nil || chosen != nil
         for position in positions {
             let field = fields[position]
-            var isWanted = true
-            var isNeeded = field.description.presence == .required
-            if case .alternative = field.description.presence {
-                isWanted = field.name == chosen
-                isNeeded = isWanted
-            }
+            let isChosen = field.description.isAlternative && field.name == chosen
+            let isWanted = isChosen || !field.description.isAlternative
+            let isNeeded = isChosen || field.description.presence == .required
             if let value = field.readsNull ? given[field.name] : members[field.name] {
                 let isRead =
                     isWanted && field.isRead?(members) != false

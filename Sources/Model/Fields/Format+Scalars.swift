@@ -11,13 +11,10 @@ extension Format<String> {
                 return nil
             }
             let bytes = text.utf8.count
-            let isValid =
-                location.require(
-                    bytes <= limit,
-                    Reasons.fields.tooManyBytes(bytes, limit)
-                )
-                && location.require(!text.utf8.contains(0), Reasons.fields.textHasNUL())
-            return isValid ? text : nil
+            guard location.require(bytes <= limit, Reasons.fields.tooManyBytes(bytes, limit)),
+                location.require(!text.utf8.contains(0), Reasons.fields.textHasNUL())
+            else { return nil }
+            return text
         } write: {
             .string($0)
         }

@@ -56,7 +56,7 @@ extension JSONSchema {
     }
 
     private static func exactlyOneAlternative(among fields: [FieldDescription]) -> Keywords {
-        let alternatives = fields.filter { ![.optional, .required].contains($0.presence) }
+        let alternatives = fields.filter(\.isAlternative)
         guard !alternatives.isEmpty else { return [:] }
         let rules = alternatives.enumerated().compactMap { index, field -> Value? in
             let conflicting = alternatives.dropFirst(index + 1).filter {

@@ -85,11 +85,9 @@ package struct JSONSchema: Sendable {
             let keywords = matching(Self.duration, write: "a duration such as 90s or 1h30m")
             return Part(types: ["string"], keywords: keywords.merging(["minLength": 2]) { $1 })
         case .size(let range):
-            let keywords = matching(Self.size, write: "a size such as 512MB")
-            return Part(
-                types: ["string", "integer"],
-                keywords: keywords.merging(Self.bounds(range)) { $1 }
-            )
+            var keywords = matching(Self.size, write: "a size such as 512MB")
+            keywords.merge(Self.bounds(range)) { $1 }
+            return Part(types: ["string", "integer"], keywords: keywords)
         case .instant:
             let keywords = matching(Self.instant, write: "a time such as 2026-11-21T05:00:00Z")
             return Part(types: ["string"], keywords: keywords)
@@ -99,25 +97,18 @@ package struct JSONSchema: Sendable {
             keywords["items"] = .object(schema(of: entry, at: texts.context(ofElementsIn: context)))
             return Part(types: ["array"], keywords: keywords)
         case .map(let entry, let count):
-            return Part(types: ["object"], keywords: map(of: entry, count: count, at: context))
+            // A patch may remove any number of entries with `null`, so it has no size limit.
+            var keywords = use == .checking ? Self.limit("maxProperties", count) : [:]
+            let entry = use == .checking ? entry : entry.orNull
+            let inner = texts.context(of: "", in: context)
+            keywords["additionalProperties"] = .object(schema(of: entry, at: inner))
+            return Part(types: ["object"], keywords: keywords)
         case .mapping(let fields):
             return Part(types: ["object"], keywords: mapping(of: fields, at: context))
         case .variants(let key, let variants):
             return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: context))
         // Choices are never nested or named.
         case .data, .oneOf, .named, .patch: return nil
-        }
-    }
-
-    private func map(of entry: Shape, count: Int, at context: TextFields.Place) -> Keywords {
-        let inner = texts.context(of: "", in: context)
-        switch use {
-        case .checking:
-            return Self.limit("maxProperties", count)
-                .merging(["additionalProperties": .object(schema(of: entry, at: inner))]) { $1 }
-        // A patch may remove any number of entries with `null`, so there is no size limit.
-        case .describing:
-            return ["additionalProperties": .object(schema(of: entry.orNull, at: inner))]
         }
     }
 
@@ -129,11 +120,8 @@ package struct JSONSchema: Sendable {
 
     /// Returns the keywords for `pattern`; editors show `advice` instead of the pattern.
     private func matching(_ pattern: String, write advice: String) -> Keywords {
-        switch use {
-        case .checking:
-            ["pattern": .string(pattern), "patternErrorMessage": .of("Write \(advice).")]
-        case .describing: ["pattern": .string(pattern)]
-        }
+        guard use == .checking else { return ["pattern": .string(pattern)] }
+        return ["pattern": .string(pattern), "patternErrorMessage": .of("Write \(advice).")]
     }
 
     private static func limit(_ keyword: String, _ number: Int) -> Keywords {

@@ -14,7 +14,7 @@ package struct MappingMembers<Owner: Document> {
 
     init(_ given: [String: Value], at location: Place) {
         self.given = given
-        self.location = location
+        self.location = Place(location.pointer, in: location.context)
     }
 
     /// Reuses the members of `other`, whose type has its fields in the same mapping.

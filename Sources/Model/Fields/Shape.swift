@@ -107,7 +107,7 @@ package struct FieldDescription: Sendable {
     package let shape: Shape
     /// Whole sentences for the manual, editors and forms; they may have Markdown's backticks.
     package let help: String
-    package let traits: Set<FieldTrait>
+    package internal(set) var traits: Set<FieldTrait>
     /// The default value, if it can be written in a document.
     package internal(set) var defaultValue: Value?
     package let example: Value?
@@ -119,6 +119,8 @@ package struct FieldDescription: Sendable {
 }
 
 extension FieldDescription {
+    var isAlternative: Bool { if case .alternative = presence { true } else { false } }
+
     /// Describes a field without a default.
     package init(
         _ name: String,

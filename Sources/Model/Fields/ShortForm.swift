@@ -45,9 +45,7 @@ extension FieldDescription {
     fileprivate func completing(_ changes: [String: Value], ofShort short: Value) -> [String: Value]
     {
         var kept = shortForm?.members(of: short) ?? [:]
-        let alternatives = shape.fields.filter {
-            if case .alternative = $0.presence { true } else { false }
-        }
+        let alternatives = shape.fields.filter(\.isAlternative)
         // An alternative in the patch replaces the old one, as `argv` replaces `command`.
         if alternatives.contains(where: { changes[$0.name] ?? .null != .null }) {
             for alternative in alternatives { kept[alternative.name] = nil }

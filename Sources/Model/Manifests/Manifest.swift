@@ -97,53 +97,41 @@ extension Manifest.Subject {
     }
 
     private func field(_ key: Manifest.Key) -> FieldDescription? {
-        func field(_ shape: Shape, required: Bool = false, _ help: String) -> FieldDescription {
-            FieldDescription(key.rawValue, shape, required ? .required : .optional, help: help)
+        let isRequired =
+            key == .spec || key == .kind && self != .standard || key == .name && self != .tenant
+        func field(_ shape: Shape, _ help: String) -> FieldDescription {
+            FieldDescription(key.rawValue, shape, isRequired ? .required : .optional, help: help)
         }
         let name = Shape.text(bytes: 127)
-        switch (key, self) {
-        case (.kind, _):
-            return field(
-                .word([kindName]),
-                required: self != .standard,
-                "The kind of object; `job` by default."
-            )
+        return switch (key, self) {
+        case (.kind, _): field(.word([kindName]), "The kind of object; `job` by default.")
         case (.name, .tenant):
-            return field(name, "The tenant that this manifest is for; empty allows any.")
+            field(name, "The tenant that this manifest is for; empty allows any.")
         case (.name, .object):
-            return field(
-                name,
-                required: true,
-                "The name: `a-z`, `0-9`, and `._/-` after the first character."
-            )
-        case (.spec, .tenant):
-            return field(TenantSpec.format.shape, required: true, "The tenant's settings.")
-        case (.spec, .object(let kind)):
-            return field(kind.shape, required: true, "The definition of the \(kindName).")
-        case (.tenant, _):
-            return field(name, "The only tenant that this manifest may be applied to.")
+            field(name, "The name: `a-z`, `0-9`, and `._/-` after the first character.")
+        case (.spec, .tenant): field(spec, "The tenant's settings.")
+        case (.spec, .object): field(spec, "The definition of the \(kindName).")
+        case (.tenant, _): field(name, "The only tenant that this manifest may be applied to.")
         case (.version, .object):
-            return field(
+            field(
                 .integer(0...Int.max),
                 "Apply only if the object still has this version; 0 means only if it is new."
             )
         case (.set, .object):
-            return field(name, "The set that the object belongs to, as with `rota apply --set`.")
+            field(name, "The set that the object belongs to, as with `rota apply --set`.")
         case (.pause, .object(.job)):
-            return field(Pause.manifestFormat.shape, "Pauses the job, unless it is paused already.")
+            field(Pause.manifestFormat.shape, "Pauses the job, unless it is paused already.")
         case (.tenantDefaults, .object(.job)):
-            return field(.flag, "With `false`, the tenant's defaults add nothing to `spec`.")
+            field(.flag, "With `false`, the tenant's defaults add nothing to `spec`.")
         case (.renamedFrom, .object(.job)):
-            return field(
+            field(
                 name,
                 """
                 The job's former name. The job with that name is renamed to `name`, unless a job \
                 called `name` already exists.
                 """
             )
-        case (.version, .tenant), (.set, .tenant), (.pause, _), (.tenantDefaults, _),
-            (.renamedFrom, _):
-            return nil
+        case (.version, _), (.set, _), (.pause, _), (.tenantDefaults, _), (.renamedFrom, _): nil
         }
     }
 }

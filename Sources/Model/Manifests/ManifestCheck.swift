@@ -69,7 +69,10 @@ package struct ManifestCheck {
         for (index, item) in items.enumerated() {
             do throws(Problem) {
                 let manifest = try Manifest(item, for: tenant, from: time, at: "#")
-                try recordIndex(of: manifest, index)
+                guard indices[manifest.title] == nil else {
+                    throw .invalid(Problems.manifests.namedTwice([manifest.title]), at: "#/name")
+                }
+                indices[manifest.title] = index
                 manifests.append((index, manifest))
             } catch { add(error, of: index) }
         }
@@ -100,13 +103,6 @@ package struct ManifestCheck {
         errors.append(ManifestError(index: index, pointer: pointer, detail: detail))
     }
 
-    private mutating func recordIndex(of manifest: Manifest, _ index: Int) throws(Problem) {
-        guard indices[manifest.title] == nil else {
-            throw .invalid(Problems.manifests.namedTwice([manifest.title]), at: "#/name")
-        }
-        indices[manifest.title] = index
-    }
-
     private mutating func check(_ manifest: Manifest) throws(Problem) {
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             settings = try TenantSpec(manifest.spec, zones: zones)
@@ -117,8 +113,10 @@ package struct ManifestCheck {
         }
         _ = try assignment.set(of: manifest, in: nil, at: "#")
         var spec = manifest.spec(under: settings, replacing: nil)
-        if hasHiddenSecret(spec, of: kind) { withHiddenSecrets.append(manifest.title) }
-        if kind == .job { spec = PingUUID.withDummyUUID(spec) }
+        let hidesField = kind == .channel && !Channel.encryptedFields(in: spec).isEmpty
+        let hidesUUID = kind == .job && PingUUID.text(in: spec) == PingUUID.placeholder
+        if hidesField || hidesUUID { withHiddenSecrets.append(manifest.title) }
+        if hidesUUID { spec = PingUUID.withDummyUUID(spec) }
         spec = try kind.checked(spec, zones: zones, at: "#/spec")
         specs[manifest.title] = spec
         let references = kind.references(in: spec)
@@ -153,14 +151,6 @@ package struct ManifestCheck {
                 "this refers to \(reference.title), which has no manifest and would be pruned; add "
                 + "its manifest, or do not prune \(reference.kind.plural)"
             add(detail, at: "#/spec", of: indices[manifest.title])
-        }
-    }
-
-    private func hasHiddenSecret(_ spec: Value, of kind: ManifestKind) -> Bool {
-        switch kind {
-        case .channel: !Channel.encryptedFields(in: spec).isEmpty
-        case .job: PingUUID.text(in: spec) == PingUUID.placeholder
-        case .calendar, .pool, .secret, .template, .policy: false
         }
     }
 

@@ -9,55 +9,35 @@ package import Vocabulary
 package enum ManifestKind: String, CaseIterable, Sendable {
     case calendar, pool, secret, channel, template, policy, job
 
-    /// The properties of a kind that kind-independent code needs.
-    struct Descriptor {
-        let objectKind: ObjectKind
-        let spec: any ObjectSpec.Type
-        /// The type that fully parses the stored body; `nil` to parse it leniently as a mapping
-        /// with a `spec`.
-        var body: (any Document.Type)?
-        var owner = ObjectKind.Owner.tenantSupporting
-        let quota: Quota
-        var referencedKinds: [ManifestKind] = []
+    /// How objects of this kind are stored, parsed and counted.
+    var descriptor: (objectKind: ObjectKind, spec: any ObjectSpec.Type, quota: Quota) {
+        switch self {
+        case .calendar: (.calendar, CalendarSpec.self, .calendars)
+        case .pool: (.pool, PoolSpec.self, .pools)
+        case .secret: (.secret, SecretSpec.self, .secrets)
+        case .channel: (.channel, ChannelSpec.self, .channels)
+        case .template: (.template, TemplateSpec.self, .templates)
+        case .policy: (.policy, PolicySpec.self, .policies)
+        case .job: (.job, JobSpec.self, .jobs)
+        }
     }
 
-    var descriptor: Descriptor {
+    /// The type that fully parses the stored body; `nil` if it is read leniently, as a mapping.
+    var bodyType: (any Document.Type)? {
         switch self {
-        case .calendar:
-            Descriptor(
-                objectKind: .calendar,
-                spec: CalendarSpec.self,
-                body: CalendarBody.self,
-                owner: .tenantPrimary,
-                quota: .calendars
-            )
-        case .pool: Descriptor(objectKind: .pool, spec: PoolSpec.self, quota: .pools)
-        case .secret: Descriptor(objectKind: .secret, spec: SecretSpec.self, quota: .secrets)
-        case .channel:
-            Descriptor(
-                objectKind: .channel,
-                spec: ChannelSpec.self,
-                quota: .channels,
-                referencedKinds: [.secret]
-            )
-        case .template:
-            Descriptor(objectKind: .template, spec: TemplateSpec.self, quota: .templates)
-        case .policy:
-            Descriptor(
-                objectKind: .policy,
-                spec: PolicySpec.self,
-                quota: .policies,
-                referencedKinds: [.channel, .template]
-            )
-        case .job:
-            Descriptor(
-                objectKind: .job,
-                spec: JobSpec.self,
-                body: Job.self,
-                owner: .tenantPrimary,
-                quota: .jobs,
-                referencedKinds: [.calendar, .pool, .secret, .channel, .template, .job]
-            )
+        case .calendar: CalendarBody.self
+        case .job: Job.self
+        case .pool, .secret, .channel, .template, .policy: nil
+        }
+    }
+
+    /// The kinds that a spec of this kind may refer to.
+    package var referencedKinds: [Self] {
+        switch self {
+        case .calendar, .pool, .secret, .template: []
+        case .channel: [.secret]
+        case .policy: [.channel, .template]
+        case .job: [.calendar, .pool, .secret, .channel, .template, .job]
         }
     }
 
@@ -65,8 +45,6 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     package var objectKind: ObjectKind { descriptor.objectKind }
     /// The plural name used in routes, topics and messages, which also names the kind's quota.
     package var plural: String { descriptor.quota.rawValue }
-    /// The kinds that a spec of this kind may refer to.
-    package var referencedKinds: [Self] { descriptor.referencedKinds }
     /// Whether objects of this kind configure alerts and messages.
     package var isMessageRule: Bool { self == .channel || self == .template || self == .policy }
     /// The type that parses a `spec` of this kind.

@@ -16,18 +16,7 @@ extension ObjectKind {
     }
 
     /// The manifest kind, if any; only objects that have one are keyed by their tenant's name.
-    package var manifestKind: ManifestKind? {
-        switch self {
-        case .job: .job
-        case .calendar: .calendar
-        case .channel: .channel
-        case .template: .template
-        case .policy: .policy
-        case .pool: .pool
-        case .secret: .secret
-        case .token, .node, .member, .keyring: nil
-        }
-    }
+    package var manifestKind: ManifestKind? { ManifestKind(rawValue: rawValue) }
 
     package var plural: String { manifestKind?.plural ?? rawValue + "s" }
 
@@ -35,7 +24,12 @@ extension ObjectKind {
     package var nameInBackupCounts: String { rawValue + "s" }
 
     package var owner: Owner {
-        self == .token ? .namedInBody : manifestKind?.descriptor.owner ?? .cluster
+        switch self {
+        case .job, .calendar: .tenantPrimary
+        case .channel, .template, .policy, .pool, .secret: .tenantSupporting
+        case .token: .namedInBody
+        case .node, .member, .keyring: .cluster
+        }
     }
 
     /// The quota that counts objects of this kind; `nil` for kinds that the cluster owns.

@@ -35,14 +35,9 @@ extension Problem {
         let noun = conflict.key.kind.rawValue
         // Nodes have no `show` or `edit` command, so the hint suggests `list`.
         let isNode = conflict.key.kind == .node
-        switch conflict.expected {
-        case .absent, .renaming:
-            self = Problems.objects.objectExists(noun, name, isNode)
-        case .version(let version):
-            guard let current = conflict.current, !current.isDeleted else {
-                self = .noSuch(noun, name)
-                return
-            }
+        switch (conflict.expected, conflict.current) {
+        case (.absent, _), (.renaming, _): self = Problems.objects.objectExists(noun, name, isNode)
+        case (.version(let version), let current?) where !current.isDeleted:
             self = Problems.objects.changedMeanwhile(
                 name,
                 current.author,
@@ -55,8 +50,7 @@ extension Problem {
                 "current_version": .integer(current.version.rawValue),
                 "current": ObjectDocument.value(of: current),
             ])
-        case .any:
-            self = .noSuch(noun, name)
+        case (.version, _), (.any, _): self = .noSuch(noun, name)
         }
     }
 }

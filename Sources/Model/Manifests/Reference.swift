@@ -58,16 +58,12 @@ extension JobSpec: ObjectSpec {
     var references: [Reference] {
         var all = (rules.calendar?.names ?? []).map { Reference(.calendar, $0) }
         if let pool = flow.pool { all.append(Reference(.pool, pool)) }
-        switch task {
-        case .message(let message):
+        if let message = task.messageTask {
             all.append(Reference(.channel, message.channel, to: message.recipients))
             if let name = message.template.string { all.append(Reference(.template, name)) }
-        case .shell, .container, .pod, .http, .sql, .approval, .worker, .executor, .ping: break
         }
-        all += secrets.storedNames.map { Reference(.secret, $0) }
-        if let name = hook?.secret, !secrets.storedNames.contains(name) {
-            all.append(Reference(.secret, name))
-        }
+        let secretNames = secrets.storedNames + [hook?.secret].compactMap(\.self)
+        all += secretNames.withoutDuplicates.map { Reference(.secret, $0) }
         return all + flow.after.keys.sorted().map { Reference(.job, $0) }
     }
 }

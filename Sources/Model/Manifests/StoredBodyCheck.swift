@@ -14,7 +14,7 @@ package enum StoredBodyCheck {
     package static func errors(of edit: ObjectEdit) -> [FieldError] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
         do throws(FieldErrors) {
-            if let type = edit.key.kind.manifestKind?.descriptor.body {
+            if let type = edit.key.kind.manifestKind?.bodyType {
                 _ = try type.init(stored: body)
                 return []
             }

@@ -19,13 +19,9 @@ package struct User: Equatable, Sendable {
     /// A user without any role.
     package init(name: String) throws(Problem) {
         guard Self.isValid(name: name) else {
-            throw .field(
-                "name",
-                Reasons.validation.wrongValue(
-                    Value.string(name).forDisplay,
-                    "up to 100 of a-z, 0-9 and . _ @ + -"
-                )
-            )
+            let shown = Value.string(name).forDisplay
+            let advice = "up to 100 of a-z, 0-9 and . _ @ + -"
+            throw .field("name", Reasons.validation.wrongValue(shown, advice))
         }
         self.name = name
     }

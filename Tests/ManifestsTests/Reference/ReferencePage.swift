@@ -1,8 +1,9 @@
 // The pages of docs/reference, as Markdown.
 
 import Fields
-import Manifests
 import Vocabulary
+
+@testable import Manifests
 
 /// The page of one kind of manifest, or of what all have in common.
 struct ReferencePage {
@@ -50,7 +51,8 @@ struct ReferencePage {
             }
             return others.isEmpty ? "all" : "all but " + others.joined(separator: ", ")
         }
-        let rows = JobSpec.scopes.filter { TaskKind(rawValue: $0.field) == nil }.map {
+        let all = JobSpec.rows.map { (field: $0.field.name, scope: $0.scope) }
+        let rows = all.filter { TaskKind(rawValue: $0.field) == nil }.map {
             field,
             scope in
             [field.code, words(scope.starts), words(scope.tasks), scope.remark]

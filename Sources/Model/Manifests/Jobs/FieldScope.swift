@@ -62,8 +62,9 @@ struct ScopedField<Owner: Document>: Sendable {
         modified(self) { $0.scope.adviceForTimers = advice }
     }
 
-    func within(_ part: Field<JobSpec>.Path<Owner>) -> ScopedField<JobSpec> {
-        .init(field: field.within(part), scope: scope)
+    /// Converts this to a field of the job, which keeps an `Owner` at `part`, and adds `traits`.
+    func within(_ part: Field<JobSpec>.Path<Owner>, _ traits: FieldTrait...) -> JobSpec.Row {
+        .init(field: field.within(part).with(Set(traits)), scope: scope)
     }
 }
 
@@ -74,7 +75,7 @@ extension Field {
     }
 }
 
-extension [ScopedField<JobSpec>] {
+extension [JobSpec.Row] {
     /// Returns these rows with a `rule` that checks or fills in the spec once they are decoded.
     func then(_ rule: @escaping Field<JobSpec>.Rule) -> Self {
         dropLast() + suffix(1).map { ScopedField(field: $0.field.then(rule), scope: $0.scope) }
@@ -88,10 +89,7 @@ extension Set where Element: CaseIterable {
 }
 
 extension JobSpec {
-    /// Where each field applies, in the order of the table.
-    package static var scopes: [(field: String, scope: FieldScope)] {
-        rows.map { ($0.field.name, $0.scope) }
-    }
+    typealias Row = ScopedField<Self>
 
     /// The ways the job normally starts; `manual` is listed only if nothing else starts it.
     private var startKinds: [StartKind] {
@@ -100,7 +98,7 @@ extension JobSpec {
         return kinds.isEmpty ? [.manual] : kinds
     }
 
-    private var mismatches: [(row: ScopedField<Self>, gap: FieldScope.Mismatch, value: Value)] {
+    private var mismatches: [(row: Row, mismatch: FieldScope.Mismatch, value: Value)] {
         let kinds = startKinds
         return Self.rows.compactMap { row in
             guard let mismatch = row.scope.mismatch(in: self, startedBy: kinds) else { return nil }
@@ -123,7 +121,7 @@ extension JobSpec {
     /// The names of the fields that the spec sets but that affect none of its runs.
     package var fieldsWithoutEffect: Set<String> {
         let ineffective = mismatches.filter {
-            if case .starts(let kinds) = $0.gap { kinds == startKinds } else { true }
+            if case .starts(let kinds) = $0.mismatch { kinds == startKinds } else { true }
         }
         return Set(ineffective.map(\.row.field.name))
     }

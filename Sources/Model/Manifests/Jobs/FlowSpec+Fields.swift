@@ -13,7 +13,6 @@ extension FlowSpec: Document {
             "after",
             \.after,
             .predecessors,
-            [.declarableByCode],
             help: """
                 The jobs that must succeed first: a name, or a list. `{JOB: failed}` and `{JOB: \
                 ended}` wait for other outcomes.
@@ -29,7 +28,6 @@ extension FlowSpec: Document {
             "within",
             \.within,
             .duration(in: Limits.flowWait),
-            [.declarableByCode],
             help: "How long a scheduled run waits for the jobs in `after`."
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
@@ -39,7 +37,6 @@ extension FlowSpec: Document {
             "serial",
             \.isSerial,
             .flag,
-            [.declarableByCode],
             help: """
                 Makes the whole chain finish one scheduled time before the next. Set it on the \
                 first job.
@@ -54,7 +51,6 @@ extension FlowSpec: Document {
             "cooldown",
             \.cooldown,
             .duration(in: Limits.cooldown),
-            [.declarableByCode],
             help: "The minimum delay between the end of one run and the start of the next.",
             example: "10m"
         )
@@ -70,7 +66,6 @@ extension FlowSpec: Document {
             "outage_grace",
             \.outageGrace,
             .duration(in: .zero...outageGraceLimit),
-            [.declarableByCode],
             help: """
                 The minimum time that a task keeps running while its node cannot reach the store. \
                 If the node dies, failover is delayed by the same amount.
@@ -82,7 +77,6 @@ extension FlowSpec: Document {
             "shards",
             \.shards,
             .sharding,
-            [.declarableByCode],
             help: """
                 The number of shards per scheduled time: a number, `nodes` or `executors` for one \
                 on each, or an upstream job's result.
@@ -97,7 +91,6 @@ extension FlowSpec: Document {
             "pool",
             \.pool,
             .text(bytes: Limits.tagBytes),
-            [.declarableByCode],
             help: "The pool in which each run needs a slot.",
             example: "warehouse"
         )
@@ -106,7 +99,6 @@ extension FlowSpec: Document {
             "priority",
             \.priority,
             .integer(in: -1_000...1_000),
-            [.declarableByCode],
             help: "The priority of runs waiting for a pool slot; higher starts first."
         )
         .honored(by: .all, tasks: .all)
@@ -123,7 +115,6 @@ extension FlowSpec: Document {
             "parameters",
             \.parameters,
             .parameters,
-            [.declarableByCode],
             help: """
                 Named values that can be set when the job is started. Shell tasks get them as \
                 variables, and templates as `{{parameters.NAME}}`.
@@ -143,19 +134,15 @@ extension Format<[String: RequiredOutcome]> {
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, location in
             var after: [String: RequiredOutcome] = [:]
             for item in value.array ?? [value] {
-                // `2024` is a valid name too. A fraction is not accepted, as its original digits
-                // are lost.
-                let text =
-                    item.string ?? item.integer.map(String.init) ?? item.bool.map(String.init)
+                // `2024` is a valid name too, but not a fraction, whose original digits are lost.
+                let text = item.string ?? item.integer?.description ?? item.bool?.description
                 let wanted =
                     item.object ?? [text ?? "": .string(RequiredOutcome.succeeded.rawValue)]
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
                     after[name] = word.string.flatMap(RequiredOutcome.init)
                     if !ObjectKey.isValid(name: name) {
-                        location.reportInvalid(
-                            item,
-                            write: "a job's name, a list, or {JOB: failed}"
-                        )
+                        let advice = "a job's name, a list, or {JOB: failed}"
+                        location.reportInvalid(item, write: advice)
                     } else if after[name] == nil {
                         location.reportInvalid(word, write: "succeeded, failed or ended")
                     }

@@ -9,11 +9,10 @@ extension Job {
     /// Scheduled times up to and including `time` keep the old schedule; later ones use the new
     /// one. A pause stays, unless it has expired by then.
     package func edited(with newSpec: JobSpec, at time: Instant) -> Job {
-        var job = self
+        var job = advanced(to: time)
         let isSameSchedule =
             newSpec.schedule == spec.schedule && newSpec.timeZone == spec.timeZone
             && newSpec.rules == spec.rules
-        job.advance(to: time)
         if !isSameSchedule { job.closeEra(until: time, isPaused: job.pause != nil) }
         if newSpec.rules.jitter != spec.rules.jitter, let last = job.eras.indices.last {
             job.eras[last].keepsDelay = true
@@ -32,8 +31,7 @@ extension Job {
 
     /// Returns the job with more pauses; a duplicate pause lasts until the later of its two ends.
     package func paused(by added: [Pause.Part], at time: Instant) -> Job {
-        var job = self
-        job.advance(to: time)
+        var job = advanced(to: time)
         if job.pause == nil { job.closeEra(until: time, isPaused: false) }
         var parts = job.pauseParts(after: time)
         for part in added {
@@ -71,8 +69,7 @@ extension Job {
 
     /// Returns the job with a future `pause`, which replaces any with the same start and reason.
     package func planning(_ pause: Pause, at time: Instant) -> Job {
-        var job = self
-        job.advance(to: time)
+        var job = advanced(to: time)
         job.plannedPauses.removeAll { $0.since == pause.since && $0.reason == pause.reason }
         job.plannedPauses = (job.plannedPauses + [pause]).sorted { $0.since < $1.since }
         return job
@@ -86,8 +83,7 @@ extension Job {
         from start: Instant? = nil,
         at time: Instant
     ) -> Job {
-        var job = self
-        job.advance(to: time)
+        var job = advanced(to: time)
         job.plannedPauses.removeAll {
             $0.reason == reason ?? $0.reason && $0.since == start ?? $0.since
         }
@@ -102,8 +98,7 @@ extension Job {
     }
 
     private func resumed(at time: Instant, ending isEnded: (Pause.Part) -> Bool) -> Job {
-        var job = self
-        job.advance(to: time)
+        var job = advanced(to: time)
         guard let pause = job.pause else { return job }
         let rest = job.pauseParts(after: time).filter { !isEnded($0) }
         if rest.isEmpty { job.closeEra(until: time, isPaused: true) }
@@ -115,17 +110,18 @@ extension Job {
         pause?.parts.filter { $0.until ?? .endOfTime > time } ?? []
     }
 
-    /// Begins and ends the pauses that are due by `time`, each as of its own time.
-    private mutating func advance(to time: Instant) {
-        let begun = plannedPauses.filter { $0.since <= time }.map(\.activated)
-        plannedPauses.removeAll { $0.since <= time }
-        for pause in begun {
-            self = paused(by: pause.parts, at: pause.since)
+    /// Returns the job with the pauses due by `time` begun and ended, each as of its own time.
+    private func advanced(to time: Instant) -> Job {
+        var job = self
+        job.plannedPauses.removeAll { $0.since <= time }
+        for pause in plannedPauses.filter({ $0.since <= time }).map(\.activated) {
+            job = job.paused(by: pause.parts, at: pause.since)
         }
         // An expired pause ends as of its own end time, not that of the edit that notices it.
-        guard let end = pause?.until, end <= time else { return }
-        closeEra(until: end, isPaused: true)
-        pause = nil
+        guard let end = job.pause?.until, end <= time else { return job }
+        job.closeEra(until: end, isPaused: true)
+        job.pause = nil
+        return job
     }
 
     /// Records that the current schedule applied up to `time`.

@@ -23,7 +23,7 @@ extension Job: Document {
             [.scheduling],
             help: "The schedules and pauses that were in force before, oldest first."
         ),
-        Field("links", \.links, .links, help: "The job's upstream and downstream jobs.")
+        Field("links", \.links, JobLinks.lenient, help: "The job's upstream and downstream jobs.")
             .encoded { !$0.links.isEmpty },
         .applySet(\.applySet),
     ])
@@ -143,15 +143,11 @@ extension JobLinks: Document {
         ),
     ])
 
+    /// Decodes links leniently, since only masters write them and a later release may add fields.
+    fileprivate static let lenient = format.reading { value, _ in Self(lenient: value) }
+
     private static let uids = Format<[String: UID]>.map(
         of: .parsed(.text(bytes: .max), advice: "a uid", parse: { UID($0) }, text: \.text),
         count: .max
     )
-}
-
-extension Format<JobLinks> {
-    /// Decodes links leniently, since only masters write them and a later release may add fields.
-    fileprivate static var links: Self {
-        JobLinks.format.reading { value, _ in JobLinks(lenient: value) }
-    }
 }

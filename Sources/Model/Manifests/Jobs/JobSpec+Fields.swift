@@ -8,7 +8,7 @@ extension JobSpec: Document {
     /// The default spec, with a placeholder task until the real one is decoded.
     package static let blank = Self(task: .shell(ShellTask(command: "")))
 
-    static let rows: [ScopedField<Self>] = [
+    static let rows: [Row] = [
         metadataFields, timingFields.then(ScheduleCheck.complete), taskFields, runFields,
         misfireFields, placementFields, flowFields,
         timerFields,
@@ -34,7 +34,7 @@ extension JobSpec: Document {
         .scheduling, .tenantDefault, .declarableByCode,
     ]
 
-    private static let metadataFields: [ScopedField<Self>] = [
+    private static let metadataFields: [Row] = [
         Field(
             "description",
             \.description,
@@ -64,7 +64,7 @@ extension JobSpec: Document {
         .honored(by: .all, tasks: .all),
     ]
 
-    private static let timingFields: [ScopedField<Self>] =
+    private static let timingFields: [Row] =
         [
             Field(
                 "schedule",
@@ -90,14 +90,11 @@ extension JobSpec: Document {
             )
             .known(as: "tz")
             .honored(by: .all, tasks: .all),
-        ] + ScheduleRules.rows.map { $0.within(\.rules) }
+        ] + ScheduleRules.rows.map { $0.within(\.rules, .scheduling, .declarableByCode) }
 
-    private static let taskFields = TaskKind.allCases.map(\.row).then { spec, members in
-        readQuery(&spec, members)
-        checkTask(spec, members)
-    }
+    private static let taskFields = TaskKind.allCases.map(\.row).then(readQuery)
 
-    private static let runFields: [ScopedField<Self>] = [
+    private static let runFields: [Row] = [
         Field(
             "secrets",
             \.secrets,
@@ -149,11 +146,8 @@ extension JobSpec: Document {
         )
         .honored(by: .all, tasks: .allBut(.http, .message, .approval, .ping))
         .adjusted("Also applies to `http` with `async`, and to `message` with `sql`.") {
-            spec,
-            scope in
-            if spec.task.httpTask?.isAsynchronous == true || spec.task.sqlTask != nil {
-                scope.tasks.insert(spec.task.kind)
-            }
+            if $0.task.httpTask?.isAsynchronous == true { $1.tasks.insert(.http) }
+            if $0.task.sqlTask != nil { $1.tasks.insert($0.task.kind) }
         },
         Field(
             "retries",
@@ -193,7 +187,7 @@ extension JobSpec: Document {
         .advisingTimers(Reasons.warnings.limitTimersByPool()),
     ]
 
-    private static let misfireFields: [ScopedField<Self>] = [
+    private static let misfireFields: [Row] = [
         Field(
             "misfire",
             \.misfire,
@@ -263,7 +257,7 @@ extension JobSpec: Document {
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
     ]
 
-    private static let placementFields: [ScopedField<Self>] = [
+    private static let placementFields: [Row] = [
         Field(
             "where",
             \.selector,
@@ -286,7 +280,13 @@ extension JobSpec: Document {
                 """,
             example: "sticky"
         )
-        .checked(checkRoute)
+        .checked { spec, members in
+            // A route to a node that the selector excludes would never run the job.
+            let nodes = spec.selector.nodes
+            if case .node(let name) = spec.route, !nodes.isEmpty, !nodes.contains(name) {
+                members.report(\.route, Reasons.jobs.routeNotSelected(name.text))
+            }
+        }
         .honored(by: .all, tasks: .all)
         .adjusted("Timers and webhooks do not support `sticky` or `round-robin`.") {
             if [.sticky, .roundRobin].contains($0.route) { $1.starts = .allBut(.timer, .webhook) }
@@ -320,9 +320,9 @@ extension JobSpec: Document {
         },
     ]
 
-    private static let flowFields: [ScopedField<Self>] = FlowSpec.rows.map { $0.within(\.flow) }
+    private static let flowFields = FlowSpec.rows.map { $0.within(\.flow, .declarableByCode) }
 
-    private static let timerFields: [ScopedField<Self>] = [
+    private static let timerFields: [Row] = [
         Field(
             "timers",
             \.timers,
@@ -346,17 +346,6 @@ extension JobSpec: Document {
         )
         .honored(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),
     ]
-
-    /// Rejects a route to a node that the selector excludes, since the job would never run.
-    private static func checkRoute(_ spec: Self, _ members: MappingMembers<Self>) {
-        guard case .node(let name) = spec.route, !spec.selector.nodes.isEmpty,
-            !spec.selector.nodes.contains(name)
-        else { return }
-        members.report(
-            \.route,
-            Reasons.jobs.routeNotSelected(name.text)
-        )
-    }
 
     private static func checkMailboxes(_ addresses: [String], at location: Place) {
         for validationError in addresses.compactMap(Channel.sendmail.validationError) {

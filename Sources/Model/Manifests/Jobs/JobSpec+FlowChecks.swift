@@ -38,18 +38,14 @@ extension JobSpec {
     private func checkInputs(_ members: MappingMembers<FlowSpec>) {
         let declared = flow.parameters.keys.map(InputName.parameter)
         for name in inputNames.subtracting(declared).sorted() {
-            let results = results(namedBy: name)
-            guard results.isEmpty else {
-                if !results.contains(where: {
-                    ResultName.isValid($0.trimmingPrefix(ResultName.shardsPrefix))
-                }) {
-                    members.report(\.after, Reasons.jobs.resultNeverSet(name))
-                }
-                continue
+            let results = results(namedBy: name).map { $0.trimmingPrefix(ResultName.shardsPrefix) }
+            if results.isEmpty {
+                let isResult = name.hasPrefix(InputName.resultPrefix)
+                let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
+                members.location[field].report(Reasons.jobs.inputUndeclared(name, field))
+            } else if !results.contains(where: ResultName.isValid) {
+                members.report(\.after, Reasons.jobs.resultNeverSet(name))
             }
-            let isResult = name.hasPrefix(InputName.resultPrefix)
-            let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
-            members.location[field].report(Reasons.jobs.inputUndeclared(name, field))
         }
         let location = members.location[task.kind.rawValue]
         // Earlier releases fail a run whose template has both an input and an unknown name.

@@ -7,7 +7,7 @@ package import Vocabulary
 extension JobSpec {
     /// Warnings about settings that may be less safe than their author expects, each with a fix.
     package var warnings: [Reason] {
-        if case .ping(let task) = task, task.uuid == nil {
+        if let ping = task.pingTask, ping.uuid == nil {
             return [Reasons.warnings.pingWithoutUUID()]
         }
         let templates = inputTemplates
@@ -86,19 +86,16 @@ extension JobSpec {
 
     /// Whether `field` is an HTTP body whose `Content-Type` header says JSON.
     private func declaresJSON(in field: String) -> Bool {
-        guard case .http(let task) = task, field.hasSuffix(HTTPTask.name(of: \.body)) else {
-            return false
-        }
-        return task.headers.contains {
+        guard field.hasSuffix(HTTPTask.name(of: \.body)) else { return false }
+        return (task.httpTask?.headers ?? [:]).contains {
             $0.key.lowercased() == "content-type" && $0.value.lowercased().contains("json")
         }
     }
 
     /// Returns the warnings for a stored job, given its `uid`, which every reader can see.
     package func warnings(ofJob uid: UID) -> [Reason] {
-        guard case .ping(let ping) = task, ping.uuid.flatMap(PingTask.digits(of:)) == uid.text
-        else { return warnings }
-        return [Reasons.warnings.pingUUIDIsUID()]
+        let isExposed = task.pingTask?.uuid.flatMap(PingTask.digits(of:)) == uid.text
+        return isExposed ? [Reasons.warnings.pingUUIDIsUID()] : warnings
     }
 
     /// Returns a warning if the placeholder's value could break the JSON around it.
@@ -133,8 +130,7 @@ extension JobSpec {
 extension JobParameter {
     /// Whether one of `samples` matches the parameter's pattern, or there is no pattern.
     fileprivate func patternAdmits(anyOf samples: [String]) -> Bool {
-        var text = Self()
-        text.pattern = pattern
+        let text = modified(Self()) { $0.pattern = pattern }
         return samples.contains { text.advice(on: $0) == nil }
     }
 }

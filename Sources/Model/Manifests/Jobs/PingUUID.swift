@@ -40,8 +40,7 @@ package enum PingUUID {
 
     /// Replaces the placeholder with a dummy UUID, so that the rest of `spec` can be validated.
     static func withDummyUUID(_ spec: Value) -> Value {
-        text(in: spec) == placeholder
-            ? setting("00000000-0000-4000-8000-000000000000", in: spec) : spec
+        setting("00000000-0000-4000-8000-000000000000", in: spec)
     }
 
     private static func setting(_ uuid: String, in spec: Value) -> Value {

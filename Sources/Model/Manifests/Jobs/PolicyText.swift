@@ -57,20 +57,14 @@ extension RoutePolicy {
         }
     }
 
-    init?(text: String) {
-        switch text {
-        case "spread": self = .spread
-        case "least-loaded": self = .leastLoaded
-        case "sticky": self = .sticky
-        case "round-robin": self = .roundRobin
-        default:
-            guard text.hasPrefix(Self.nodePrefix) else { return nil }
-            let name = text.dropFirst(Self.nodePrefix.count)
-            guard !name.isEmpty, name.utf8.count <= Limits.tagBytes,
-                name.allSatisfy({ !$0.isWhitespace })
-            else { return nil }
-            self = .node(NodeName(String(name)))
-        }
+    /// The policies that are written as one word.
+    fileprivate static let plain: [Self] = [.spread, .leastLoaded, .sticky, .roundRobin]
+
+    fileprivate static func parse(_ text: String) -> Self? {
+        guard text.hasPrefix(nodePrefix) else { return plain.first { $0.text == text } }
+        let name = text.dropFirst(nodePrefix.count)
+        guard (1...Limits.tagBytes).contains(name.utf8.count) else { return nil }
+        return name.contains(where: \.isWhitespace) ? nil : .node(NodeName(String(name)))
     }
 }
 
@@ -119,14 +113,14 @@ extension Format<NodeLossPolicy> {
 
 extension Format<RoutePolicy> {
     static var route: Self {
-        let words = [RoutePolicy.spread, .leastLoaded, .sticky, .roundRobin].map(\.text)
+        let words = RoutePolicy.plain.map(\.text)
         return parsed(
             .phrase(
                 forms: words + ["node=NAME"],
                 pattern: #"^(\#(words.joined(separator: "|"))|node=\S+)$"#
             ),
             advice: #""spread", "least-loaded", "sticky", "round-robin" or "node=NAME""#,
-            parse: RoutePolicy.init(text:),
+            parse: RoutePolicy.parse,
             text: \.text
         )
     }

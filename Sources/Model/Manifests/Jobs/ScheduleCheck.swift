@@ -5,10 +5,7 @@ internal import Fields
 internal import Vocabulary
 
 /// Validates a schedule, and reports errors at its location in the document.
-struct ScheduleCheck {
-    let zones: ZoneCatalog
-    let location: Place
-
+enum ScheduleCheck {
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///
     /// A stored spec was checked when it was written.
@@ -28,13 +25,11 @@ struct ScheduleCheck {
         guard let zones = members.location.context.zones else { return }
         let isKnown =
             !members.isRead(\.timeZone)
-            || Self(zones: zones, location: members.location(of: \.timeZone)).isZone(
-                written.timeZone
-            )
+            || isZone(written.timeZone, in: zones, at: members.location(of: \.timeZone))
         if isKnown { checkBounds(of: spec, in: zones, MappingMembers(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
-        Self(zones: zones, location: members.location(of: \.schedules))
-            .check(text, zone: isKnown ? written.timeZone : "UTC")
+        let zone = isKnown ? written.timeZone : "UTC"
+        check(text, zone: zone, in: zones, at: members.location(of: \.schedules))
         for text in Schedule.alternatives(in: body) {
             check(spec.rules, of: text, MappingMembers(members))
         }
@@ -50,9 +45,8 @@ struct ScheduleCheck {
         return (String(zone), String(body))
     }
 
-    /// Whether `zone` is valid; uses a fixed schedule so that the job's own errors do not show
-    /// here.
-    private func isZone(_ zone: String) -> Bool {
+    /// Whether `zone` is valid; a fixed schedule keeps the job's own errors from showing here.
+    private static func isZone(_ zone: String, in zones: ZoneCatalog, at location: Place) -> Bool {
         do throws(ScheduleError) {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
@@ -68,17 +62,15 @@ struct ScheduleCheck {
         _ members: MappingMembers<ScheduleRules>
     ) {
         let bounds = spec.rules.bounds
-        guard !bounds.isUnbounded else { return }
+        guard !bounds.isUnbounded, let text = spec.schedule else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
-        guard let text = spec.schedule else { return }
         // Times that depend on a hashed `H` field or on a calendar are not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
         }.first
         // The time from which an interval counts (its anchor) is chosen later, so try both.
-        var anchored = bounds
-        anchored.anchor = bounds.anchor ?? .firstDay
+        let anchored = modified(bounds) { $0.anchor = bounds.anchor ?? .firstDay }
         if let schedule,
             [bounds, anchored].allSatisfy({ schedule.within($0).next(after: .epoch) == nil })
         {
@@ -97,17 +89,15 @@ struct ScheduleCheck {
                 Reasons.jobs.shiftWithoutDays()
             )
         }
-        guard rules.clockChanges != .standard,
+        if rules.clockChanges != .standard,
             let word = ["@every", "@at"].first(where: body.hasPrefix)
-        else { return }
-        members.report(
-            \.clockChanges,
-            Reasons.jobs.dstWithoutClock(word)
-        )
+        {
+            members.report(\.clockChanges, Reasons.jobs.dstWithoutClock(word))
+        }
     }
 
     /// Reports an error if `text` cannot be parsed in `zone`, or is never due.
-    func check(_ text: String, zone: String) {
+    static func check(_ text: String, zone: String, in zones: ZoneCatalog, at location: Place) {
         do throws(ScheduleError) {
             // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")

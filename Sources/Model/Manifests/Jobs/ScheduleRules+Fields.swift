@@ -3,8 +3,6 @@
 package import Fields
 package import Vocabulary
 
-private let traits: Set<FieldTrait> = [.scheduling, .declarableByCode]
-
 extension ScheduleRules: Document {
     package static let blank = standard
 
@@ -15,7 +13,6 @@ extension ScheduleRules: Document {
             "jitter",
             \.jitter,
             .duration(in: Limits.jitter),
-            traits,
             help: "The maximum delay added to scheduled times. Each job gets its own fixed delay.",
             example: "5m"
         )
@@ -25,7 +22,6 @@ extension ScheduleRules: Document {
             "dst",
             \.clockChanges,
             .document,
-            traits,
             help: "How to handle times that a daylight saving change skips or repeats."
         )
         .known(as: "clock_changes")
@@ -34,7 +30,6 @@ extension ScheduleRules: Document {
             "calendar",
             \.calendar,
             .document,
-            traits,
             help: "The calendars that restrict the days on which the job is due."
         )
         .known(as: "calendars")
@@ -45,7 +40,6 @@ extension ScheduleRules: Document {
             "first_day",
             \.bounds.first,
             .bound,
-            traits,
             help:
                 "The first day (in the job's time zone) or exact time at which the job may be due.",
             example: "2027-03-01"
@@ -57,7 +51,6 @@ extension ScheduleRules: Document {
             "last_day",
             \.bounds.last,
             .bound,
-            traits,
             help:
                 "The last day (in the job's time zone) or exact time at which the job may be due.",
             example: "2027-10-31"
@@ -69,7 +62,6 @@ extension ScheduleRules: Document {
             "anchor",
             \.bounds.anchor,
             .enumeration,
-            traits,
             help: """
                 The point from which an interval is counted: `first_day`, or 1970. Rota sets \
                 `first-day` when a job gets an interval with a first day.
@@ -142,9 +134,6 @@ extension CalendarUse: Document {
         ),
     ])
     .checked { use, members in
-        guard use.names.isEmpty else { return }
-        members.location.report(
-            Reasons.jobs.calendarUseEmpty()
-        )
+        if use.names.isEmpty { members.location.report(Reasons.jobs.calendarUseEmpty()) }
     }
 }

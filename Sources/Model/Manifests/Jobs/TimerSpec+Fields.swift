@@ -135,17 +135,15 @@ extension JobSpec {
         guard !members.location.context.isStored else { return }
         let location = members.location[spec.task.kind.rawValue]
         guard spec.timers != nil else {
-            if let fact = spec.inputTemplates.flatMap(\.template.runVariables).first(
-                where: \.isTimerVariable
-            ) {
-                location.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
+            let variables = spec.inputTemplates.flatMap(\.template.runVariables)
+            if let variable = variables.first(where: \.isTimerVariable) {
+                location.report(Reasons.jobs.nameNeedsTimers(variable.rawValue))
             }
             return
         }
         switch spec.task {
-        case .shell(let task) where task.arguments.contains(where: \.namesTimer):
-            location.report(Reasons.jobs.inputInCommand())
-        case .container(let task) where task.commandLine.contains(where: \.namesTimer):
+        case .shell, .container:
+            guard spec.task.commandStrings.contains(where: \.namesTimer) else { break }
             location.report(Reasons.jobs.inputInCommand())
         case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
             location.report(Reasons.jobs.inputInStatement())
@@ -153,27 +151,21 @@ extension JobSpec {
             for text in task.payload.allStrings.sorted() where text.namesTimer {
                 location.checkPublicTemplate(text)
             }
-        case .shell, .container, .http, .sql, .approval, .message, .executor, .ping, .pod: break
+        case .http, .sql, .approval, .message, .executor, .ping, .pod: break
         }
-        if let hook = spec.hook { checkHook(hook, of: spec, members) }
+        if let hook = spec.hook { spec.check(hook, at: members.location(of: \.hook)) }
     }
 
-    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: MappingMembers<Self>)
-    {
-        let location = members.location[name(of: \.hook)]
+    private func check(_ hook: HookSpec, at location: Place) {
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
             location.report(Reasons.jobs.hookFieldNeedsToken())
         }
         let parameters = location[HookSpec.name(of: \.parameters)]
-        for name in hook.parameters.keys.sorted() where spec.flow.parameters[name] == nil {
-            parameters.report(
-                Reasons.jobs.inputUndeclared(
-                    InputName.parameter(name),
-                    FlowSpec.name(of: \.parameters)
-                )
-            )
+        let field = FlowSpec.name(of: \.parameters)
+        for name in hook.parameters.keys.sorted() where flow.parameters[name] == nil {
+            parameters.report(Reasons.jobs.inputUndeclared(InputName.parameter(name), field))
         }
-        for name in spec.flow.missingParameters(in: hook.parameters.mapValues(\.text)).sorted() {
+        for name in flow.missingParameters(in: hook.parameters.mapValues(\.text)) {
             parameters.report(Reasons.jobs.parameterNeedsDefault(name))
         }
     }

@@ -1,7 +1,6 @@
 // The fields of the tasks that are carried out elsewhere: `worker`, `executor` and `ping`.
 
 internal import CronEval
-internal import Documents
 package import Fields
 package import Vocabulary
 
@@ -52,10 +51,7 @@ extension WorkerTask: Document {
     }
 
     private static func checkPayload(_ payload: Value, at location: Place) {
-        let size = JSON.bytes(payload).count
-        if size > payloadBytes {
-            location.report(Reasons.fields.tooManyBytes(size, payloadBytes))
-        }
+        location.checkSize(of: payload, limit: payloadBytes)
         for text in payload.allStrings.sorted() where text.namesInput {
             location.checkPublicTemplate(text)
         }
@@ -134,11 +130,9 @@ extension FieldTable {
         return Self(names, others.map { $0.read(if: hasHandler) })
             .requiring([app, handler])
             .checked { task, members in
-                guard hasHandler(members), !AppName.isValid(task[keyPath: app]) else { return }
-                members.location(of: app).reportInvalid(
-                    .string(task[keyPath: app]),
-                    write: AppName.form
-                )
+                let name = task[keyPath: app]
+                guard hasHandler(members), !AppName.isValid(name) else { return }
+                members.location(of: app).reportInvalid(.string(name), write: AppName.form)
             }
     }
 }
@@ -164,9 +158,7 @@ extension PingTask: Document {
             guard task.schedule != nil, members.has(\.period) else { return }
             members.report(\.period, Reasons.tasks.periodAndSchedule())
         },
-        Field("grace", \.grace, intervalFormat, help: "How late a ping may arrive.").encoded {
-            _ in true
-        },
+        Field("grace", \.grace, intervalFormat, help: "How late a ping may arrive.").alwaysEncoded,
         Field(
             "uuid",
             \.uuid,
@@ -197,12 +189,9 @@ extension Format<String> {
     /// parameters.
     fileprivate static var pingSchedule: Self {
         let entry = ScheduleList.Entry.table.without([\.parameters]).format.shape
-        let schedules = Format<ScheduleList>.schedules.described(
-            as: ScheduleList.shape(entry: entry)
-        )
-        return schedules.converted { list, location in
-            ScheduleCheck(zones: ZoneCatalog { _ in nil }, location: location)
-                .check(list.text, zone: "UTC")
+        let shape = ScheduleList.shape(entry: entry)
+        return Format<ScheduleList>.schedules.described(as: shape).converted { list, location in
+            ScheduleCheck.check(list.text, zone: "UTC", in: ZoneCatalog { _ in nil }, at: location)
             return ScheduleCheck.split(list.text)?.body ?? list.text
         } back: {
             ScheduleList(text: $0)

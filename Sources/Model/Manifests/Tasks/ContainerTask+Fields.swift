@@ -7,12 +7,7 @@ package import Vocabulary
 extension ContainerTask: Document {
     package static let blank = Self(image: .placeholder)
 
-    package static let table = FieldTable<Self>(
-        commandFields,
-        environmentFields,
-        pullFields,
-        exitCodeFields
-    )
+    package static let table = FieldTable<Self>(commandFields, environmentFields, runFields)
 
     /// The task's format: a mapping, or just the image name if no other field is set.
     package static let format = table.format.or(Format<ImageName>.image) {
@@ -35,7 +30,7 @@ extension ContainerTask: Document {
         Field(
             "argv",
             \.arguments,
-            .containerArguments,
+            .argumentList.refined(Format.fitsCommandLine),
             help: "The arguments that replace the image's `CMD`.",
             example: ["report", "--full"]
         )
@@ -43,7 +38,7 @@ extension ContainerTask: Document {
         Field(
             "entrypoint",
             \.entrypoint,
-            .containerArguments,
+            .argumentList.refined(Format.fitsCommandLine),
             help: "The command that replaces the image's `ENTRYPOINT`; its `CMD` is then ignored.",
             example: ["/bin/sh", "-c"]
         ),
@@ -87,7 +82,7 @@ extension ContainerTask: Document {
         limitsField(\.limits),
     ]
 
-    private static let pullFields: [Field<Self>] = [
+    private static let runFields: [Field<Self>] = [
         Field(
             "pull",
             \.pull,
@@ -102,9 +97,9 @@ extension ContainerTask: Document {
             help: "How long a pull may take.",
             example: "30m"
         ),
+        successField(\.successCodes),
+        skipField(\.skipCodes),
     ]
-
-    private static let exitCodeFields = [successField(\.successCodes), skipField(\.skipCodes)]
 }
 
 extension Format<ImageName> {
@@ -129,8 +124,4 @@ extension Format<Mount> {
             parse: { Mount($0) }
         )
     }
-}
-
-extension Format<[String]> {
-    fileprivate static var containerArguments: Self { argumentList.refined(fitsCommandLine) }
 }

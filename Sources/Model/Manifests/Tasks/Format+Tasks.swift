@@ -1,9 +1,16 @@
 // Formats shared by several kinds of task: templates and non-blank strings.
 
+internal import Documents
 internal import Fields
 internal import Vocabulary
 
 extension Place {
+    /// Records an error if `value` has more than `limit` bytes as JSON.
+    func checkSize(of value: Value, limit: Int) {
+        let size = JSON.bytes(value).count
+        if size > limit { report(Reasons.fields.tooManyBytes(size, limit)) }
+    }
+
     /// Parses `text` as a template, and records an error if it is invalid.
     @discardableResult
     func checkTemplate(_ text: String) -> TaskTemplate? { validate { try TaskTemplate(text) } }

@@ -101,7 +101,9 @@ extension HTTPTask: Document {
         Field(
             "expect_body",
             \.expectedBody,
-            .text(bytes: Limits.patternBytes).checked(checkPattern),
+            .text(bytes: Limits.patternBytes).checked { text, location in
+                location.validate { try BytePattern(text) }
+            },
             help: "A regular expression that must match in the first MiB of the response.",
             example: #""state": *"done""#
         ),
@@ -143,10 +145,6 @@ extension HTTPTask: Document {
         } catch {
             return error.detail
         }
-    }
-
-    private static func checkPattern(_ text: String, at location: Place) {
-        location.validate { try BytePattern(text) }
     }
 }
 

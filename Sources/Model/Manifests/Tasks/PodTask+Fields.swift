@@ -1,6 +1,5 @@
 // The fields of a Pod task.
 
-internal import Documents
 package import Fields
 package import Vocabulary
 
@@ -46,10 +45,8 @@ extension PodTask: Document {
         )
         .checked { task, members in
             guard let name = task.container, !task.containerNames.contains(name) else { return }
-            let names = task.containerNames.map(\.sanitized).joined(separator: ", ").truncated(
-                to: 200
-            )
-            members.report(\.container, Reasons.tasks.noSuchContainer(names))
+            let names = task.containerNames.map(\.sanitized).joined(separator: ", ")
+            members.report(\.container, Reasons.tasks.noSuchContainer(names.truncated(to: 200)))
         },
         Field(
             "start_within",
@@ -81,8 +78,7 @@ extension PodTask: Document {
     /// Validates only the fields that Rota depends on; Kubernetes checks the rest when it creates
     /// the Pod.
     private static func check(_ spec: Value, at location: Place) {
-        let size = JSON.bytes(spec).count
-        if size > specBytes { location.report(Reasons.fields.tooManyBytes(size, specBytes)) }
+        location.checkSize(of: spec, limit: specBytes)
         // `rota job set` produces such keys from a path like `containers[0].image`.
         for name in (spec.object ?? [:]).keys.sorted() where name.contains("[") {
             location[name].report(Reasons.tasks.podFieldIndexed())

@@ -46,10 +46,8 @@ extension ShellTask {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count
         }
-        guard bytes > TaskFile.Limits.bytes else { return }
-        location.report(
-            Reasons.tasks.filesTooLarge(bytes, TaskFile.Limits.bytes)
-        )
+        let limit = TaskFile.Limits.bytes
+        if bytes > limit { location.report(Reasons.tasks.filesTooLarge(bytes, limit)) }
     }
 }
 
