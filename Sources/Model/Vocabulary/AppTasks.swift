@@ -36,15 +36,10 @@ package struct ExecutorTask: Hashable, Sendable {
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
 
     /// XXL-JOB's `jobId`, which has 31 bits.
-    package func jobID(of job: UID) -> Int { id ?? Int(Self.hash(job.text) >> 34) | 1 << 30 }
+    package func jobID(of job: UID) -> Int { id ?? Int(StableHash(job.text).state >> 34) | 1 << 30 }
 
     /// XXL-JOB's `logId`; it has 53 bits, because JavaScript rounds longer numbers.
-    package static func logID(of run: RunID) -> Int64 { Int64(hash(run.text) >> 11) }
-
-    /// Returns the 64-bit FNV-1a hash of `text`.
-    private static func hash(_ text: String) -> UInt64 {
-        text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-    }
+    package static func logID(of run: RunID) -> Int64 { Int64(StableHash(run.text).state >> 11) }
 }
 
 /// Work that runs outside Rota and reports by pings; each completion is recorded as a run.

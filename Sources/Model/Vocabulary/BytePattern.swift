@@ -103,7 +103,7 @@ private struct Threads {
 
 /// A set of byte values.
 struct ByteSet: Equatable, Sendable {
-    private var words: [UInt64] = [0, 0, 0, 0]
+    private var words = SIMD4<UInt64>.zero
 
     init(_ bytes: some Sequence<UInt8> = []) {
         for byte in bytes { insert(byte) }
@@ -111,14 +111,8 @@ struct ByteSet: Equatable, Sendable {
 
     func contains(_ byte: UInt8) -> Bool { words[Int(byte >> 6)] & 1 << UInt64(byte & 63) != 0 }
     mutating func insert(_ byte: UInt8) { words[Int(byte >> 6)] |= 1 << UInt64(byte & 63) }
-    mutating func formUnion(_ other: Self) {
-        for index in words.indices { words[index] |= other.words[index] }
-    }
-    var inverted: Self {
-        var other = self
-        for index in words.indices { other.words[index] = ~words[index] }
-        return other
-    }
+    mutating func formUnion(_ other: Self) { words |= other.words }
+    var inverted: Self { modified(self) { $0.words = ~words } }
     /// This set with both cases of each of its letters.
     var ignoringCase: Self {
         var other = self

@@ -103,30 +103,22 @@ struct BytePatternReader {
     private func foldingCase(_ set: ByteSet) -> ByteSet { ignoresCase ? set.ignoringCase : set }
 
     private mutating func repetition(of atom: Tree) throws(ValidationError) -> Tree {
-        let tree: Tree
-        if accept("*") {
-            tree = .repeated(atom, minimum: 0, maximum: nil)
-        } else if accept("+") {
-            tree = .repeated(atom, minimum: 1, maximum: nil)
-        } else if accept("?") {
-            tree = .repeated(atom, minimum: 0, maximum: 1)
-        } else if accept("{") {
-            tree = try counted(atom)
-        } else {
-            return atom
-        }
+        guard let (minimum, maximum) = try repeatCounts() else { return atom }
+        let tree = Tree.repeated(atom, minimum: minimum, maximum: maximum)
         // Lazy and greedy repetitions match the same inputs.
         if accept("?") { usesNewerSyntax = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
         throw validationError("one repetition operator follows another; use a group, as in (a+)*")
     }
 
-    private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
+    private mutating func repeatCounts() throws(ValidationError) -> (minimum: Int, maximum: Int?)? {
+        if accept("*") { return (0, nil) }
+        if accept("+") { return (1, nil) }
+        if accept("?") { return (0, 1) }
+        guard accept("{") else { return nil }
         if let minimum = number() {
             let maximum = accept(",") ? number() : minimum
-            if accept("}"), maximum ?? minimum >= minimum {
-                return .repeated(atom, minimum: minimum, maximum: maximum)
-            }
+            if accept("}"), maximum ?? minimum >= minimum { return (minimum, maximum) }
         }
         throw validationError("invalid repeat count; write counts such as {3}, {2,} or {2,5}")
     }
@@ -171,11 +163,9 @@ struct BytePatternReader {
     private mutating func set() throws(ValidationError) -> ByteSet {
         let isInverted = accept("^")
         var set = ByteSet()
-        var isFirst = true
-        while true {
+        // A `]` at the start is a member of the class.
+        repeat {
             guard let byte = next else { throw validationError("unmatched [; close it with ]") }
-            if byte == UInt8(ascii: "]"), !isFirst { break }
-            isFirst = false
             guard byte < 0x80 else {
                 throw validationError("a character class can hold only ASCII; write (ä|ö) instead")
             }
@@ -197,8 +187,7 @@ struct BytePatternReader {
             }
             position += 2
             set.formUnion(ByteSet(byte...last))
-        }
-        position += 1
+        } while !accept("]")
         return isInverted ? set.inverted : set
     }
 
@@ -226,11 +215,12 @@ struct BytePatternReader {
                 // Repeating an empty expression emits nothing, so stop early.
                 if steps.count == count { break }
             }
-            guard let maximum else { return try emitLoop(part, into: &steps) }
-            for _ in minimum..<maximum {
+            // Without a maximum, one optional copy loops back to its start.
+            for _ in minimum..<(maximum ?? minimum + 1) {
                 let start = steps.count
                 steps.append(.match)
                 try emit(part, into: &steps)
+                if maximum == nil { steps.append(.jump(start)) }
                 steps[start] = .either(start + 1, steps.count)
             }
         }
@@ -247,13 +237,5 @@ struct BytePatternReader {
         steps[start] = .either(start + 1, steps.count)
         try emit(all.dropFirst(), into: &steps)
         steps[end] = .jump(steps.count)
-    }
-
-    private func emitLoop(_ part: Tree, into steps: inout [Step]) throws(ValidationError) {
-        let start = steps.count
-        steps.append(.match)
-        try emit(part, into: &steps)
-        steps.append(.jump(start))
-        steps[start] = .either(start + 1, steps.count)
     }
 }

@@ -80,7 +80,8 @@ package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
         case .containers: Reasons.ineligibility.nodeRunsNoContainers()
         case .worker(let app, let build, let lastSeen):
             Reasons.ineligibility.nodeHasNoWorker(app, build > 0 ? build : nil, lastSeen)
-        case .clock(let offset): Reasons.ineligibility.nodeClockOff(offset?.magnitude)
+        case .clock(let offset):
+            Reasons.ineligibility.nodeClockOff(offset.map { max($0, .zero - $0) })
         case .stale: Reasons.ineligibility.listTooOld()
         case .zoneData(let own, let wanted): Reasons.ineligibility.nodeHasOtherZoneData(own, wanted)
         case .zone(let name): ZonePackage.reason(lacking: name)
@@ -88,10 +89,6 @@ package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
     }
 
     package var description: String { reason.text }
-}
-
-extension Duration {
-    fileprivate var magnitude: Duration { self < .zero ? .zero - self : self }
 }
 
 /// The nodes that are eligible to claim a job's runs.
@@ -113,11 +110,9 @@ package struct Eligibility: Equatable, Sendable {
     /// A job's requirements on nodes, including whether it needs time zone data.
     package struct Requirements: Hashable, Sendable {
         /// Requirements that every node meets, whichever tenants it serves.
-        package static let anyNode = {
-            var requirements = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
-            requirements.tenant = nil
-            return requirements
-        }()
+        package static let anyNode = modified(Self(of: JobSpec(task: .shell(.init(command: ""))))) {
+            $0.tenant = nil
+        }
 
         private(set) var tenant: String?
         package let tags: [String: String]
@@ -168,9 +163,7 @@ package struct Eligibility: Equatable, Sendable {
         if let tenant = requirements.tenant {
             exclude { $0.servedTenants.contains(tenant) ? nil : .tenant(tenant) }
         }
-        exclude { candidate in
-            requirements.unmetTerm(of: candidate).map { .selector($0) }
-        }
+        exclude { requirements.unmetTerm(of: $0).map(Ineligibility.selector) }
         if let pinnedNode = requirements.pinnedNode {
             exclude { $0.name == pinnedNode ? nil : .route(pinnedNode) }
         }
@@ -210,14 +203,10 @@ package struct Eligibility: Equatable, Sendable {
         _ context: RouteContext? = nil
     ) -> [(name: NodeName, obstacle: Ineligibility?)] {
         let eligibility = Eligibility(of: Requirements(of: spec, in: tenant), among: members)
-        let first = shard.ranked(
-            eligibility.eligible,
-            under: context ?? RouteContext(route: spec.route)
-        )
-        let rest = eligibility.ineligible.sorted { $0.key < $1.key }.map {
-            ($0.key, Optional($0.value))
-        }
-        return first.map { ($0, nil) } + rest
+        let context = context ?? RouteContext(route: spec.route)
+        let first = shard.ranked(eligibility.eligible, under: context)
+        let rest = eligibility.ineligible.sorted { $0.key < $1.key }
+        return first.map { ($0, nil) } + rest.map { ($0.key, Optional($0.value)) }
     }
 
     /// Returns the most common time zone data release, preferring the newest in a tie.

@@ -17,7 +17,7 @@ package struct ConnectionString: Hashable, Sendable {
 
     /// Parses a connection string whose template variables are already filled in.
     package init(_ text: String) throws(ValidationError) {
-        var reader = ConnectionReader(text, templates: false)
+        var reader = ConnectionReader(text)
         pairs = try reader.read()
         try check()
     }
@@ -26,8 +26,9 @@ package struct ConnectionString: Hashable, Sendable {
     ///
     /// A template that is just one such name is accepted, as only the filled string can be checked.
     package init(template: String) throws(ValidationError) {
-        var reader = ConnectionReader(template, templates: true)
-        pairs = try reader.read()
+        let text = ConnectionReader.withPlaceholders(template)
+        var reader = ConnectionReader(text)
+        pairs = text == "\(ConnectionReader.placeholder)" ? [] : try reader.read()
         try check()
         guard !pairs.contains(where: { Self.passwordKeys.contains($0.key) }) else {
             throw ValidationError(
@@ -88,16 +89,11 @@ private struct ConnectionReader {
     static let placeholder: Character = "\u{FFFC}"
 
     private var rest: Substring
-    private let isTemplate: Bool
     private var pairs: [ConnectionString.Pair] = []
 
-    init(_ text: String, templates: Bool) {
-        rest = (templates ? Self.withPlaceholders(text) : text)[...]
-        isTemplate = templates
-    }
+    init(_ text: String) { rest = text[...] }
 
     mutating func read() throws(ValidationError) -> [ConnectionString.Pair] {
-        if isTemplate, rest == "\(Self.placeholder)" { return [] }
         guard rest.contains("=") else {
             guard !rest.contains(where: { ";{}/".contains($0) }) else {
                 throw validationError(
@@ -146,19 +142,16 @@ private struct ConnectionReader {
         rest = rest.dropFirst()
         var value = ""
         while let next = rest.popFirst() {
-            guard next == "}" else {
-                value.append(next)
-                continue
-            }
-            guard rest.first == "}" else {
+            if next == "}", rest.first != "}" {
                 rest = rest.drop { $0 == " " }
                 guard rest.isEmpty || rest.first == ";" else {
                     throw validationError("unexpected text after the } of \(key); write ; after it")
                 }
                 return value
             }
-            rest = rest.dropFirst()
-            value.append("}")
+            // Two closing braces stand for one.
+            if next == "}" { rest = rest.dropFirst() }
+            value.append(next)
         }
         throw validationError("the { of \(key) has no closing }")
     }
@@ -167,7 +160,7 @@ private struct ConnectionReader {
         ValidationError(detail: "invalid connection string: \(detail)")
     }
 
-    private static func withPlaceholders(_ text: String) -> String {
+    static func withPlaceholders(_ text: String) -> String {
         var result = ""
         var rest = text[...]
         while let first = rest.first {

@@ -60,11 +60,10 @@ package enum Sharding: Hashable, Sendable {
             self = .count(count)
         } else if text.hasPrefix("{{" + InputName.resultPrefix), text.hasSuffix("}}") {
             self = .input(String(text.dropFirst(2).dropLast(2)))
-        } else {
-            guard let word = [Self.nodes, .executors].first(where: { $0.text == text }) else {
-                return nil
-            }
+        } else if let word = [Self.nodes, .executors].first(where: { $0.text == text }) {
             self = word
+        } else {
+            return nil
         }
     }
 

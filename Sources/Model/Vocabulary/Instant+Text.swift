@@ -23,9 +23,8 @@ extension Instant: CustomStringConvertible {
             let hour = scanner.number(digits: 2), hour < 24, scanner.accept(":"),
             let minute = scanner.number(digits: 2), minute < 60, scanner.accept(":"),
             let second = scanner.number(digits: 2), second < 60,
-            let date = CivilDate(year: year, month: month, day: day)
-        else { return nil }
-        guard let fraction = scanner.fractionInMilliseconds(), let offset = scanner.offset(),
+            let date = CivilDate(year: year, month: month, day: day),
+            let fraction = scanner.fractionInMilliseconds(), let offset = scanner.offset(),
             scanner.isAtEnd
         else { return nil }
         let clock = Int64(hour * 3_600 + minute * 60 + second - offset)
@@ -65,14 +64,9 @@ private struct DigitScanner {
 
     mutating func fractionInMilliseconds() -> Int? {
         guard accept(".") else { return 0 }
-        var value = 0
-        var count = 0
-        while let digit = number(digits: 1) {
-            if count < 3 { value = value * 10 + digit }
-            count += 1
-        }
-        guard count > 0 else { return nil }
-        for _ in count..<max(count, 3) { value *= 10 }
+        guard var value = number(digits: 1) else { return nil }
+        for _ in 0..<2 { value = value * 10 + (number(digits: 1) ?? 0) }
+        rest = rest.drop(while: \.isDigit)
         return value
     }
 
@@ -89,17 +83,11 @@ private struct DigitScanner {
 }
 
 extension BinaryInteger {
-    /// The decimal text with leading zeros up to `width`.
-    package func padded(to width: Int) -> String {
-        let digits = String(self)
+    /// The upper-case digits in base `radix`, with leading zeros up to `width`.
+    package func padded(to width: Int, radix: Int = 10) -> String {
+        let digits = String(self, radix: radix, uppercase: true)
         let padding = width - digits.utf8.count
         return padding > 0 ? String(repeating: "0", count: padding) + digits : digits
-    }
-
-    /// The upper-case digits in base `radix`, with leading zeros up to `width`.
-    package func padded(to width: Int, radix: Int) -> String {
-        let digits = String(self, radix: radix, uppercase: true)
-        return String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
     }
 }
 

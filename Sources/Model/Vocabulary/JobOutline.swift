@@ -25,11 +25,9 @@ package struct JobOutline: Hashable, Sendable {
         spec.selector = job.spec.selector
         spec.route = job.spec.route
         spec.timers = job.spec.timers
-        let pause = job.pause.map { Pause(reason: "", since: $0.since, until: $0.until) }
-        var outline = Job(spec: spec, pause: pause, eras: job.eras)
-        outline.plannedPauses = job.plannedPauses.map {
-            Pause(reason: "", since: $0.since, until: $0.until)
-        }
+        func times(of old: Pause) -> Pause { Pause(reason: "", since: old.since, until: old.until) }
+        var outline = Job(spec: spec, pause: job.pause.map(times), eras: job.eras)
+        outline.plannedPauses = job.plannedPauses.map(times)
         self.job = outline
     }
 }

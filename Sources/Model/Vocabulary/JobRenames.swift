@@ -34,16 +34,9 @@ package struct JobRenames: Sendable {
                 ifValid { try TaskTemplate(text, allowing: names) }.map(templates.contains) == true
             }
         }
-        func rewrite(_ value: Value) -> Value {
-            switch value {
-            case .string(let text) where text == spec.flow.shards?.text || isTemplate(text):
-                .string(template(text, among: jobs))
-            case .array(let items): .array(items.map(rewrite))
-            case .object(let members): .object(members.mapValues(rewrite))
-            case .null, .bool, .integer, .number, .string, .verbatim: value
-            }
+        return document.mappingTexts { text in
+            text == spec.flow.shards?.text || isTemplate(text) ? template(text, among: jobs) : text
         }
-        return rewrite(document)
     }
 
     private func template(_ text: String, among jobs: Set<String>) -> String {

@@ -28,11 +28,8 @@ extension String {
             var current = [row + 1]
             for column in 0..<right.count {
                 let cost = left[row] == right[column] ? 0 : 1
-                var best = Swift.min(
-                    previous[column + 1] + 1,
-                    current[column] + 1,
-                    previous[column] + cost
-                )
+                let insertionOrDeletion = Swift.min(previous[column + 1], current[column]) + 1
+                var best = Swift.min(insertionOrDeletion, previous[column] + cost)
                 if row > 0, column > 0, left[row] == right[column - 1],
                     left[row - 1] == right[column]
                 {

@@ -10,15 +10,7 @@ extension String {
 
     /// Returns the string with each scalar's `replacement`; `nil` keeps the scalar.
     package func replacingScalars(_ replacement: (Unicode.Scalar) -> String?) -> String {
-        var text = ""
-        for scalar in unicodeScalars {
-            if let new = replacement(scalar) {
-                text += new
-            } else {
-                text.unicodeScalars.append(scalar)
-            }
-        }
-        return text
+        unicodeScalars.reduce(into: "") { $0 += replacement($1) ?? String($1) }
     }
 }
 

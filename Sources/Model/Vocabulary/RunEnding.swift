@@ -36,11 +36,8 @@ package struct RunEnding: Hashable, Sendable {
 
     /// Why the end is unconfirmed, if the ending's writer recorded that.
     package var unconfirmedEnd: UnconfirmedEnd? {
-        if let details {
-            details.unconfirmedEnd
-        } else {
-            LegacyEndings.unconfirmedEnd(recordedIn: text)
-        }
+        guard let details else { return LegacyEndings.unconfirmedEnd(recordedIn: text) }
+        return details.unconfirmedEnd
     }
 
     /// The outcome that a lost run's node reported after the run was closed, if any.

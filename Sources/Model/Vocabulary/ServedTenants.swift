@@ -2,8 +2,7 @@
 
 /// All tenants, or those that a host's owner has named.
 ///
-/// A node advertises this in a tag, which members of older releases forward without interpreting
-/// it.
+/// A node advertises this in a tag, which members of older releases only forward.
 package struct ServedTenants: Equatable, Sendable {
     package static let tag = "rota.tenants"
     /// The size limit for the comma-separated names, since a member and its tags must fit in a

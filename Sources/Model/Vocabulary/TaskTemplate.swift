@@ -58,10 +58,10 @@ package struct TaskTemplate: Hashable, Sendable {
         append(text: rest)
     }
 
-    private static func split(
-        _ text: String
-    ) -> (places: [(before: Substring, written: String)], rest: Substring) {
-        var placeholders: [(before: Substring, written: String)] = []
+    private typealias Placeholder = (before: Substring, written: String)
+
+    private static func split(_ text: String) -> (placeholders: [Placeholder], rest: Substring) {
+        var placeholders: [Placeholder] = []
         var rest = text[...]
         while let start = rest.firstRange(of: "{{"),
             let end = rest[start.upperBound...].firstRange(of: "}}")
@@ -86,8 +86,7 @@ package struct TaskTemplate: Hashable, Sendable {
         if name == Self.braces {
             pieces.append(.text("{{"))
         } else if extraNames.isEmpty, Self.isJSONName(name) {
-            // Only messages pass additional names, and for those each channel does its own
-            // escaping.
+            // Only messages pass additional names, and their channels do the escaping.
             pieces.append(.name(name))
         } else if runVariables.contains(name) || InputName.matches(name)
             || extraNames.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })

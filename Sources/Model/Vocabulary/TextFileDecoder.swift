@@ -15,11 +15,13 @@ package enum TextFileDecoder {
     /// - SeeAlso: The Unicode Standard 15.0, sections 2.6 and 23.8.
     package static func read(_ bytes: some Collection<UInt8>) throws(TextFileError) -> String {
         let clean = try cleaned(bytes)
-        if let offset = clean.firstIndex(of: 0) { throw .hasNUL(line: line(of: offset, in: clean)) }
-        guard let text = String(validating: clean, as: UTF8.self) else {
-            throw .notUTF8(line: line(of: firstInvalidOffset(in: clean), in: clean))
+        if !clean.contains(0), let text = String(validating: clean, as: UTF8.self) { return text }
+        let lines = clean.split(separator: 0x0A, omittingEmptySubsequences: false)
+        if let index = lines.firstIndex(where: { $0.contains(0) }) {
+            throw .hasNUL(line: index + 1)
         }
-        return text
+        let valid = lines.prefix { String(validating: $0, as: UTF8.self) != nil }
+        throw .notUTF8(line: valid.count + 1)
     }
 
     /// Returns the lines of ``read(_:)`` without endings, keeping empty ones to preserve numbering.
@@ -39,15 +41,10 @@ package enum TextFileDecoder {
         var lines = try cleaned(bytes).split(separator: 0x0A, omittingEmptySubsequences: false)
         if lines.count > 1, lines.last?.isEmpty == true { lines.removeLast() }
         return lines.enumerated().map { index, line in
-            var decodingError: TextFileError?
-            if line.contains(0) { decodingError = .hasNUL(line: index + 1) }
-            let text = String(validating: line, as: UTF8.self)
-            if text == nil { decodingError = .notUTF8(line: index + 1) }
-            return DecodedLine(
-                number: index + 1,
-                text: text ?? String(decoding: line, as: UTF8.self),
-                decodingError: decodingError
-            )
+            var error: TextFileError? = line.contains(0) ? .hasNUL(line: index + 1) : nil
+            let text = String(decoding: line, as: UTF8.self)
+            if !text.utf8.elementsEqual(line) { error = .notUTF8(line: index + 1) }
+            return DecodedLine(number: index + 1, text: text, decodingError: error)
         }
     }
 
@@ -111,19 +108,6 @@ package enum TextFileDecoder {
         }
         guard let text = String(validating: units, as: UTF16.self) else { throw .invalidUTF16 }
         return Array(text.utf8)
-    }
-
-    /// Returns the offset of the first invalid UTF-8 sequence.
-    private static func firstInvalidOffset(in bytes: [UInt8]) -> Int {
-        var decoder = Unicode.UTF8.ForwardParser()
-        var rest = bytes.makeIterator()
-        var offset = 0
-        while case .valid(let scalar) = decoder.parseScalar(from: &rest) { offset += scalar.count }
-        return offset
-    }
-
-    private static func line(of offset: Int, in bytes: [UInt8]) -> Int {
-        bytes[..<min(offset, bytes.count)].count { $0 == 0x0A } + 1
     }
 }
 

@@ -29,9 +29,7 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         self.init(high: high, low: low)
     }
 
-    package var uid: UID {
-        UID(String(decoding: (0..<32).map { digit(at: $0) }, as: UTF8.self))
-    }
+    package var uid: UID { UID(Digest(high: high, low: low).description) }
 
     /// Adds the uid's hexadecimal digits to `hash`.
     package func add(to hash: inout StableHash) {
@@ -61,12 +59,6 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         // Adding six carries into the fifth bit exactly for the digits above nine.
         let letters = (digits &+ 0x0606_0606_0606_0606) >> 4 & 0x0101_0101_0101_0101
         return digits &+ 0x3030_3030_3030_3030 &+ letters &* (0x61 - 10 - 0x30)
-    }
-
-    private func digit(at index: Int) -> UInt8 {
-        let word = index < 16 ? high : low
-        let digit = UInt8(truncatingIfNeeded: word >> UInt64(60 - 4 * (index & 15))) & 15
-        return digit < 10 ? 0x30 + digit : 0x61 - 10 + digit
     }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {

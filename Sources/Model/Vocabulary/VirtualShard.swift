@@ -12,11 +12,7 @@ package struct VirtualShard: Hashable, Comparable, Sendable {
     }
 
     /// The shard of a job; stable for ever.
-    package init(of job: UID) {
-        var hash = StableHash()
-        hash.add(job.text)
-        self.init(of: hash)
-    }
+    package init(of job: UID) { self.init(of: StableHash(job.text)) }
 
     /// Returns the shard of the job whose uid was added to `hash`.
     package init(of hash: StableHash) {
@@ -39,9 +35,11 @@ package struct VirtualShard: Hashable, Comparable, Sendable {
 ///
 /// It is incremental, so a common prefix need not be hashed twice.
 package struct StableHash: Sendable {
-    private var state: UInt64 = 0xCBF2_9CE4_8422_2325
+    /// The plain FNV-1a hash, which ``value`` mixes further.
+    private(set) var state: UInt64 = 0xCBF2_9CE4_8422_2325
 
     package init() {}
+    init(_ text: String) { add(text) }
 
     package mutating func add(_ byte: UInt8) {
         state = (state ^ UInt64(byte)) &* 0x100_0000_01B3
@@ -74,9 +72,5 @@ package struct StableHash: Sendable {
     /// FNV-1a over the UTF-8 bytes, finished with a 64-bit mixer.
     ///
     /// - SeeAlso: RFC draft-eastlake-fnv; Appleby's fmix64.
-    package static func of(_ text: String) -> UInt64 {
-        var hash = Self()
-        hash.add(text)
-        return hash.value
-    }
+    package static func of(_ text: String) -> UInt64 { Self(text).value }
 }

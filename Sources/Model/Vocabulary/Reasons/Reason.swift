@@ -87,7 +87,7 @@ extension Value {
         }
     }
 
-    fileprivate func mappingTexts(_ change: (String) -> String) -> Value {
+    func mappingTexts(_ change: (String) -> String) -> Value {
         switch self {
         case .string(let text): .string(change(text))
         case .object(let members): .object(members.mapValues { $0.mappingTexts(change) })
