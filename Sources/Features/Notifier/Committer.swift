@@ -72,11 +72,8 @@ struct Committer {
         var next = record
         next.checkpoint = changes.compactMap(\.checkpoint).last ?? record.checkpoint
         next.sendRates = Self.smallest(of: record.sendRates, within: limit.bytes / 8)
-        return Commit(
-            changes: changes,
-            checkpoint: next.checkpoint,
-            record: next.bytes(nonce: commitID)
-        )
+        let bytes = next.bytes(nonce: commitID)
+        return Commit(changes: changes, checkpoint: next.checkpoint, record: bytes)
     }
 
     /// Handles the store's response to ``writes(commitID:)``.
@@ -111,9 +108,7 @@ struct Committer {
     /// Queues `changes` to be stored together with the position of the events that caused them.
     mutating func move(to checkpoint: NotifierRecord.Checkpoint, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
-            pending.add(
-                together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)]
-            )
+            pending.add(together: changes + [LedgerChange(checkpoint: checkpoint)])
         } else {
             record.checkpoint = checkpoint
         }
@@ -134,15 +129,15 @@ struct Committer {
     /// Keeps the smallest rate limiter states that fit in `limit`; a successor resets the rest.
     ///
     /// These belong to the slowest channels, whose providers are the strictest.
-    private static func smallest(of paces: [String: Value], within limit: Int) -> [String: Value] {
+    private static func smallest(of rates: [String: Value], within limit: Int) -> [String: Value] {
         var remaining = limit
         var kept: [String: Value] = [:]
-        let sizes = paces.map {
+        let sizes = rates.map {
             (size: $0.utf8.count + 4 + JSON.bytes($1).count, key: $0)
         }
         for (size, key) in sizes.sorted(by: <) where size <= remaining {
             remaining -= size
-            kept[key] = paces[key]
+            kept[key] = rates[key]
         }
         return kept
     }

@@ -10,7 +10,8 @@ package import Vocabulary
 
 /// Builds ``RunFact`` values: run events with the job data needed to open or close incidents.
 package struct FactFinder: Sendable {
-    private typealias KnownJobs = [UID: (record: ObjectRecord, job: Job)?]
+    private typealias StoredJob = (record: ObjectRecord, job: Job)
+    private typealias KnownJobs = [UID: StoredJob?]
 
     /// The number of jobs per store query.
     private static let page = 500
@@ -33,8 +34,7 @@ package struct FactFinder: Sendable {
     ) async throws(StoreError) -> [RoundInput.Batch] {
         let all = events.flatMap(\.events)
         let wanted = watched.union(all.filter(\.mayOpenIncident).map(\.name))
-        let passed = all.compactMap(\.skippedStep)
-        let steps = Dictionary(zip(passed, try await steps(of: passed))) { $1 }
+        let steps = try await steps(of: all.compactMap(\.skippedStep))
         var known: KnownJobs = [:]
         var batches: [RoundInput.Batch] = []
         for batch in events {
@@ -51,7 +51,7 @@ package struct FactFinder: Sendable {
                         of: name,
                         uid: uid,
                         job: try await job(uid, &known)?.job.spec,
-                        step: event.skippedStep.flatMap { steps[$0] ?? nil },
+                        step: event.skippedStep.flatMap { steps[$0] },
                         at: batch.at
                     )
                     facts.append(.skipped(skip))
@@ -85,22 +85,17 @@ package struct FactFinder: Sendable {
         for tenant in Set(runs.filter { !$0.state.isSuccessful }.map(\.name.tenant)) {
             following += try await store.waitingTriggers(in: tenant, limit: .max).map(\.key)
         }
-        following += try await recentRuns(of: Array(Set(runs.map(\.key.job)))).values.joined().map(
-            \.key
-        )
-        let attempts = Dictionary(
-            following.map { ($0.firstAttempt, $0.attempt) },
-            uniquingKeysWith: max
-        )
-        let shards = runs.filter(\.cause.isShard).map(\.key)
-        let steps = Dictionary(zip(shards, try await steps(of: shards))) { $1 }
+        let recent = try await recentRuns(of: Array(Set(runs.map(\.key.job))))
+        following += recent.values.joined().map(\.key)
+        let attempts = Dictionary(following.map { ($0.firstAttempt, $0.attempt) }) { max($0, $1) }
+        let steps = try await steps(of: runs.filter(\.cause.isShard).map(\.key))
         var known: KnownJobs = [:]
         var ends: [RunEnd] = []
         for run in runs {
             let consequence: RunConsequence =
                 if attempts[run.key.firstAttempt] ?? 0 > run.key.attempt {
                     .attempt
-                } else if let step = steps[run.key] ?? nil {
+                } else if let step = steps[run.key] {
                     step.isFinished ? .finished(step.state) : .shardsPending
                 } else {
                     .finished(run.state)
@@ -137,10 +132,7 @@ package struct FactFinder: Sendable {
         return kill.author == drain.author && deadline <= kill.requestedAt
     }
 
-    private func job(
-        _ uid: UID,
-        _ known: inout KnownJobs
-    ) async throws(StoreError) -> (record: ObjectRecord, job: Job)? {
+    private func job(_ uid: UID, _ known: inout KnownJobs) async throws(StoreError) -> StoredJob? {
         if let found = known[uid] { return found }
         let record = try await readingReplica { try await replica.record(uid: uid) }
         let found = record.flatMap { record in
@@ -170,10 +162,11 @@ package struct FactFinder: Sendable {
     }
 
     /// Reads the combined state of all attempts and shards for each scheduled time in `keys`.
-    private func steps(of keys: [RunKey]) async throws(StoreError) -> [FlowStep?] {
-        var steps: [FlowStep?] = []
+    private func steps(of keys: [RunKey]) async throws(StoreError) -> [RunKey: FlowStep] {
+        var steps: [RunKey: FlowStep] = [:]
         for chunk in keys.slices(ofAtMost: 100) {
-            steps += try await store.steps(of: Array(chunk))
+            let found = try await store.steps(of: Array(chunk))
+            for (key, step) in zip(chunk, found) { steps[key] = step }
         }
         return steps
     }

@@ -63,7 +63,7 @@ struct HealthScan {
     ) {
         for failure in snapshot.failures { alerts.handleEnd(failure) }
         for (id, subject) in snapshot.subjects { alerts.record(subject, of: id, at: now) }
-        alerts.record(snapshot.refusals, at: now)
+        alerts.recordRefusals(in: snapshot, at: now)
         alerts.record(dropped: snapshot.dropped, at: now)
         for (run, job) in snapshot.runs { alerts.record(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
@@ -121,12 +121,8 @@ struct HealthScan {
         }
         alerts.recover(job.topic(.unreadable), at: now)
         if let failure = job.timers {
-            alerts.raise(
-                job.incident(.timers, failure.reason, since: failure.since, at: now),
-                because: failure.reason,
-                causes: failure.causes,
-                at: now
-            )
+            let incident = job.incident(.timers, failure.reason, since: failure.since, at: now)
+            alerts.raise(incident, because: failure.reason, causes: failure.causes, at: now)
         } else if job.isPaused {
             // Late timers are still waiting during a pause, so this is not a recovery.
             alerts.close(job.topic(.timers), as: .paused, at: now)
@@ -142,7 +138,13 @@ struct HealthScan {
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
         if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
         for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
-            updateWait(kind, of: job, isWaiting: since != nil, &alerts, at: now)
+            let topic = job.topic(kind)
+            if since != nil || alerts[topic] == nil || alerts[topic]?.healthySince != nil {
+                lapsed.remove(topic)
+            } else if job.isPaused || !lapsed.insert(topic).inserted {
+                // The start is no longer waiting, but never began.
+                alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
+            }
         }
         for var incident in startIncidents(of: job, alerts.rules, at: now) {
             if !job.hasNode { incident.cause = cause }
@@ -179,23 +181,6 @@ struct HealthScan {
         return found
     }
 
-    /// Closes the incident of a start that is no longer waiting but never began.
-    private mutating func updateWait(
-        _ kind: Incident.Kind,
-        of job: JobSnapshot,
-        isWaiting: Bool,
-        _ alerts: inout AlertMachine,
-        at now: Instant
-    ) {
-        let topic = job.topic(kind)
-        guard !isWaiting, let incident = alerts[topic], incident.healthySince == nil else {
-            lapsed.remove(topic)
-            return
-        }
-        guard job.isPaused || !lapsed.insert(topic).inserted else { return }
-        alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
-    }
-
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.
     private mutating func recordMissingWorker(
         _ app: AppName,
@@ -223,15 +208,8 @@ extension JobSnapshot {
         since: Instant,
         at now: Instant
     ) -> Incident {
-        var incident = Incident(
-            topic(kind),
-            since: since,
-            seen: now,
-            reason: reason.text,
-            job: spec
-        )
-        incident.job = uid
-        return incident
+        let base = Incident(topic(kind), since: since, seen: now, reason: reason.text, job: spec)
+        return modified(base) { $0.job = uid }
     }
 }
 
@@ -259,11 +237,16 @@ extension Member {
 }
 
 extension AlertMachine {
+    /// The open incidents about members that come from gossip, and not from their own checks.
+    private var gossipedTopics: [Incident.Topic] {
+        open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }
+    }
+
     /// Updates the incidents about `members`, separately for each of `tenants`.
     fileprivate mutating func record(_ members: [Member], for tenants: [String], at now: Instant) {
         let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
         // A member that gossip has forgotten has not necessarily recovered.
-        for topic in open.keys where topic.kind.subject == .member && topic.kind != .checkFailed {
+        for topic in gossipedTopics {
             guard let member = known[topic.subject] else { continue }
             if member.state == .left {
                 close(topic, as: .deleted, at: now)
@@ -300,11 +283,7 @@ extension AlertMachine {
             }
         }
         // Checks also fail for problems that gossip reports sooner, as other incident kinds.
-        let listed = Set(
-            open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }.map(
-                \.subject
-            )
-        )
+        let listed = Set(gossipedTopics.map(\.subject))
         for (name, failures) in failing where known[name]?.state != .failed {
             var seen: Set<String> = []
             // For a stopped member, the only relevant failure is that it is back but unreachable.
@@ -315,11 +294,11 @@ extension AlertMachine {
             guard !reasons.isEmpty else { continue }
             let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
             for tenant in tenants {
-                let isFirst = tenant == Tenancy.standard
+                let seesDetails = tenant == Tenancy.standard
                 raise(
                     Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
-                    because: isFirst ? details : Reasons.incidents.checkFails(),
-                    causes: isFirst ? seen.sorted() : [],
+                    because: seesDetails ? details : Reasons.incidents.checkFails(),
+                    causes: seesDetails ? seen.sorted() : [],
                     at: now
                 )
             }
@@ -327,24 +306,14 @@ extension AlertMachine {
     }
 
     /// Keeps an incident open for each job or app whose incoming requests were refused.
-    fileprivate mutating func record(
-        _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
-        at now: Instant
-    ) {
+    fileprivate mutating func recordRefusals(in snapshot: ScanSnapshot, at now: Instant) {
         var over = Set(open.keys.filter { $0.kind == .refused || $0.kind == .declarationRefused })
-        for (refused, job) in refusals {
-            let topic = Incident.Topic(
-                refused.job == nil ? .declarationRefused : .refused,
-                refused.subject,
-                in: refused.tenant
-            )
+        for (refused, job) in snapshot.refusals {
+            let kind: Incident.Kind = refused.job == nil ? .declarationRefused : .refused
+            let topic = Incident.Topic(kind, refused.subject, in: refused.tenant)
             over.remove(topic)
-            raise(
-                Incident(topic, since: now, reason: "", job: job),
-                because: refused.summary,
-                causes: [refused.reason.code],
-                at: now
-            )
+            let incident = Incident(topic, since: now, reason: "", job: job)
+            raise(incident, because: refused.summary, causes: [refused.reason.code], at: now)
         }
         for topic in over { close(topic, as: .ended, at: now) }
     }

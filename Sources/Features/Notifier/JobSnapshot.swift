@@ -84,6 +84,11 @@ package struct JobSnapshot: Sendable {
         }
     }
 
+    /// Describes overdue `work` of this job; `nil` if the job is unreadable.
+    func obligation(_ work: Obligation.Work, cause: Reason? = nil) -> Obligation? {
+        spec.map { Obligation(work, of: key, uid: uid, $0, cause: cause) }
+    }
+
     /// Determines whether any of `members` may run the job.
     package mutating func checkPlacement(among members: [Member]) {
         guard let spec else { return }
@@ -116,11 +121,5 @@ extension Member {
 extension Cause {
     fileprivate var isManual: Bool { if case .manual = self { true } else { false } }
 
-    var isExpectedToQueue: Bool {
-        switch self {
-        case .backfill, .shard: true
-        case .timer, .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after:
-            false
-        }
-    }
+    var isExpectedToQueue: Bool { isBackfill || isShard }
 }

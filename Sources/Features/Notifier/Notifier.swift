@@ -40,6 +40,8 @@ package final class NotifierWakeUp: Sendable {
 
 /// Drives ``NotifierMachine`` and performs its I/O.
 package struct Notifier: Sendable {
+    private typealias Timer = (due: MonotonicInstant, task: Task<Void, Never>)
+
     private let host: any NotifierHost
     private let rules: MessageRuleCache
     private let reader: NotifierReader
@@ -59,7 +61,7 @@ package struct Notifier: Sendable {
             at: SystemClock.monotonic,
             offset: host.zones.offset
         )
-        var timer = (due: machine.wakeAt, task: wake(at: machine.wakeAt, withRules: false, wakeUp))
+        var timer = startTimer(for: machine, wakeUp)
         defer { timer.task.cancel() }
         await withDiscardingTaskGroup { group in
             for await event in wakeUp.events {
@@ -74,28 +76,21 @@ package struct Notifier: Sendable {
                 let hasRunOut = if case .woke = event { true } else { false }
                 guard hasRunOut || machine.wakeAt != timer.due else { continue }
                 timer.task.cancel()
-                timer = (
-                    machine.wakeAt, wake(at: machine.wakeAt, withRules: machine.needsRules, wakeUp)
-                )
+                timer = startTimer(for: machine, wakeUp)
             }
         }
     }
 
-    private func wake(
-        at due: MonotonicInstant,
-        withRules: Bool,
-        _ wakeUp: NotifierWakeUp
-    ) -> Task<Void, Never> {
-        Task {
+    /// Starts a task that wakes `machine` at the time it asks for.
+    private func startTimer(for machine: NotifierMachine, _ wakeUp: NotifierWakeUp) -> Timer {
+        let task = Task { [due = machine.wakeAt, needsRules = machine.needsRules] in
             let rest = max(.zero, SystemClock.monotonic.duration(to: due))
             guard await Task.pause(for: rest) else { return }
-            wakeUp.queue.yield(
-                .woke(
-                    host.members,
-                    withRules ? await ifSuccessful { try await rules.current() } : nil
-                )
-            )
+            let members = host.members
+            let current = needsRules ? await ifSuccessful { try await rules.current() } : nil
+            wakeUp.queue.yield(.woke(members, current))
         }
+        return (machine.wakeAt, task)
     }
 
     private func perform(_ action: NotifierMachine.Action) async -> NotifierMachine.Event? {

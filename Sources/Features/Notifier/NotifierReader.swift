@@ -123,11 +123,7 @@ actor NotifierReader {
         let head = try await host.store.eventHead()
         let now = SystemClock.wall
         scanReader.restart()
-        let ends = try await facts.ends(try await facts.lastEnds(of: request.watched))
-        return RoundInput.Batch(
-            ends.filter(\.decidesHealth).map(RunFact.ended),
-            position: head,
-            at: now
-        )
+        let ends = try await facts.ends(facts.lastEnds(of: request.watched)).filter(\.decidesHealth)
+        return RoundInput.Batch(ends.map(RunFact.ended), position: head, at: now)
     }
 }

@@ -85,10 +85,8 @@ struct NotifierTerm {
         let hasAll = apply(input.batches, at: now)
         let ends = alerts.takeNotices(at: now, silences: input.silences, offset: offset)
         outbox.add(ends, alerts.rules)
-        committer.move(
-            to: checkpoint,
-            with: exchange(&outbox.changes, with: []) + takeIncidents(at: now)
-        )
+        let changes = takeChanges(at: now)
+        committer.move(to: checkpoint, with: changes)
         apply(scanOf: input, members, at: now)
         // An event that is still unread may be the next failure.
         if hasAll, failedScans == 0 { alerts.settle(at: now) }
@@ -167,15 +165,13 @@ struct NotifierTerm {
     /// Messages precede their incidents: if a group is split and this node dies, an alert is sent
     /// twice rather than never.
     private mutating func collectByTenant(at now: Instant) {
-        let changes = exchange(&outbox.changes, with: []) + takeIncidents(at: now)
-        for (_, group) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key }
-        ) {
-            committer.pending.add(together: group)
-        }
+        let groups = Dictionary(grouping: takeChanges(at: now), by: \.tenant)
+        for tenant in groups.keys.sorted() { committer.pending.add(together: groups[tenant] ?? []) }
     }
 
-    private mutating func takeIncidents(at now: Instant) -> [LedgerChange] {
-        var changes: [LedgerChange] = []
+    /// Removes and returns the changes of messages, followed by those of incidents.
+    private mutating func takeChanges(at now: Instant) -> [LedgerChange] {
+        var changes = exchange(&outbox.changes, with: [])
         for change in alerts.takeChanges() {
             let key = MessageKeys.incidents + change.id
             let write = LedgerWrite.setting(key, to: change.incident?.value)

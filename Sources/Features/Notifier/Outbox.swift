@@ -54,7 +54,7 @@ struct Outbox {
     mutating func load(_ recoveredState: RecoveredState) {
         // Messages that the log no longer retains would otherwise count as waiting forever.
         changes += recoveredState.prunedIDs.map {
-            LedgerChange(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
+            LedgerChange(writes: [.remove(MessageKeys.outbox + $0)])
         }
         for message in Self.ordered(recoveredState.messages) {
             self[message.channelKey].messages.append(message)
@@ -101,7 +101,7 @@ struct Outbox {
         }
         let keys =
             post.prunedIDs.map(Inbox.key(posting:)) + post.withdrawn.map(Inbox.key(withdrawing:))
-        changes += keys.sorted().map { LedgerChange(tenant: "", writes: [.remove($0)]) }
+        changes += keys.sorted().map { LedgerChange(writes: [.remove($0)]) }
     }
 
     /// Queues alerts; one that is too large for the store is still sent.
@@ -112,14 +112,10 @@ struct Outbox {
             guard !message.isRefresh else { continue }
             let keep = rules.channels[message.channelKey]?.keep
             let abridged = MessageKeys.writes(adding: message.abridged, keep: keep) + admission
-            let isQueued = backlog.contains(message)
-            let whole = MessageKeys.writes(adding: message, keep: keep) + admission
+            let stored = backlog.contains(message) ? message : message.abridged
+            let writes = MessageKeys.writes(adding: stored, keep: keep) + admission
             changes.append(
-                LedgerChange(
-                    tenant: message.tenant,
-                    writes: isQueued ? whole : abridged,
-                    substitute: abridged
-                )
+                LedgerChange(tenant: message.tenant, writes: writes, substitute: abridged)
             )
         }
     }

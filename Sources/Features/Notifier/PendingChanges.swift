@@ -5,8 +5,9 @@ internal import Operations
 
 /// The writes for one message or incident, which are never split across commits.
 struct LedgerChange: Equatable {
-    let tenant: String
-    let writes: [LedgerWrite]
+    /// Empty for bookkeeping that concerns no tenant.
+    var tenant = ""
+    var writes: [LedgerWrite] = []
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
     /// How far the feed of run events counts as processed once this change is committed.

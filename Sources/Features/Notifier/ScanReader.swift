@@ -194,13 +194,14 @@ struct ScanReader: Sendable {
     private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
         var found: [(requests: RefusedRequests, job: JobSpec?)] = []
         for refused in try await host.operations.rejections.listedRefusals() {
-            guard let key = refused.job else {
-                found.append((refused, nil))
-                continue
+            var spec: JobSpec?
+            if let key = refused.job {
+                guard let record = try await host.replica.record(key),
+                    record.createdAt <= refused.at
+                else { continue }
+                spec = JobDocument.salvage(record.body)?.job.spec
             }
-            guard let record = try await host.replica.record(key), record.createdAt <= refused.at
-            else { continue }
-            found.append((refused, JobDocument.salvage(record.body)?.job.spec))
+            found.append((refused, spec))
         }
         return found
     }
@@ -322,11 +323,8 @@ struct ScanReader: Sendable {
 extension ScanSnapshot.Subject {
     /// Derives a job's state from `record`; `ended` is its incident's run, if that has finished.
     package init(_ record: ObjectRecord?, ended: RunRecord? = nil, at now: Instant) {
-        guard let record else {
-            self = .gone
-            return
-        }
-        let isPaused = JobDocument.salvage(record.body)?.job.isPaused(at: now) == true
-        self = .job(record.uid, isPaused: isPaused, ended: ended)
+        let job = record.flatMap { JobDocument.salvage($0.body) }?.job
+        let isPaused = job?.isPaused(at: now) == true
+        self = record.map { .job($0.uid, isPaused: isPaused, ended: ended) } ?? .gone
     }
 }

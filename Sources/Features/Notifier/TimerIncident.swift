@@ -36,8 +36,10 @@ package struct TimerIncident: Equatable, Sendable {
     ) {
         // If the job accepts no timers, expired ones could not be retried or cancelled.
         let expired = job.spec.timers == nil ? nil : timers.counts[.expired]
+        // Timers that were due during a pause count as late only from its end.
+        let lastPause = job.eras.last(where: \.isPaused)?.until
         func overdue(_ due: Instant) -> Instant? {
-            let since = max(due, job.timersResumed(by: now))
+            let since = max(due, job.pauseEnd(by: now) ?? .epoch, lastPause ?? .epoch)
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
         let late = timers.oldest[.waiting].flatMap {
@@ -158,12 +160,5 @@ extension TimerRecord {
             firstDueTime ?? plan.due,
             last?.ending.reason
         )
-    }
-}
-
-extension Job {
-    /// When the job's last pause ended; timers due earlier count as late only from then.
-    fileprivate func timersResumed(by now: Instant) -> Instant {
-        max(pauseEnd(by: now) ?? .epoch, eras.last(where: \.isPaused)?.until ?? .epoch)
     }
 }

@@ -120,22 +120,14 @@ struct ObligationFinder {
         ).runs
         return suspects.compactMap { job in
             let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
-            guard let spec = job.spec, let last = ended.first,
+            guard let last = ended.first,
                 last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
                 last.claimedAt.duration(to: now) < .seconds(30),
                 ended.allSatisfy({ $0.state == .returned })
             else { return nil }
-            let key = RunKey(
-                job: job.uid,
-                scheduledTime: ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
-            )
-            return Obligation(
-                .start(key),
-                of: job.key,
-                uid: job.uid,
-                spec,
-                cause: Reasons.overdue.returned(last.ending.reason)
-            )
+            let time = ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
+            let key = RunKey(job: job.uid, scheduledTime: time)
+            return job.obligation(.start(key), cause: Reasons.overdue.returned(last.ending.reason))
         }
     }
 
@@ -172,9 +164,7 @@ struct ObligationFinder {
     }
 
     private func missingPings(_ jobs: [JobSnapshot]) -> [Obligation] {
-        let found = jobs.filter(\.isPingMissing).compactMap { job in
-            job.spec.map { Obligation(.missingPing(job.uid), of: job.key, uid: job.uid, $0) }
-        }
+        let found = jobs.filter(\.isPingMissing).compactMap { $0.obligation(.missingPing($0.uid)) }
         return tenantSample(of: found) { ($0.job, $0.work) }
     }
 

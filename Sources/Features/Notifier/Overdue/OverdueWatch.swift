@@ -27,12 +27,9 @@ struct OverdueWatch {
         let step = min(max(.zero, (lastScan ?? now).duration(to: now)), Self.longestStep)
         lastScan = now
         watchedFor += step
-        ages = Dictionary(
-            obligations.filter { !$0.isExcused }.map {
-                ($0.identity, ages[$0.identity].map { $0 + step } ?? .zero)
-            }
-        ) {
-            $1
+        let former = exchange(&ages, with: [:])
+        for obligation in obligations where !obligation.isExcused {
+            ages[obligation.identity] = former[obligation.identity].map { $0 + step } ?? .zero
         }
         let overdue = obligations.filter {
             ages[$0.identity, default: .zero] >= threshold + $0.allowance
