@@ -24,14 +24,32 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     /// Returns this reason with `note` appended after any existing notes.
     package func adding(note: Self) -> Self {
         let withNote = Reasons.general.withNote
-        guard code == withNote.code, let first = values["reason"].flatMap(Self.init(decoding:)),
-            let rest = values["note"].flatMap(Self.init(decoding:))
-        else { return withNote(self, note) }
+        guard let (first, rest) = splittingNote else { return withNote(self, note) }
         let joined = withNote(first, rest.adding(note: note))
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
-    /// Returns this reason without a leading `exit`, such as `exit 1`; `nil` if that is all.
+    /// The main reason and the notes after it; `nil` if there are no notes.
+    private var splittingNote: (reason: Self, note: Self)? {
+        guard code == Reasons.general.withNote.code,
+            let first = values["reason"].flatMap(Self.init(decoding:))
+        else { return nil }
+        return values["note"].flatMap(Self.init(decoding:)).map { (first, $0) }
+    }
+
+    /// Returns what this reason says beyond the run's `exit` status; `nil` if that is nothing.
+    package func omitting(_ exit: ExitStatus?) -> Self? {
+        if let (first, note) = splittingNote {
+            let rest = first.omitting(exit)
+            return rest == first ? self : rest?.adding(note: note) ?? note
+        }
+        guard code == Reasons.endings.exited.code, case .code(let status) = exit else {
+            return omitting(exit: exit?.description)
+        }
+        return values["status"] == .integer(Int64(status)) ? nil : self
+    }
+
+    /// Like ``omitting(_:)``, for a relayed message, which has the status only as text: `exit 1`.
     package func omitting(exit: String?) -> Self? {
         guard let exit else { return self }
         guard text != exit else { return nil }
