@@ -51,7 +51,7 @@ package final class ManifestProblems: Catalogue {
     )
     package let nameMalformed = PlainSentence(
         "name-malformed",
-        "must match [a-z0-9][a-z0-9._/-]*, without . or .. segments"
+        "a name must match [a-z0-9][a-z0-9._/-]*, without . or .. segments"
     )
     package let wouldPruneAll = ProblemType<String, String>(
         "would-prune-all",
@@ -67,7 +67,7 @@ package final class ManifestProblems: Catalogue {
         "no-such-fields",
         .fieldInvalid,
         "There is no field {fields} here.",
-        hint: "[[Valid fields: {known}||Leave the body out]]"
+        hint: "[[Valid fields: {known}||This request takes no fields; send it without a body]]"
     )
     package let noSuchField = Sentence<String?>(
         "no-such-field",
@@ -121,7 +121,10 @@ package final class ManifestProblems: Catalogue {
     )
     package let otherSetNamed = Sentence<String, String>(
         "other-set-named",
-        "the manifest names the set {named}, but the set {set} is being applied; remove this field"
+        """
+        the manifest names the set {named}, but the set {set} is being applied; remove the \
+        manifest's set field
+        """
     )
     package let inOtherSet = Sentence<String, String>(
         "in-other-set",

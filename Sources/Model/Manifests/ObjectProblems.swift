@@ -12,7 +12,7 @@ package final class ObjectProblems: Catalogue {
         "overtaken",
         .conflict,
         "The request conflicted with a concurrent change; nothing was changed.",
-        hint: "the same request again"
+        hint: "Send the same request again"
     )
     package let storeUnavailable = ProblemType<String>(
         "store-unavailable",

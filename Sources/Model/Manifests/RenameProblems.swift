@@ -21,7 +21,7 @@ package final class RenameProblems: Catalogue {
     )
     package let bothExist = Sentence<String, String>(
         "rename-both-exist",
-        "both {old} and {new} exist, so nothing is renamed"
+        "both {old} and {new} exist as jobs, so renamed_from is ignored and nothing is renamed"
     )
     package let nothingToRename = Sentence<String>(
         "rename-source-missing",
@@ -39,7 +39,7 @@ package final class RenameProblems: Catalogue {
         {job} is declared by the code of {app}, which would recreate the job under its old name \
         after a rename.
         """,
-        hint: "Remove the job from the code first"
+        hint: "Remove the job from the app's code first"
     )
     package let ofOtherScheduler = ProblemType<String>(
         "rename-of-other-scheduler",
@@ -91,7 +91,10 @@ package final class RenameProblems: Catalogue {
     )
     package let endsIncidents = Sentence<String>(
         "rename-ends-incidents",
-        "the open incidents of {old} are closed as if it were deleted; later failures open new ones"
+        """
+        the open incidents of {old} are closed by the rename, as if the job were deleted; later \
+        failures open new ones
+        """
     )
     package let leavesRecords = Sentence<String>(
         "rename-leaves-records",

@@ -18,8 +18,8 @@ package final class WarningReasons: Catalogue {
     package let pingUUIDIsUID = PlainSentence(
         "ping-uuid-is-uid",
         """
-        ping: uuid is the job's uid, so every reader can ping it; set ping.uuid to the output \
-        of uuidgen
+        ping: uuid is the job's uid, which is not secret, so every reader can ping it; set \
+        ping.uuid to the output of uuidgen
         """
     )
     package let textInJSON = Sentence<String, String, String>(
@@ -168,7 +168,7 @@ package final class WarningReasons: Catalogue {
     )
     package let holdTimersByWindow = PlainSentence(
         "hold-timers-by-window",
-        "to hold timers back for a time, see rota window add"
+        "to keep timers from starting for a while, create a maintenance window: rota window add"
     )
     package let expireTimersByDeadline = PlainSentence(
         "expire-timers-by-deadline",

@@ -67,6 +67,6 @@ package struct DecryptedSecrets: Equatable, Sendable, CustomReflectable {
 
     /// Returns the error message for a secret without a value, including the fix.
     package static func missingValueMessage(of name: String) -> String {
-        "the secret \(name) has no value here; rota secret set \(name)"
+        "the secret \(name) has no value here; set one: rota secret set \(name)"
     }
 }

@@ -41,7 +41,7 @@ package final class JobReasons: Catalogue {
     )
     package let needsSchedule = PlainSentence(
         "needs-schedule",
-        "this requires a schedule; add one, or remove this field"
+        "this field requires a schedule, but the job has none; add one, or remove this field"
     )
     package let boundsEmpty = PlainSentence(
         "bounds-empty",
@@ -53,7 +53,10 @@ package final class JobReasons: Catalogue {
     )
     package let serialOfFollower = PlainSentence(
         "serial-of-follower",
-        "serial is for the first job of a chain; write it there"
+        """
+        serial is for the first job of a chain, but this job runs after another; set serial on the \
+        first job instead
+        """
     )
     package let serialNeedsOverlap = PlainSentence(
         "serial-needs-overlap",
@@ -62,8 +65,8 @@ package final class JobReasons: Catalogue {
     package let resultNeverSet = Sentence<String>(
         "result-never-set",
         """
-        {name} can never have a value; a result's name may contain only lowercase letters, digits, \
-        dots, dashes and underscores
+        the upstream result {name} can never have a value; a result's name may contain only \
+        lowercase letters, digits, dots, dashes and underscores
         """
     )
     package let priorityNeedsPool = PlainSentence(
@@ -131,13 +134,19 @@ package final class JobReasons: Catalogue {
     )
     package let scheduleListInvalid = PlainSentence(
         "schedule-list-invalid",
-        #"write a string, or 1 to 16 entries such as {cron: "0 9 * * *"}"#
+        """
+        the list of schedules is invalid; write a string, or 1 to 16 entries such as {cron: "0 9 * \
+        * *"}
+        """
     )
     package let secretValueEmpty = PlainSentence(
         "secret-value-empty",
         "the secret's value is empty; omit the field to keep the stored value"
     )
-    package let notAMapping = PlainSentence("not-a-mapping", "this is not a mapping")
+    package let notAMapping = PlainSentence(
+        "not-a-mapping",
+        "the object to be stored is not a mapping"
+    )
     package let storedTokenNameInvalid = Sentence<Int>(
         "stored-token-name-invalid",
         """
@@ -187,8 +196,8 @@ package final class JobReasons: Catalogue {
     package let overlapOfTimers = PlainSentence(
         "overlap-of-timers",
         """
-        overlap does not apply, because timers run concurrently; to limit them, give the job a \
-        pool
+        overlap does not apply, because timers run concurrently; to limit how many run at once, \
+        give the job a pool
         """
     )
     package let deadlineOfTimers = PlainSentence(

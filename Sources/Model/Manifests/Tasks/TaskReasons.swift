@@ -65,7 +65,10 @@ package final class TaskReasons: Catalogue {
     )
     package let secretExposed = Sentence<String>(
         "secret-exposed",
-        "{{secret.{secret}}} would be exposed here; use it in a field that allows secrets"
+        """
+        {{secret.{secret}}} would be exposed here, as this field's value is not kept secret; use \
+        it in a field that allows secrets
+        """
     )
     package let credentialExposed = PlainSentence(
         "credential-exposed",
@@ -100,7 +103,7 @@ package final class TaskReasons: Catalogue {
     )
     package let credentialsInURL = PlainSentence(
         "credentials-in-url",
-        "a user or password in the URL would be exposed; write credentials instead"
+        "a user or password in the URL would be exposed; write them in http.credentials instead"
     )
     package let onceWithMessage = PlainSentence(
         "once-with-message",
@@ -118,7 +121,7 @@ package final class TaskReasons: Catalogue {
     )
     package let alertOnlyName = Sentence<String>(
         "name-of-alerts",
-        "{{{name}}} is only available in alerts; remove it"
+        "{{{name}}} is only available in alerts, not in a message task; remove it"
     )
     package let onceWithoutTransaction = PlainSentence(
         "once-without-transaction",
@@ -126,7 +129,7 @@ package final class TaskReasons: Catalogue {
     )
     package let sqlValueTooLong = Sentence<Int>(
         "sql-value-too-long",
-        "a value can have at most {limit} bytes and no NUL; shorten it"
+        "an SQL parameter can have at most {limit} bytes and no NUL character; shorten it"
     )
     package let shellWithArgv = PlainSentence(
         "shell-with-argv",
@@ -134,7 +137,7 @@ package final class TaskReasons: Catalogue {
     )
     package let shellWithScript = PlainSentence(
         "shell-with-script",
-        "a script's #! line sets its interpreter; remove shell"
+        "a script's #! line sets its interpreter; remove shell.shell, which would have no effect"
     )
     package let commandEmpty = PlainSentence(
         "command-empty",
@@ -153,7 +156,10 @@ package final class TaskReasons: Catalogue {
     )
     package let fileIsFolder = Sentence<String>(
         "file-is-folder",
-        #"this file's name is also a folder in "{file}"; rename one of the two"#
+        """
+        this file's name is also a folder in the path of another file, "{file}"; rename one of the \
+        two
+        """
     )
     package let filesTooLarge = Sentence<Int, Int>(
         "files-too-large",

@@ -45,6 +45,6 @@ package final class ResultReasons: Catalogue {
     )
     package let resultExpired = PlainSentence(
         "result-forgotten",
-        "is not among the results still kept for that run"
+        "is not available, since the results of the upstream run are no longer kept"
     )
 }
