@@ -23,7 +23,7 @@ struct HealthScan {
     private var appsWithoutWorker: [Incident.Topic: Instant] = [:]
     /// The apps in `appsWithoutWorker` that some job needed during this pass over all jobs.
     private var neededApps: Set<Incident.Topic> = []
-    /// Incidents whose start no longer waits; they stay open one more scan, in case it has begun.
+    /// Incidents of late starts that no longer wait; kept one more scan, in case the run has begun.
     private var lapsed: Set<Incident.Topic> = []
     /// When each job with a waiting start was last seen to have a node, if that was recently.
     private var lastHadNode: [UID: Instant] = [:]

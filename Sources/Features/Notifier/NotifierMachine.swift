@@ -46,6 +46,7 @@ package struct NotifierMachine {
         case log(NotifierLogEvent)
     }
 
+    /// The stages of a term as leader: take the record, load the state, work, and hand over.
     private enum Phase { case claiming, loading, working, leaving }
 
     package static let tickInterval = Duration.seconds(2)
@@ -67,6 +68,7 @@ package struct NotifierMachine {
     private var origin = AlertOrigin()
     private var election: LeaderElection
     private var health = StoreHealth()
+    /// The alert about a store outage, which is sent without the store.
     private var alarm: LocalIncident
     private var storeOutageUntil = Instant.epoch
     private var leaderTerm: NotifierTerm?
@@ -77,7 +79,7 @@ package struct NotifierMachine {
 
     private var isAwaitingStore = false
     private var isCommitting = false
-    private var isStuck = false
+    private var isCommitFailing = false
     private var isStopping = false
     private var isSignalled = false
     private var isTickDue = true
@@ -220,12 +222,12 @@ package struct NotifierMachine {
         isAwaitingStore = false
         guard let progress = leaderTerm?.committer.handle(result, at: now.wall) else { return }
         if case .stuck(let error) = progress {
-            if !exchange(&isStuck, with: true) { actions.append(.log(.notRecorded(error))) }
+            if !exchange(&isCommitFailing, with: true) { actions.append(.log(.notRecorded(error))) }
             if case .full = error { health.recordRefusal("\(error)") }
             pausedUntil = now.monotonic + Self.retryPause
             return
         }
-        isStuck = false
+        isCommitFailing = false
         health.finishWrite()
         guard progress != .more else { return }
         isCommitting = false

@@ -29,7 +29,7 @@ struct LedgerChange: Equatable {
     }
 }
 
-/// The size limit for one of the notifier's commits, excluding its record.
+/// The size limit for the changes in one commit; the notifier's leadership record comes on top.
 struct CommitLimit: Equatable {
     /// The byte limit, a third of etcd's default.
     var bytes = 512 << 10

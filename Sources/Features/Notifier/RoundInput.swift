@@ -67,7 +67,7 @@ package enum RunFact: Sendable {
     case skipped(SkippedTimes)
 }
 
-/// The messages and withdrawals that other members have put in the inbox.
+/// The requests to send or cancel messages that members have left in the store for the notifier.
 package struct InboxContents: Sendable {
     var messages: [Message] = []
     var withdrawn: Set<String> = []

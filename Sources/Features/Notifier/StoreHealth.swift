@@ -14,6 +14,7 @@ struct StoreHealth {
     private var writeTicks: Int?
     /// The number of ticks for which no node has had a session, so none can be the notifier.
     private var sessionlessTicks: Int?
+    /// The error with which a full store rejected the last write.
     private var refusal: String?
 
     mutating func tick() {

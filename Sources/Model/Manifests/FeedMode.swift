@@ -2,12 +2,12 @@
 
 /// How much of the past changes a watcher receives.
 package enum FeedMode: String, CaseIterable, Sendable {
-    /// Every change, each once; as far back as the log goes.
+    /// Every change, each once, as far back as the job list's change log goes.
     case every
     /// The newest state of every changed object, including deletions.
     ///
-    /// It reaches as far back as tombstones are kept, which is much further. An object changed
-    /// twice appears once, at its last change, so an older revision may arrive with only some of
-    /// its changes.
+    /// It reaches back as long as records of deleted objects are kept, which is much further. An
+    /// object changed twice appears once, at its last change, so an older revision may arrive with
+    /// only some of its changes.
     case latest
 }

@@ -3,7 +3,7 @@
 extension AppName {
     /// Parses the tag by which a node says that it has, or had, an app's workers; otherwise `nil`.
     ///
-    /// A tag set by the host's owner, such as `app.tier=web`, is distinguished by its value.
+    /// Such a tag holds a build number or a time, unlike a user's own tag such as `app.tier=web`.
     package init?(tag: String, value: String) {
         guard let dot = tag.firstIndex(of: ".") else { return nil }
         let qualified = tag[dot...].dropFirst()

@@ -1,6 +1,6 @@
 // The scheduling settings of a job, separated from its task.
 
-/// The part of a job that schedulers use; jobs with equal outlines share the data derived from it.
+/// A job reduced to what decides when and where it runs, so that similar jobs can share one copy.
 package struct JobOutline: Hashable, Sendable {
     /// The tenant whose calendars the job uses, and whose quota it counts against.
     package let tenant: String

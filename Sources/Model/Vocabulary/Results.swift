@@ -26,7 +26,7 @@ package enum ResultLoss: String, CaseIterable, Sendable {
     case total
     /// The values of all shards together exceed the size limit.
     case parts
-    /// The results of the run that may have set it are no longer retained.
+    /// The upstream run's results are no longer kept, so it is unknown whether it set this one.
     case forgotten
     /// The store could not take the copies for all later jobs in one commit.
     case store

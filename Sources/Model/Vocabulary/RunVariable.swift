@@ -33,5 +33,6 @@ package enum RunVariable: String, CaseIterable, Sendable {
     /// Whether release 0.3.0 refuses this variable in a message template.
     package var isNewInMessages: Bool { isTimerVariable || isLocalTime }
 
+    /// Whether the variable depends on the job's time zone.
     var isLocalTime: Bool { [.scheduledDay, .scheduledTime, .timeZone].contains(self) }
 }

@@ -47,7 +47,7 @@ package struct ScheduleBounds: Hashable, Sendable {
     package var isUnbounded: Bool { first == nil && last == nil }
 }
 
-/// The words of cron text that make a schedule count from an anchor.
+/// The words of cron text for an interval, which is counted from a ``ScheduleBounds/Anchor``.
 package enum IntervalKeyword: String, Sendable {
     /// As in `@every 5m`.
     case elapsed = "@every"

@@ -1,6 +1,6 @@
 // A job's original bytes, cached to avoid serializing its spec again.
 
-/// The stored bytes of a job that has nothing but its spec.
+/// A job's JSON from the job list, which a node can pass to its runner without encoding the spec.
 ///
 /// All instances compare equal, since the bytes add nothing to the spec that they accompany.
 package struct StoredBody: Equatable, Sendable {

@@ -79,10 +79,11 @@ package struct TaskTemplate: Hashable, Sendable {
 
     private mutating func append(_ name: String, _ extraNames: [String]) throws(ValidationError) {
         // A channel's templates belong to no run, so they do not accept the newer run variables.
-        let isOfTask = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
-        let runVariables = RunVariable.allCases.lazy.filter { isOfTask || !$0.isNewInMessages }.map(
-            \.rawValue
-        )
+        let belongsToRun = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
+        let runVariables = RunVariable.allCases.lazy.filter { belongsToRun || !$0.isNewInMessages }
+            .map(
+                \.rawValue
+            )
         if name == Self.braces {
             pieces.append(.text("{{"))
         } else if extraNames.isEmpty, Self.isJSONName(name) {

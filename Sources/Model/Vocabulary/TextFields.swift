@@ -18,7 +18,7 @@ package struct TextFields: Sendable {
         case textOrTexts
         /// An application's own document, in which every value's type is inferred from its syntax.
         case data
-        /// A mapping with one field that is ``data`` only there, such as `spec` within `pod`.
+        /// A mapping, such as `pod`, with a field (`spec`) that is ``data`` here but not elsewhere.
         case holder
 
         /// Whether a scalar here is text.

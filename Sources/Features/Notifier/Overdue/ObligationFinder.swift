@@ -25,7 +25,7 @@ struct ObligationFinder {
     private let cutoff: Instant
     private var blockers: BlockerFinder
 
-    /// Creates a finder; `former` is the last scan's result, and `listed` the jobs shown overdue.
+    /// Creates a finder; `former` is the last scan's result; `listed` jobs have overdue incidents.
     init(
         _ host: any NotifierHost,
         among members: [Member],

@@ -46,7 +46,7 @@ struct OverdueWatch {
             incident[.run] = first.run?.text
             alerts.raise(incident, because: first.reason, causes: [first.reason.code], at: now)
         }
-        // A new notifier cannot tell yet whether what its predecessor has listed is still overdue.
+        // A new notifier keeps inherited incidents open until it has watched long enough to judge.
         let listed = Set(
             (watchedFor < threshold * 2 ? obligations : overdue + obligations.filter(\.isExcused))
                 .map(\.job)

@@ -13,7 +13,7 @@ package enum StartKind: String, CaseIterable, Sendable {
 /// A job that sets the field outside its scope gets a warning. It is rejected only where no earlier
 /// release accepted it, so that existing manifests stay valid.
 package struct FieldScope: Sendable {
-    /// The task or the kinds of start that ignore a field in one job.
+    /// Why a field has no effect in one job: its task ignores it, or these kinds of start do.
     enum Mismatch {
         case task
         case starts([StartKind])

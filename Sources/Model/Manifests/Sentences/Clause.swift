@@ -57,7 +57,7 @@ struct Clause {
         return named[0] == .every(.init(unit: .day)) && days.count > 3
     }
 
-    /// Whether this clause has its own time, and omits nothing that `other` specifies.
+    /// Whether the clause is complete, so that no part of `other` could be meant for it as well.
     func standsAlone(beside other: Self) -> Bool {
         (times != nil || interval != nil) && except == nil && namesDays == other.namesDays
             && (months == nil) == (other.months == nil) && !skipsPeriods

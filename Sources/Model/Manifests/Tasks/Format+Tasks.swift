@@ -1,4 +1,4 @@
-// Formats shared by several kinds of task: templates and non-blank strings.
+// Formats and checks shared by several kinds of task: templates, sizes and non-blank strings.
 
 internal import Documents
 internal import Fields

@@ -53,8 +53,8 @@ package struct Pause: Hashable, Sendable {
         return longest
     }
 
-    /// This planned pause moved back one millisecond, since an active pause excludes `since` and
-    /// includes `until`.
+    /// This planned pause as an active one: a millisecond earlier, since a planned pause covers
+    /// `[since, until)` and an active one `(since, until]`.
     ///
     /// A run due at the beginning of planned maintenance must not start, and one due at its end
     /// must.

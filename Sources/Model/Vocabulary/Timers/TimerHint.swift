@@ -1,6 +1,6 @@
 // A notification of timers that will be due before nodes would find them by polling.
 
-/// Tells other nodes that some of a job's timers are due soon.
+/// Notifies other nodes that some of a job's timers (one-off delayed starts) are due soon.
 package struct TimerHint: Equatable, Sendable {
     package let job: UID
     /// The earliest due time, on the store's clock.

@@ -121,7 +121,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var started = 0
     /// The number of this round's attempts that were returned before their task began.
     package var returned = 0
-    /// The numbers of attempts that followed a failure and a node loss, respectively.
+    /// How many attempts were retries after a failure, and how many after the loss of a node.
     package var retries = 0
     package var losses = 0
     /// The timer's due time as of its first claim, so that returned attempts do not extend the

@@ -1,4 +1,4 @@
-// Validation of a task against the other fields of its job.
+// Decoding and validation of a job that has both `message` and `sql`.
 
 internal import Fields
 internal import Vocabulary
