@@ -13,12 +13,6 @@ package struct LogBatch: Equatable, Sendable {
         package let at: Instant
         /// Bytes of text, newlines included; the last line may have none.
         package fileprivate(set) var size: Int
-
-        package init(stream: LogStream, at: Instant, size: Int) {
-            self.stream = stream
-            self.at = at
-            self.size = size
-        }
     }
 
     /// The exact bytes that were printed.
@@ -38,13 +32,15 @@ package struct LogBatch: Equatable, Sendable {
     package var size: Int { text.count }
 
     /// The individual lines; allocates an array for each, so avoid it on hot paths.
-    package var lines: [LogLine] {
-        var rest = text[...]
-        return segments.flatMap { segment in
-            let bytes = Array(rest.prefix(segment.size))
-            rest = rest.dropFirst(segment.size)
-            return LogPage.Segment(offset: 0, stream: segment.stream, at: segment.at, text: bytes)
-                .lines.map(\.line)
+    package var lines: [LogLine] { segments(from: 0).flatMap(\.lines).map(\.line) }
+
+    /// Returns the segments with a copy of their text, as they lie in a log from `start` on.
+    func segments(from start: Int64) -> [LogPage.Segment] {
+        var position = 0
+        return segments.map { head in
+            let (offset, bytes) = (start + Int64(position), text[position..<position + head.size])
+            position += head.size
+            return .init(offset: offset, stream: head.stream, at: head.at, text: Array(bytes))
         }
     }
 
@@ -63,6 +59,10 @@ package struct LogBatch: Equatable, Sendable {
         extend(by: first.size, from: first.stream, at: first.at)
         text += other.text
         segments += other.segments.dropFirst()
+    }
+
+    mutating func append(_ segment: LogPage.Segment) {
+        append(segment.text, in: segment.text.indices, from: segment.stream, at: segment.at)
     }
 
     /// Appends the lines in `bytes[range]`, with `start` as a prefix of the first line.

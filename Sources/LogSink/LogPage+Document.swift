@@ -12,19 +12,17 @@ extension LogPage {
     /// The page as a document; text that is not valid UTF-8 is encoded in hexadecimal.
     package var value: Value {
         let lines = lines
-        let last = lines.last.flatMap { offset, line in
-            line.isOpen && offset + Int64(line.size) == end ? line : nil
-        }
-        let surplus: Int64 = last == nil ? 0 : 1
         var items = lines.map { Self.value($0.offset, $0.line) }
-        if let last, let offset = lines.last?.offset {
+        var surplus: Int64 = 0
+        if let (offset, last) = lines.last, last.isOpen, offset + Int64(last.size) == end {
+            surplus = 1
             items[items.count - 1] = Self.value(offset, last, text: last.text)
         }
         var members: [String: Value] = [
             "lines": .array(items), "next": .integer(next + surplus),
             "end": .integer(end + surplus), "complete": .bool(isComplete),
         ]
-        if last != nil { members["unended"] = true }
+        if surplus > 0 { members["unended"] = true }
         if !missing.isEmpty {
             members["missing"] = [.integer(missing.lowerBound), .integer(missing.upperBound)]
         }
@@ -60,9 +58,7 @@ extension LogPage {
         guard line.isOpen, let last = line.text.last else {
             return value(offset, line, text: line.text)
         }
-        var members = value(offset, line, text: line.text.dropLast()).object ?? [:]
-        members["z"] = .integer(Int64(last))
-        return .object(members)
+        return value(offset, line, text: line.text.dropLast()).with(["z": .integer(Int64(last))])
     }
 
     private static func value(_ offset: Int64, _ line: LogLine, text: [UInt8]) -> Value {
@@ -73,9 +69,7 @@ extension LogPage {
         if let string = String(validating: text, as: UTF8.self) {
             members["l"] = .string(string)
         } else {
-            members["x"] = .string(
-                text.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-            )
+            members["x"] = .string(text.map { $0.padded(to: 2, radix: 16) }.joined().lowercased())
         }
         return .object(members)
     }
@@ -89,28 +83,16 @@ extension LogPage {
         let last = value["z"]?.integer.flatMap { UInt8(exactly: $0) }
         // A newline inside a line would shift everything after it.
         guard !text.contains(LogLine.newline), last != LogLine.newline else { return nil }
-        let line = LogLine(
-            stream: stream,
-            at: Instant(unixMilliseconds: time),
-            text: text + (last.map { [$0] } ?? []),
-            isOpen: last != nil
-        )
-        return (offset, line)
+        let (at, whole) = (Instant(unixMilliseconds: time), text + (last.map { [$0] } ?? []))
+        return (offset, LogLine(stream: stream, at: at, text: whole, isOpen: last != nil))
     }
 
     private static func bytes(ofHexadecimal text: String) -> [UInt8]? {
         let digits = Array(text.utf8)
         guard digits.count.isMultiple(of: 2) else { return nil }
-        var bytes: [UInt8] = []
-        for index in stride(from: 0, to: digits.count, by: 2) {
-            guard
-                let byte = UInt8(
-                    String(decoding: digits[index...index + 1], as: UTF8.self),
-                    radix: 16
-                )
-            else { return nil }
-            bytes.append(byte)
+        let bytes = stride(from: 0, to: digits.count, by: 2).compactMap {
+            UInt8(String(decoding: digits[$0...$0 + 1], as: UTF8.self), radix: 16)
         }
-        return bytes
+        return bytes.count == digits.count / 2 ? bytes : nil
     }
 }

@@ -9,12 +9,7 @@ extension LogPage {
     package static let packedType = "application/vnd.rota.log-page"
 
     package var packed: [UInt8] {
-        let heads = segments.map { segment -> Value in
-            [
-                .integer(segment.offset), .string(segment.stream.rawValue),
-                .integer(segment.at.unixMilliseconds), .of(segment.text.count),
-            ]
-        }
+        let heads = segments.map { Value.array($0.fields(withText: .of($0.text.count))) }
         var bytes = JSON.bytes([
             "stretches": .array(heads), "next": .integer(next), "end": .integer(end),
             "complete": .bool(isComplete), "from": .integer(missing.lowerBound),
@@ -35,20 +30,11 @@ extension LogPage {
         else { return nil }
         var (segments, position) = ([Segment](), newline + 1)
         for item in head.items("stretches") {
-            guard let fields = item.array, fields.count == 4, let offset = fields[0].integer,
-                let stream = fields[1].string.flatMap(LogStream.init), let time = fields[2].integer,
-                let size = fields[3].integer.map({ Int($0) }), size > 0,
-                size <= bytes.count - position
+            guard let size = item.array?.last?.integer.map({ Int($0) }), size > 0,
+                size <= bytes.count - position,
+                let segment = Segment(item, text: Array(bytes[position..<position + size]))
             else { return nil }
-            let text = Array(bytes[position..<position + size])
-            segments.append(
-                Segment(
-                    offset: offset,
-                    stream: stream,
-                    at: Instant(unixMilliseconds: time),
-                    text: text
-                )
-            )
+            segments.append(segment)
             position += size
         }
         self.init(
@@ -59,5 +45,30 @@ extension LogPage {
             missing: from..<until
         )
         guard isValid, position == bytes.count else { return nil }
+    }
+}
+
+/// In every wire format a segment is a list: its offset, stream and time, and a field for its text.
+extension LogPage.Segment {
+    /// The fields with the text in Base64.
+    var base64Fields: [Value] { fields(withText: .string(Base64Codec.text(text))) }
+
+    init?(base64Fields item: Value) {
+        guard let encoded = item.array?.last?.string,
+            let text = Base64Codec.bytes(ArraySlice(encoded.utf8))
+        else { return nil }
+        self.init(item, text: text)
+    }
+
+    fileprivate func fields(withText text: Value) -> [Value] {
+        [.integer(offset), .string(stream.rawValue), .integer(at.unixMilliseconds), text]
+    }
+
+    fileprivate init?(_ item: Value, text: [UInt8]) {
+        guard let fields = item.array, fields.count == 4, let offset = fields[0].integer,
+            let stream = fields[1].string.flatMap(LogStream.init), let time = fields[2].integer,
+            LogPage.validTimes.contains(time)
+        else { return nil }
+        self.init(offset: offset, stream: stream, at: Instant(unixMilliseconds: time), text: text)
     }
 }

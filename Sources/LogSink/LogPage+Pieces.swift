@@ -14,12 +14,7 @@ extension LogPage {
             if segment.offset > reached || pieces.isEmpty {
                 pieces.append((segment.offset, LogBatch()))
             }
-            pieces[pieces.count - 1].batch.append(
-                segment.text,
-                in: segment.text.indices,
-                from: segment.stream,
-                at: segment.at
-            )
+            pieces[pieces.count - 1].batch.append(segment)
             reached = segment.end
         }
         return pieces

@@ -29,9 +29,9 @@ package struct LogPage: Equatable, Sendable {
         }
     }
 
-    package let segments: [Segment]
+    package internal(set) var segments: [Segment]
     /// The offset at which to continue reading.
-    package let next: Int64
+    package internal(set) var next: Int64
     /// The offset after everything printed so far.
     package let end: Int64
     package let isComplete: Bool
@@ -60,14 +60,7 @@ extension LogPage {
         isComplete: Bool,
         missing: Range<Int64>
     ) {
-        self.init(
-            segments: lines.map {
-                Segment(offset: $0, stream: $1.stream, at: $1.at, text: $1.printed)
-            },
-            next: next,
-            end: end,
-            isComplete: isComplete,
-            missing: missing
-        )
+        let all = lines.map { Segment(offset: $0, stream: $1.stream, at: $1.at, text: $1.printed) }
+        self.init(segments: all, next: next, end: end, isComplete: isComplete, missing: missing)
     }
 }

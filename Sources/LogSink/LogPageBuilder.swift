@@ -8,12 +8,8 @@ package struct LogPageBuilder {
     /// The first offset that may be on the page.
     package let start: Int64
     private let limit: Int
-    private let end: Int64
-    private let missing: Range<Int64>
-    private let isComplete: Bool
     private var size = 0
-    private var segments: [LogPage.Segment] = []
-    private var next: Int64
+    package private(set) var page: LogPage
 
     package init(
         from offset: Int64,
@@ -24,11 +20,8 @@ package struct LogPageBuilder {
     ) {
         let wanted = min(max(0, offset), end)
         start = missing.contains(wanted) ? missing.upperBound : wanted
-        next = start
         self.limit = max(0, limit)
-        self.end = end
-        self.missing = missing
-        self.isComplete = isComplete
+        page = .init(segments: [], next: start, end: end, isComplete: isComplete, missing: missing)
     }
 
     /// Adds the requested lines of `chunk`; returns whether there is room for more.
@@ -44,39 +37,24 @@ package struct LogPageBuilder {
                 text.lastIndex(of: LogLine.newline, in: before).map { $0 + 1 } ?? range.lowerBound
             // The first line is taken whatever its size.
             let least = size == 0 ? chunk.batch.endOfLine(in: first..<position) - first : 0
+            let offset = chunk.start + Int64(first)
             // A chunk may have grown since its row was read.
-            let room = min(max(least, limit - size), Int(max(0, end - chunk.start - Int64(first))))
+            let room = min(max(least, limit - size), Int(max(0, page.end - offset)))
             let last =
                 room >= position - first
                 ? position
                 : text.lastIndex(of: LogLine.newline, in: first..<first + room).map { $0 + 1 }
                     ?? first
             if last > first {
-                segments.append(
-                    .init(
-                        offset: chunk.start + Int64(first),
-                        stream: segment.stream,
-                        at: segment.at,
-                        text: Array(text[first..<last])
-                    )
-                )
+                let (stream, at, lines) = (segment.stream, segment.at, Array(text[first..<last]))
+                page.segments.append(.init(offset: offset, stream: stream, at: at, text: lines))
                 size += last - first
-                next = chunk.start + Int64(last)
+                page.next = chunk.start + Int64(last)
+                // The dropped range will never arrive, so the reader continues after it.
+                if page.missing.contains(page.next) { page.next = page.missing.upperBound }
             }
             guard last == position else { return false }
         }
         return size < limit
-    }
-
-    package var page: LogPage {
-        // The dropped range will never arrive, so the reader continues after it.
-        let next = missing.contains(next) ? missing.upperBound : next
-        return LogPage(
-            segments: segments,
-            next: next,
-            end: end,
-            isComplete: isComplete,
-            missing: missing
-        )
     }
 }

@@ -23,18 +23,8 @@ package struct SavedLog: Sendable {
 
     /// The part as a document; a segment is its offset, stream, time, and text in Base64.
     package var value: Value {
-        var segments: [Value] = []
-        for (start, batch) in part.pieces {
-            var position = 0
-            for segment in batch.segments {
-                let text = Base64Codec.text(Array(batch.text[position..<position + segment.size]))
-                segments.append([
-                    .integer(start + Int64(position)), .string(segment.stream.rawValue),
-                    .integer(segment.at.unixMilliseconds), .string(text),
-                ])
-                position += segment.size
-            }
-        }
+        let placed = part.pieces.flatMap { $0.batch.segments(from: $0.start) }
+        let segments = placed.map { Value.array($0.base64Fields) }
         return [
             "run": .string(run.text), "job": .string(job.text), "node": .string(node.text),
             "from": .integer(part.offset), "next": .integer(part.next), "last": .bool(part.isLast),
@@ -66,20 +56,8 @@ package struct SavedLog: Sendable {
 
     /// Decodes `segments`; returns `nil` unless they are in order and lie before `end`.
     private static func pieces(of segments: [Value], before end: Int64) -> [LogPart.Piece]? {
-        var pieces: [LogPart.Piece] = []
-        var reached: Int64 = 0
-        for segment in segments {
-            guard let fields = segment.array, fields.count == 4, let start = fields[0].integer,
-                let stream = fields[1].string.flatMap({ LogStream(rawValue: $0) }),
-                let time = fields[2].integer, LogPage.validTimes.contains(time),
-                let text = fields[3].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) }),
-                reached <= start, start <= end - Int64(text.count)
-            else { return nil }
-            if start > reached || pieces.isEmpty { pieces.append((start, LogBatch())) }
-            let at = Instant(unixMilliseconds: time)
-            pieces[pieces.count - 1].batch.append(text, in: text.indices, from: stream, at: at)
-            reached = start + Int64(text.count)
-        }
-        return pieces
+        let all = segments.compactMap { LogPage.Segment(base64Fields: $0) }
+        guard all.count == segments.count else { return nil }
+        return LogPage(segments: all, next: end, end: end, isComplete: false, missing: 0..<0).pieces
     }
 }

@@ -38,15 +38,8 @@ package struct WholeLog: Equatable, Sendable {
 extension WholeLog {
     /// The form sent to the node that keeps a copy: run, job, size limit, age limit and segments.
     package var value: Value {
-        var rest = lines.text[...]
-        let segments = lines.segments.map { segment -> Value in
-            let text = Base64Codec.text(Array(rest.prefix(segment.size)))
-            rest = rest.dropFirst(segment.size)
-            return [
-                .string(segment.stream.rawValue), .integer(segment.at.unixMilliseconds),
-                .string(text),
-            ]
-        }
+        // The segments are consecutive, so their offsets are left out.
+        let segments = lines.segments(from: 0).map { Value.array(Array($0.base64Fields[1...])) }
         return [
             .string(run.text), .string(job.text), .of(keep.logBytes),
             .integer(keep.age.components.seconds), .array(segments),
@@ -60,13 +53,10 @@ extension WholeLog {
             let segments = parts[4].array
         else { return nil }
         var lines = LogBatch()
-        for segment in segments {
-            guard let fields = segment.array, fields.count == 3,
-                let stream = fields[0].string.flatMap(LogStream.init),
-                let time = fields[1].integer, LogPage.validTimes.contains(time),
-                let text = fields[2].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) })
-            else { return nil }
-            lines.append(text, in: text.indices, from: stream, at: Instant(unixMilliseconds: time))
+        for item in segments {
+            let fields = Value.array([0] + (item.array ?? []))
+            guard let segment = LogPage.Segment(base64Fields: fields) else { return nil }
+            lines.append(segment)
         }
         var keep = Retention()
         keep.logBytes = Int(bytes)
