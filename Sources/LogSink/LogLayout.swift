@@ -138,7 +138,11 @@ package struct LogLayout: Equatable, Sendable {
     ) -> Int {
         let headRoom = isHeadFull ? Int.max : headLimit - Int(headEnd)
         let capacity = min(chunkLimit - (open?.size ?? 0), headRoom)
-        if let cut = Self.lastCut(bytes, in: range, within: capacity) {
+        let fitting = range.prefix(max(0, capacity))
+        let lastCut =
+            fitting == range
+            ? range.upperBound : bytes.lastIndex(of: LogLine.newline, in: fitting).map { $0 + 1 }
+        if let cut = lastCut {
             append(bytes, in: range.lowerBound..<cut, of: segment)
             return cut
         }
@@ -156,18 +160,6 @@ package struct LogLayout: Equatable, Sendable {
         // A line longer than the chunk limit gets a chunk of its own.
         append(bytes, in: range.lowerBound..<cut, of: segment)
         return cut
-    }
-
-    /// The end of the last line that ends within the first `capacity` bytes of the range.
-    private static func lastCut(
-        _ bytes: [UInt8],
-        in range: Range<Int>,
-        within capacity: Int
-    ) -> Int? {
-        guard capacity > 0 else { return nil }
-        guard capacity < range.count else { return range.upperBound }
-        let start = range.lowerBound..<range.lowerBound + capacity
-        return bytes.lastIndex(of: LogLine.newline, in: start).map { $0 + 1 }
     }
 
     private mutating func append(

@@ -15,13 +15,7 @@ struct LogRow: Equatable, Sendable {
     var missing: Range<Int64> { headEnd..<max(headEnd, tailStart) }
 
     func page(from offset: Int64, limit: Int) -> LogPageBuilder {
-        LogPageBuilder(
-            from: offset,
-            limit: limit,
-            end: end,
-            missing: missing,
-            isComplete: isClosed
-        )
+        .init(from: offset, limit: limit, end: end, missing: missing, isComplete: isClosed)
     }
 
     /// Returns how many chunks to fetch at once for a page, which is usually much shorter than a

@@ -43,11 +43,7 @@ package struct LogNeedle: Equatable, Sendable {
     }
 
     private func matches(_ text: [UInt8], at position: Int) -> Bool {
-        for index in bytes.indices {
-            let byte = text[position + index]
-            if (caseMode == .anyCase ? Self.lower(byte) : byte) != bytes[index] { return false }
-        }
-        return true
+        text[position...].starts(with: bytes) { (caseMode == .anyCase ? Self.lower($0) : $0) == $1 }
     }
 
     private static func lower(_ byte: UInt8) -> UInt8 {
@@ -56,7 +52,7 @@ package struct LogNeedle: Equatable, Sendable {
 }
 
 /// What a search found.
-package struct LogHits: Equatable, Sendable {
+package struct LogHits: Sendable {
     /// The first lines that match, with the offset each starts at.
     package fileprivate(set) var lines: [(offset: Int64, line: LogLine)] = []
     /// The number of matching lines in the whole retained log.
@@ -65,11 +61,6 @@ package struct LogHits: Equatable, Sendable {
     package fileprivate(set) var end: Int64 = 0
     /// The range that could not be searched because the size limit had dropped it.
     package fileprivate(set) var missing: Range<Int64> = 0..<0
-
-    package static func == (lhs: Self, rhs: Self) -> Bool {
-        lhs.count == rhs.count && lhs.end == rhs.end && lhs.missing == rhs.missing
-            && lhs.lines.elementsEqual(rhs.lines) { $0.offset == $1.offset && $0.line == $1.line }
-    }
 
     /// The hits as a document, each line as a log shows it.
     package var value: Value {
@@ -128,19 +119,16 @@ extension LogReader {
     ) async throws(LogError) -> LogHits {
         var hits = LogHits()
         var offset: Int64 = 0
-        var end: Int64?
         var open = OpenLines()
         repeat {
             let page = try await read(run, from: offset, limit: LogPage.readingBytes)
-            let stop = end ?? page.end
+            if offset == 0 { hits.end = page.end }
             for (offset, line) in page.lines
-            where offset < stop && open.isNewMatch(needle, in: line) {
+            where offset < hits.end && open.isNewMatch(needle, in: line) {
                 hits.count += 1
                 if hits.lines.count < limit { hits.lines.append((offset, line)) }
             }
             hits.missing = page.missing
-            hits.end = stop
-            end = stop
             guard page.next > offset else { break }
             offset = page.next
             await Task.yield()

@@ -97,10 +97,18 @@ extension LogReader {
     /// Returns the first page of each existing log, reading the logs one at a time.
     package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     {
+        try await pages(of: runs, from: 0, limit: limit)
+    }
+
+    private func pages(
+        of runs: [RunID],
+        from offset: Int64,
+        limit: Int
+    ) async throws(LogError) -> [RunID: LogPage] {
         var pages: [RunID: LogPage] = [:]
         for run in runs {
             do throws(LogError) {
-                pages[run] = try await read(run, from: 0, limit: limit)
+                pages[run] = try await read(run, from: offset, limit: limit)
             } catch .noSuchLog {
                 continue
             }
@@ -110,16 +118,8 @@ extension LogReader {
 
     /// Returns the length of each existing log, querying the logs one at a time.
     package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
-        var lengths: [RunID: LogLength] = [:]
-        for run in runs {
-            do throws(LogError) {
-                let page = try await read(run, from: .max, limit: 0)
-                lengths[run] = LogLength(end: page.end, isComplete: page.isComplete)
-            } catch .noSuchLog {
-                continue
-            }
-        }
-        return lengths
+        try await pages(of: runs, from: .max, limit: 0)
+            .mapValues { LogLength(end: $0.end, isComplete: $0.isComplete) }
     }
 }
 
@@ -128,11 +128,6 @@ package struct LogLength: Equatable, Sendable {
     /// The offset after everything printed so far.
     package let end: Int64
     package let isComplete: Bool
-
-    package init(end: Int64, isComplete: Bool) {
-        self.end = end
-        self.isComplete = isComplete
-    }
 }
 
 /// Where a line came from.

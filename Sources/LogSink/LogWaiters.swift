@@ -32,8 +32,9 @@ package struct LogWaiters {
         return count
     }
 
-    /// Resumes the readers of `run` whose offset is less than `end`.
-    package mutating func grew(_ run: RunID, to end: Int64) {
+    /// Resumes the readers of `run` whose offset is less than `end`; all of them if it is `nil`.
+    package mutating func grew(_ run: RunID, to end: Int64?) {
+        guard let end else { return ended(run) }
         release(run) { $0.offset < end }
     }
 

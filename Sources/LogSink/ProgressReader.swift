@@ -95,19 +95,18 @@ package struct ProgressReader: Equatable, Sendable {
         var progress: ProgressLine?
         var results: [(name: String, line: ProgressLine)] = []
         Self.eachMarked(in: batch) { bytes in
-            switch ProgressLine(bytes) {
-            case nil: recordRejection(of: bytes)
-            case .progress(let percent, let text):
-                progress = .progress(percent: percent, text: text)
+            guard let line = ProgressLine(bytes) else { return recordRejection(of: bytes) }
+            switch line {
+            case .progress: progress = line
             case .result(let name, _) where reserved.contains(name): break
-            case .result(let name, let value):
+            case .result(let name, _):
                 guard names.contains(name) || names.count < ProgressLine.resultLimit else {
                     return drop(name, .count)
                 }
                 names.insert(name)
                 dropped[name] = nil
                 results.removeAll { $0.name == name }
-                results.append((name, .result(name: name, value: value)))
+                results.append((name, line))
             }
         }
         return (progress.map { [$0] } ?? []) + results.map(\.line)

@@ -58,15 +58,10 @@ package struct RunFacts: Equatable, Sendable {
             progress = Progress(percent: Int(percent), text: text)
         }
         if let member = value["results"] {
-            guard let named = member.object, named.count <= ProgressLine.resultLimit else {
-                return nil
-            }
-            for (name, value) in named {
-                guard let text = value.string, text.utf8.count <= ProgressLine.textLimit else {
-                    return nil
-                }
-                results[name] = text
-            }
+            results = member.object?.compactMapValues(\.string) ?? [:]
+            guard results.count == member.object?.count, results.count <= ProgressLine.resultLimit,
+                results.values.allSatisfy({ $0.utf8.count <= ProgressLine.textLimit })
+            else { return nil }
         }
     }
 }

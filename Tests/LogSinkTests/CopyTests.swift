@@ -2,9 +2,10 @@
 
 import Documents
 import LogFixtures
-import LogSink
 import Testing
 import Vocabulary
+
+@testable import LogSink
 
 @Suite struct CopyTests {
     let run = RunID("01RUN0000000000000000000A")

@@ -15,7 +15,7 @@ final class PostgresLogClient {
 
     let url: SchemaAddress
     private let pool: ConnectionPool
-    private var failure: (error: LogError, until: Connection.Deadline)?
+    private var failure: (error: LogQueryFailure, until: Connection.Deadline)?
 
     init(_ url: SchemaAddress, pool: ConnectionPool) {
         self.url = url
@@ -33,16 +33,18 @@ final class PostgresLogClient {
     ///
     /// - Throws: After ``LogError/unavailable(_:)``, it is unknown whether the steps were applied.
     func runWithRetry(_ steps: [Step]) throws(LogError) -> [Rows] {
-        do throws(LogQueryFailure) {
-            return try runOnce(steps)
-        } catch {
-            guard case .lost = error else { throw error.logError }
+        var isRetry = false
+        while true {
+            do { return try runOnce(steps) } catch {
+                guard error.isLost, !isRetry else { throw error.cause }
+                isRetry = true
+            }
         }
-        do throws(LogQueryFailure) {
-            return try runOnce(steps)
-        } catch {
-            throw error.logError
-        }
+    }
+
+    /// Runs one idempotent statement, with the same retry.
+    func query(_ sql: String, _ values: Parameter...) throws(LogError) -> Rows {
+        try runWithRetry([Step(sql, values)])[0]
     }
 
     /// Runs `steps` atomically, without retrying.
@@ -52,7 +54,8 @@ final class PostgresLogClient {
             try connect(until: deadline)
         }
         guard let entry else {
-            throw .refused(.unavailable("\(url.address): timed out waiting for a free connection"))
+            let why = "\(url.address): timed out waiting for a free connection"
+            throw LogQueryFailure(cause: .unavailable(why))
         }
         defer { pool.giveBack(entry) }
         let connection = entry.connection
@@ -63,52 +66,33 @@ final class PostgresLogClient {
                 // The schema was dropped; the next connection recreates it.
                 connection.close()
             }
-            let detail = LogError(error, at: url)
-            throw connection.isOpen ? .refused(detail) : .lost(detail)
+            throw LogQueryFailure(cause: LogError(error, at: url), isLost: !connection.isOpen)
         }
     }
 
     private func connect(until deadline: Connection.Deadline) throws(LogQueryFailure) -> Connection
     {
-        if let failure, ContinuousClock.now < failure.until { throw .refused(failure.error) }
-        do throws(LogError) {
-            let opened = try open(until: deadline)
+        if let failure, ContinuousClock.now < failure.until { throw failure.error }
+        do throws(PostgresError) {
+            let address = url.currentAddress()
+            let opened = try Connection(to: address, within: Self.connectTimeout, until: deadline)
+            try PostgresLogSchema(connection: opened, schema: url.schema, deadline: deadline)
+                .prepare()
             failure = nil
             return opened
         } catch {
-            failure = (error, ContinuousClock.now + Self.failureCacheTime)
-            throw .refused(error)
-        }
-    }
-
-    private func open(until deadline: Connection.Deadline) throws(LogError) -> Connection {
-        do throws(PostgresError) {
-            let opened = try Connection(
-                to: url.currentAddress(),
-                within: Self.connectTimeout,
-                until: deadline
-            )
-            try PostgresLogSchema(connection: opened, schema: url.schema, deadline: deadline)
-                .prepare()
-            return opened
-        } catch {
-            throw LogError(error, at: url)
+            let refusal = LogQueryFailure(cause: LogError(error, at: url))
+            failure = (refusal, ContinuousClock.now + Self.failureCacheTime)
+            throw refusal
         }
     }
 }
 
 /// The reason that a request to the server failed.
-enum LogQueryFailure: Error {
-    /// The request was not applied.
-    case refused(LogError)
-    /// The connection was lost, so the request may have been applied.
-    case lost(LogError)
-
-    var logError: LogError {
-        switch self {
-        case .refused(let error), .lost(let error): error
-        }
-    }
+struct LogQueryFailure: Error {
+    let cause: LogError
+    /// Whether the connection was lost, so that the request may have been applied.
+    var isLost = false
 }
 
 extension LogError {

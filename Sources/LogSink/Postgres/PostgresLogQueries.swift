@@ -111,17 +111,6 @@ enum PostgresLogQueries {
         )
     }
 
-    static func update(_ facts: RunFacts, of run: RunID) -> Step {
-        Step(
-            "UPDATE log SET facts = $2 WHERE run = $1 RETURNING id",
-            [.text(run.text), .text(facts.text)]
-        )
-    }
-
-    static func facts(of run: RunID) -> Step {
-        Step("SELECT facts FROM log WHERE run = $1", [.text(run.text)])
-    }
-
     static func close(_ run: RunID, at now: Instant) -> Step {
         Step(
             "UPDATE log SET closed_at = $2 WHERE run = $1 AND closed_at IS NULL",
@@ -158,25 +147,6 @@ enum PostgresLogQueries {
                 .integer(change.dropped.lowerBound), .integer(change.dropped.upperBound),
             ]
         )
-    }
-
-    /// Where each of the logs of `runs` ends and whether it is closed.
-    static func ends(of runs: [RunID]) -> Step {
-        Step(
-            "SELECT run, end_offset, closed_at IS NOT NULL FROM log WHERE run = ANY($1)",
-            [.texts(runs.map(\.text))]
-        )
-    }
-
-    /// Decodes the end offsets of the logs that are still open.
-    static func ends(_ response: Rows) -> [RunID: Int64] {
-        let open = response.map { row -> (RunID, Int64)? in
-            guard row.flag(2) == false, let run = row.text(0), let end = row.integer(1) else {
-                return nil
-            }
-            return (RunID(run), end)
-        }
-        return Dictionary(open.compactMap { $0 }) { $1 }
     }
 
     /// Records the tenant of each job, unless one is recorded already.

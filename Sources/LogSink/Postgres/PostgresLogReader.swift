@@ -56,7 +56,7 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        let response = try client.runWithRetry([PostgresLogQueries.facts(of: run)])[0]
+        let response = try client.query("SELECT facts FROM log WHERE run = $1", .text(run.text))
         guard let row = response.first else { throw .noSuchLog(run) }
         return RunFacts(stored: row.text(0))
     }
@@ -74,10 +74,8 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard
-            let response = ifSuccessful({
-                try client.runWithRetry([PostgresLogQueries.row(of: run)])
-            }),
+        let step = PostgresLogQueries.row(of: run)
+        guard let response = ifSuccessful({ try client.runWithRetry([step]) }),
             let row = PostgresLogQueries.row(response[0]), !row.isClosed, row.end <= offset
         else { return }
         await withCheckedContinuation { continuation in
@@ -89,13 +87,9 @@ package actor PostgresLogReader: LogReader {
         }
     }
 
-    /// Immediately resumes the readers waiting for the log of `run`, which now ends at `end`.
-    func grew(_ run: RunID, to end: Int64) {
+    /// Resumes the readers of `run` at once; its log now ends at `end`, or is closed if `nil`.
+    func grew(_ run: RunID, to end: Int64?) {
         waiters.grew(run, to: end)
-    }
-
-    func ended(_ run: RunID) {
-        waiters.ended(run)
     }
 
     private func schedulePoll() {
@@ -110,14 +104,11 @@ package actor PostgresLogReader: LogReader {
         isPolling = false
         let runs = waiters.runs
         guard !runs.isEmpty else { return }
+        let sql = "SELECT run, end_offset FROM log WHERE run = ANY($1) AND closed_at IS NULL"
         // If the query fails, all readers resume and get the error from their next read.
-        let response = ifSuccessful {
-            try client.runWithRetry([PostgresLogQueries.ends(of: runs)])[0]
-        }
-        let ends = response.map(PostgresLogQueries.ends) ?? [:]
-        for run in runs {
-            if let end = ends[run] { waiters.grew(run, to: end) } else { waiters.ended(run) }
-        }
+        let response = ifSuccessful { try client.query(sql, .texts(runs.map(\.text))) }
+        let ends = Dictionary(response?.map { ($0.text(0), $0.integer(1)) } ?? []) { $1 }
+        for run in runs { waiters.grew(run, to: ends[run.text, default: nil]) }
         schedulePoll()
     }
 }

@@ -23,15 +23,11 @@ struct PostgresLogSchema {
         try connection.configure(schema: schema, settings: settings, until: deadline)
         if try has(table: "log_upkeep"), try storedVersion() == Self.version { return }
         // A process that waits here while another creates the tables does not create them again.
-        let lock = Step.once(
-            "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))",
-            [.text(schema)]
-        )
-        _ = try connection.run([.begin, lock], until: deadline)
+        let lock = "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))"
+        _ = try connection.run([.begin, .once(lock, [.text(schema)])], until: deadline)
         // Even with IF NOT EXISTS this needs a privilege that the schema's owner may not have.
-        if try query("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil
-        {
-            try query("CREATE SCHEMA \(schema)", [])
+        if try query("SELECT 1 FROM pg_namespace WHERE nspname = $1", schema).first == nil {
+            try query("CREATE SCHEMA \(schema)")
         }
         switch try storedVersion() {
         case 0: try createTables()
@@ -62,7 +58,7 @@ struct PostgresLogSchema {
                 WHERE nspname = $1 AND relkind IN ('r', 'p', 'v', 'm', 'f')
                 ORDER BY relname LIMIT 4) AS tables
             """,
-            [.text(schema)]
+            schema
         ).first?.text(0)
         if let names {
             throw refusal(
@@ -78,18 +74,18 @@ struct PostgresLogSchema {
     /// Returns the schema version, or 0 if the tables do not exist.
     private func storedVersion() throws(PostgresError) -> Int64 {
         guard try has(table: "log_version") else { return 0 }
-        return try query("SELECT max(number) FROM \(schema).log_version", []).first?.integer(0) ?? 0
+        return try query("SELECT max(number) FROM \(schema).log_version").first?.integer(0) ?? 0
     }
 
     private func has(table: String) throws(PostgresError) -> Bool {
         // Unlike to_regclass, this sees what was committed while we waited for the lock.
         let sql = "SELECT 1 FROM pg_tables WHERE schemaname = $1 AND tablename = $2"
-        return try query(sql, [.text(schema), .text(table)]).first != nil
+        return try query(sql, schema, table).first != nil
     }
 
     @discardableResult
-    private func query(_ sql: String, _ parameters: [Parameter]) throws(PostgresError) -> Rows {
-        try connection.run([.once(sql, parameters)], until: deadline)[0]
+    private func query(_ sql: String, _ names: String...) throws(PostgresError) -> Rows {
+        try connection.run([.once(sql, names.map { .text($0) })], until: deadline)[0]
     }
 
     private func refusal(_ message: String) -> PostgresError {

@@ -83,7 +83,8 @@ package actor PostgresLogSink: LogSink {
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
-        let response = try client.runWithRetry([PostgresLogQueries.update(facts, of: run)])[0]
+        let sql = "UPDATE log SET facts = $2 WHERE run = $1 RETURNING id"
+        let response = try client.query(sql, .text(run.text), .text(facts.text))
         guard response.first != nil else { throw .noSuchLog(run) }
     }
 
@@ -98,7 +99,7 @@ package actor PostgresLogSink: LogSink {
             PostgresLogQueries.close(run, at: clock()), PostgresLogQueries.row(of: run),
         ])
         guard PostgresLogQueries.row(responses[1]) != nil else { throw .noSuchLog(run) }
-        await reader.ended(run)
+        await reader.grew(run, to: nil)
     }
 
     package func read(
@@ -143,11 +144,18 @@ package actor PostgresLogSink: LogSink {
             chosen = newLines
             guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
             buffer.layout.add(newLines)
+            let change = PostgresLogQueries.store(buffer)
+            buffer.markStored(at: SystemClock.monotonic)
             do throws(LogQueryFailure) {
-                if try store(buffer, run) { return buffer.layout.end }
+                if try client.runOnce([change])[0].count == 1 {
+                    open[run] = buffer
+                    return buffer.layout.end
+                }
+                changedElsewhere.insert(run)
             } catch {
-                guard case .lost(let reason) = error else { throw error.logError }
-                failure = reason
+                guard error.isLost else { throw error.cause }
+                unconfirmed[run] = buffer
+                failure = error.cause
                 sentEnd = buffer.layout.end
             }
         }
@@ -191,8 +199,7 @@ package actor PostgresLogSink: LogSink {
     }
 
     private func armFlush() {
-        guard !isFlushArmed else { return }
-        isFlushArmed = true
+        guard !exchange(&isFlushArmed, with: true) else { return }
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }
@@ -203,22 +210,5 @@ package actor PostgresLogSink: LogSink {
         isFlushArmed = false
         // The next batch retries a failed write, and its caller gets the error if it fails again.
         for run in open.keys { bestEffort { try flush(run) } }
-    }
-
-    /// Stores the changes in `buffer` and caches it; returns `false` if the log changed meanwhile.
-    private func store(_ buffer: LogBuffer, _ run: RunID) throws(LogQueryFailure) -> Bool {
-        var stored = buffer
-        stored.markStored(at: SystemClock.monotonic)
-        do throws(LogQueryFailure) {
-            guard try client.runOnce([PostgresLogQueries.store(buffer)])[0].count == 1 else {
-                changedElsewhere.insert(run)
-                return false
-            }
-            open[run] = stored
-            return true
-        } catch {
-            if case .lost = error { unconfirmed[run] = stored }
-            throw error
-        }
     }
 }

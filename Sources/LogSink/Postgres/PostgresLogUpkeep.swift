@@ -147,12 +147,11 @@ actor PostgresLogUpkeep {
     }
 
     private func find(_ query: String, _ values: [Parameter]) throws(LogError) -> [Log] {
-        try send([.once(query, values)])[0].map { row -> Log? in
-            guard let id = row.integer(0), let job = row.text(1), let bytes = row.integer(2) else {
-                return nil
-            }
+        try send([.once(query, values)])[0].map { row in
+            // These columns are never null.
+            let (id, job, bytes) = (row.integer(0) ?? 0, row.text(1) ?? "", row.integer(2) ?? 0)
             return Log(id: id, job: job, bytes: bytes, isRecent: row.flag(3) == true)
-        }.compactMap { $0 }
+        }
     }
 
     private func send(_ steps: [Step]) throws(LogError) -> [Rows] {

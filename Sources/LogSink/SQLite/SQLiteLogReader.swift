@@ -43,11 +43,9 @@ package actor SQLiteLogReader: LogReader {
         limit: Int
     ) async throws(LogError) -> LogPage {
         guard let tables = try tables() else { throw .noSuchLog(run) }
-        let page = try LogError.translating {
-            // Reads the row and its chunks from one snapshot.
-            try tables.reading {
-                try tables.row(of: run).map { try tables.page(of: $0, from: offset, limit: limit) }
-            }
+        // Reads the row and its chunks from one snapshot.
+        let page = try tables.reading {
+            try tables.row(of: run).map { try tables.page(of: $0, from: offset, limit: limit) }
         }
         guard let page else { throw .noSuchLog(run) }
         return page
@@ -56,16 +54,12 @@ package actor SQLiteLogReader: LogReader {
     package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     {
         guard let tables = try tables() else { return [:] }
-        var pages: [RunID: LogPage] = [:]
-        try LogError.translating {
-            try tables.reading {
-                for run in runs {
-                    guard let row = try tables.row(of: run) else { continue }
-                    pages[run] = try tables.page(of: row, from: 0, limit: limit)
-                }
+        return try tables.reading {
+            try runs.reduce(into: [:]) { pages, run in
+                guard let row = try tables.row(of: run) else { return }
+                pages[run] = try tables.page(of: row, from: 0, limit: limit)
             }
         }
-        return pages
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
@@ -138,21 +132,16 @@ package actor SQLiteLogReader: LogReader {
             let version = try Self.dataVersion(tables)
             if version != lastDataVersion {
                 lastDataVersion = version
-                for run in waiters.runs { try wakeWaiters(run, tables) }
+                for run in waiters.runs {
+                    let row = try tables.row(of: run)
+                    waiters.grew(run, to: row?.isClosed == false ? row?.end : nil)
+                }
             }
         } catch {
             // The waiting readers get the error from their next read.
             for run in waiters.runs { waiters.ended(run) }
         }
         schedulePoll()
-    }
-
-    private func wakeWaiters(_ run: RunID, _ tables: SQLiteLogTables) throws(SQLiteError) {
-        guard let row = try tables.row(of: run), !row.isClosed else {
-            waiters.ended(run)
-            return
-        }
-        waiters.grew(run, to: row.end)
     }
 
     private static func dataVersion(_ tables: SQLiteLogTables) throws(SQLiteError) -> Int64 {

@@ -55,19 +55,17 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
-        _ = try LogError.translating {
-            try tables.connection.run(
-                """
-                INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at)
-                VALUES(?, ?, ?, ?, ?, ?) ON CONFLICT(run) DO NOTHING
-                """,
-                [
-                    .text(run.text), .text(job.text), .integer(max(0, keep.logBytes)),
-                    .integer(max(0, keep.runs)), .integer(keep.ageInMilliseconds),
-                    .integer(clock().unixMilliseconds),
-                ]
-            )
-        }
+        _ = try execute(
+            """
+            INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at)
+            VALUES(?, ?, ?, ?, ?, ?) ON CONFLICT(run) DO NOTHING
+            """,
+            [
+                .text(run.text), .text(job.text), .integer(max(0, keep.logBytes)),
+                .integer(max(0, keep.runs)), .integer(keep.ageInMilliseconds),
+                .integer(clock().unixMilliseconds),
+            ]
+        )
     }
 
     package func append(
@@ -98,12 +96,8 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
-        let changed = try LogError.translating {
-            try tables.connection.run(
-                "UPDATE log SET facts = ? WHERE run = ?",
-                [.text(facts.text), .text(run.text)]
-            )
-        }
+        let sql = "UPDATE log SET facts = ? WHERE run = ?"
+        let changed = try execute(sql, [.text(facts.text), .text(run.text)])
         guard changed > 0 else { throw .noSuchLog(run) }
     }
 
@@ -114,12 +108,8 @@ package actor SQLiteLogSink: LogSink {
     package func close(_ run: RunID) async throws(LogError) {
         try flush(run)
         open[run] = nil
-        let changed = try LogError.translating {
-            try tables.connection.run(
-                "UPDATE log SET closed_at = ? WHERE run = ? AND closed_at IS NULL",
-                [.integer(clock().unixMilliseconds), .text(run.text)]
-            )
-        }
+        let sql = "UPDATE log SET closed_at = ? WHERE run = ? AND closed_at IS NULL"
+        let changed = try execute(sql, [.integer(clock().unixMilliseconds), .text(run.text)])
         if changed == 0 { _ = try row(of: run) }
         waiters.ended(run)
     }
@@ -149,13 +139,8 @@ package actor SQLiteLogSink: LogSink {
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
     package func close(openedBefore time: Instant) async throws(LogError) {
-        let runs = try LogError.translating {
-            try tables.connection.query(
-                "SELECT run FROM log WHERE closed_at IS NULL AND opened_at < ?",
-                [.integer(time.unixMilliseconds)]
-            ) { RunID($0.text(0)) }
-        }
-        for run in runs { try await close(run) }
+        let sql = "SELECT run FROM log WHERE closed_at IS NULL AND opened_at < ?"
+        for run in try texts(sql, .integer(time.unixMilliseconds)) { try await close(RunID(run)) }
     }
 
     package func read(
@@ -190,11 +175,7 @@ package actor SQLiteLogSink: LogSink {
 
     /// Returns the jobs that have logs here, but whose tenant has not been recorded yet.
     package func jobsWithoutTenant() throws(LogError) -> [UID] {
-        try LogError.translating {
-            try tables.connection.query("SELECT job FROM log EXCEPT SELECT job FROM log_tenant") {
-                UID($0.text(0))
-            }
-        }
+        try texts("SELECT job FROM log EXCEPT SELECT job FROM log_tenant").map { UID($0) }
     }
 
     /// Extends retention to the current `ages` of the jobs whose logs would expire at `now`.
@@ -313,8 +294,7 @@ package actor SQLiteLogSink: LogSink {
     }
 
     private func armFlush() {
-        guard !isFlushArmed else { return }
-        isFlushArmed = true
+        guard !exchange(&isFlushArmed, with: true) else { return }
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }
@@ -325,6 +305,15 @@ package actor SQLiteLogSink: LogSink {
         isFlushArmed = false
         // The next batch retries a failed write, and its caller gets the error if it fails again.
         for run in open.keys { bestEffort { try flush(run) } }
+    }
+
+    /// Runs one statement, and returns the number of changed rows.
+    private func execute(_ sql: String, _ values: [SQLValue]) throws(LogError) -> Int {
+        try LogError.translating { try tables.connection.run(sql, values) }
+    }
+
+    private func texts(_ sql: String, _ values: SQLValue...) throws(LogError) -> [String] {
+        try LogError.translating { try tables.connection.query(sql, values) { $0.text(0) } }
     }
 
     private func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {

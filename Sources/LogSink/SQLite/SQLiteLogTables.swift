@@ -102,36 +102,29 @@ struct SQLiteLogTables {
         limit: Int
     ) throws(SQLiteError) -> LogPage {
         var page = row.page(from: offset, limit: limit)
-        var next =
-            try connection.query(
-                "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
-                [.integer(row.number), .integer(page.start)]
-            ) { $0.integer(0) }.first ?? 0
+        var next = try connection.number(
+            "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
+            [.integer(row.number), .integer(page.start)]
+        )
+        let sql =
+            "SELECT start, lines FROM chunk WHERE log = ? AND start >= ? ORDER BY start LIMIT ?"
         let count = LogRow.chunkCount(for: limit)
         while true {
-            let chunks = try chunks(of: row.number, from: next, count: count)
+            let values: [SQLValue] = [.integer(row.number), .integer(next), .integer(count)]
+            let chunks = try connection.query(sql, values) {
+                LogChunk(start: $0.integer(0), packed: $0.blob(1))
+            }
             for chunk in chunks where !page.add(chunk) { return page.page }
             guard let last = chunks.last, chunks.count == count else { return page.page }
             next = last.start + 1
         }
     }
 
-    private func chunks(
-        of log: Int64,
-        from start: Int64,
-        count: Int
-    ) throws(SQLiteError) -> [LogChunk] {
-        try connection.query(
-            "SELECT start, lines FROM chunk WHERE log = ? AND start >= ? ORDER BY start LIMIT ?",
-            [.integer(log), .integer(start), .integer(count)]
-        ) { LogChunk(start: $0.integer(0), packed: $0.blob(1)) }
-    }
-
     /// Runs `body` on one consistent snapshot of the file.
-    func reading<Result>(_ body: () throws -> Result) throws -> Result {
-        try connection.execute("BEGIN")
+    func reading<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
+        try LogError.translating { try connection.execute("BEGIN") }
         defer { if connection.isInTransaction { bestEffort { try connection.execute("COMMIT") } } }
-        return try body()
+        return try LogError.translating(body)
     }
 
     // MARK: Writing
@@ -223,8 +216,8 @@ struct SQLiteLogTables {
 
 extension Connection {
     /// Returns the single integer that `sql` selects, or 0 if there is no row.
-    func number(_ sql: String) throws(SQLiteError) -> Int64 {
-        try query(sql) { $0.integer(0) }.first ?? 0
+    func number(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
+        try query(sql, values) { $0.integer(0) }.first ?? 0
     }
 
     /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
