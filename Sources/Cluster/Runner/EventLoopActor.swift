@@ -11,6 +11,10 @@ package protocol EventLoopActor: Actor {
 extension EventLoopActor {
     package typealias ScheduledCall = @Sendable (isolated Self) -> Void
 
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        unsafe loop.asUnownedSerialExecutor()
+    }
+
     /// Calls `body` after what is already queued on the loop.
     package func schedule(_ body: @escaping ScheduledCall) {
         loop.call { [weak self] in self?.assumeIsolated(body) }

@@ -98,10 +98,6 @@ package actor RunManager: EventLoopActor {
     private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
     private var finished = BoundedMap<RunState>(limit: historyLimit)
 
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
-    }
-
     /// - Parameters:
     ///   - loop: Runs everything; starting a child blocks it for about half a millisecond.
     ///   - sink: Receives the output. A failing sink loses output, never a run.

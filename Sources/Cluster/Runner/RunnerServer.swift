@@ -36,10 +36,6 @@ package actor RunnerServer: EventLoopActor {
     private var newTenants: [UID: String] = [:]
     private var waiter: CheckedContinuation<Void, Never>?
 
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
-    }
-
     package init(
         loop: EventLoop,
         settings: RunnerSettings,

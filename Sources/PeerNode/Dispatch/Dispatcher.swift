@@ -71,10 +71,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         self.notify = notify
     }
 
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
-    }
-
     /// Races until the surrounding task is cancelled.
     package func run() async {
         handle(.began)

@@ -69,10 +69,6 @@ package actor RunnerConnection: EventLoopActor {
     private var stopWaiter: CheckedContinuation<Void, Never>?
     private var stopGrace: Duration?
 
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
-    }
-
     /// Creates the connection, which is idle until ``open()`` is called.
     ///
     /// `address` is this node's HTTP address. `timeout` is the timeout for a callback while

@@ -45,10 +45,6 @@ actor SessionManager: EventLoopActor {
         machine = SessionMachine(settings: settings)
     }
 
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
-    }
-
     /// Opens the session, or goes on with `former`, and keeps it until the surrounding task is
     /// cancelled.
     func run(resuming former: SessionID? = nil) async {

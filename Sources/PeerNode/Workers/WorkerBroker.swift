@@ -23,8 +23,6 @@ actor WorkerBroker: EventLoopActor {
     private var isReadingDrains = false
     private(set) var tags = AppTags()
 
-    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
-
     init(
         loop: EventLoop,
         runner: RunnerConnection,
