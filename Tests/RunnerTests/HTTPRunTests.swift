@@ -235,13 +235,13 @@ extension HTTPRunnerTests {
         let sound = try CallbackOutcome(body: Array(#"{"state":"failed","message":"x"}"#.utf8))
         #expect(sound == CallbackOutcome(succeeded: false, message: "x"))
         for text in ["", "[]", "{}", #"{"state":"done"}"#, #"{"state":1}"#, "{\"state\":\"fail"] {
-            #expect(throws: CallbackOutcome.ValidationError.self, "\(text)") {
+            #expect(throws: ValidationError.self, "\(text)") {
                 try CallbackOutcome(body: Array(text.utf8))
             }
         }
         let long = #"{"state":"failed","message":"\#(String(repeating: "x", count: 60_000))"}"#
         #expect(try CallbackOutcome(body: Array(long.utf8)).message.count == 1_024)
-        #expect(throws: CallbackOutcome.ValidationError.self) {
+        #expect(throws: ValidationError.self) {
             try CallbackOutcome(body: Array((long + long).utf8))
         }
     }
@@ -267,15 +267,23 @@ private final class HTTPTrial: Sendable {
         var identity = HTTPIdentity()
         identity.certificateText = task.files.certificate.map { "in \($0)" }
         identity.keyText = task.files.key.map { "in \($0)" }
-        runner = HTTPRun(
-            task,
-            for: order,
+        let host = TenantHost(
+            tenant: order.name.tenant,
+            rule: HostRule(),
+            taskUser: nil,
+            secrets: SecretResolver(),
+            cgroups: nil
+        )
+        let context = TaskContext(
+            order: order,
+            host: host,
+            secrets: secrets,
             values: TaskVariables.values(for: order, secrets: secrets),
-            identity: identity,
-            callback: callback,
-            through: http,
-            on: loop
+            loop: loop,
+            http: http,
+            addresses: AddressRule()
         ) { log.add($0) }
+        runner = HTTPRun(task, in: context, identity: identity, callback: callback)
     }
 
     deinit { loop.stop() }

@@ -23,6 +23,8 @@ extension RunManager {
             secrets: secrets,
             values: values,
             loop: loop,
+            http: http,
+            addresses: host.addresses,
             receive: receive
         )
         switch order.spec.task {
@@ -32,28 +34,19 @@ extension RunManager {
             let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
             // Podman refuses all work while a process that it remembers is a zombie.
             reapStrays(in: snapshotOfThisTurn())
-            return try ContainerRun(plan, by: containers, receive: receive)
+            return try ContainerRun(plan, by: containers, in: context)
         case .pod(let task): return try start(task, in: context)
         case .http(let task):
-            return HTTPRun(
-                task,
-                for: order,
-                values: values,
-                identity: try tenantHost.identity(of: task),
-                callback: task.isAsynchronous ? makeCallback(of: run) : nil,
-                addresses: host.addresses,
-                through: http,
-                on: loop,
-                receive: receive
-            )
+            let identity = try tenantHost.identity(of: task)
+            let callback = task.isAsynchronous ? makeCallback(of: run) : nil
+            return HTTPRun(task, in: context, identity: identity, callback: callback)
         case .message(let task):
             return try MessageRun(task, in: context, children: sqlChildren, submit: sendMessages)
         case .worker(let task):
             try awaitWorker(for: order, task)
             return nil
         case .executor(let task):
-            let call = try ExecutorCall(task, for: order, addresses: host.addresses, through: http)
-            return ExecutorRun(call, emit: context.emit)
+            return ExecutorRun(try ExecutorCall(task, in: context), emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
             addNote("waiting for approval: rota run approve \(run), or refuse", in: run)

@@ -88,7 +88,7 @@ struct NodeAPI: Sendable {
         _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
     ) async throws(Problem) -> Reply<Nothing> {
         let outcome: CallbackOutcome
-        do throws(CallbackOutcome.ValidationError) {
+        do throws(ValidationError) {
             outcome = try CallbackOutcome(body: request.call.request.body)
         } catch {
             throw Problems.nodes.callbackMalformed(.relaying(error.detail))

@@ -1,5 +1,6 @@
 // The interface common to all kinds of running task.
 
+internal import HTTPClient
 internal import LogSink
 internal import Platform
 internal import Vocabulary
@@ -64,6 +65,9 @@ struct TaskContext {
     /// The values for the task's templates.
     let values: [String: String]
     let loop: EventLoop
+    let http: any HTTPSending
+    /// The addresses that the task's requests may reach.
+    let addresses: AddressRule
     let receive: TaskReceiver
 
     /// Passes an event to ``receive`` from any thread.

@@ -32,7 +32,7 @@ final class ContainerRun: RunningTask {
     init(
         _ plan: ContainerPlan,
         by engine: ContainerEngine,
-        receive: @escaping TaskReceiver
+        in context: TaskContext
     ) throws(SpawnError) {
         do throws(SystemError) {
             try engine.writeMarker(plan)
@@ -43,7 +43,7 @@ final class ContainerRun: RunningTask {
         }
         self.plan = plan
         self.engine = engine
-        self.receive = receive
+        receive = context.receive
         state = Mutex(State(machine: ContainerMachine(plan.task)))
         handle(.begun)
     }

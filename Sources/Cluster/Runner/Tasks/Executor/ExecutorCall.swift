@@ -25,20 +25,14 @@ struct ExecutorCall: Sendable {
     private let addresses: AddressRule?
     private let http: any HTTPSending
 
-    init(
-        _ task: ExecutorTask,
-        for order: RunOrder,
-        addresses: AddressRule?,
-        through http: any HTTPSending
-    ) throws(SpawnError) {
+    init(_ task: ExecutorTask, in context: TaskContext) throws(SpawnError) {
+        let order = context.order
         let (grant, id) = (order.grant, task.jobID(of: order.grant.key.job))
-        (self.task, self.addresses, self.http, shard) = (task, addresses, http, grant.key.shard)
+        (self.task, shard) = (task, grant.key.shard)
+        (addresses, http) = (context.addresses, context.http)
         (job, log) = (.of(id), .integer(ExecutorTask.logID(of: grant.run)))
-        if let given = grant.inputs[ExecutorTask.paramInput] {
-            param = .string(given)
-        } else {
-            param = try order.filling(.string(task.param))
-        }
+        let given = grant.inputs[ExecutorTask.paramInput].map(Value.string)
+        param = if let given { given } else { try order.filling(.string(task.param)) }
         let wanted = grant.inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
             $0.trimmed.split(separator: "/")
         }

@@ -2,7 +2,7 @@
 
 internal import Documents
 internal import Sealing
-internal import Vocabulary
+package import Vocabulary
 
 /// The body of a call to `Rota-Callback`: `{"state": "succeeded", "message": "…"}`.
 package struct CallbackOutcome: Equatable, Sendable {
@@ -25,11 +25,6 @@ package struct CallbackOutcome: Equatable, Sendable {
             kept
                 .map { $0.isNewline || $0.unicodeScalars.contains { $0.value < 0x20 } ? " " : $0 }
         )
-    }
-
-    /// Why a callback's body is invalid, and what to send instead.
-    package struct ValidationError: Error, Equatable, Sendable {
-        package let detail: String
     }
 
     /// Parses an untrusted request body.

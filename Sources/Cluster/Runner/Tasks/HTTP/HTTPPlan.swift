@@ -18,18 +18,16 @@ struct HTTPPlan {
     /// The headers that are safe to send to another origin: Rota's own, without the callback.
     private let crossOriginHeaders: [(name: String, value: String)]
 
-    /// Plans the first request, with `values` in the task's templates.
+    /// Plans the first request; `callback` is the URL to call when asynchronous work ends.
     ///
-    /// `callback` is the URL to call when asynchronous work ends, and `addresses` limits what tasks
-    /// may reach. Throws if a template variable has no value on this node.
+    /// - Throws: If a template variable has no value on this node.
     init(
         _ task: HTTPTask,
-        for order: RunOrder,
-        values: [String: String],
+        in context: TaskContext,
         identity: HTTPIdentity,
-        callback: String?,
-        addresses: AddressRule
+        callback: String?
     ) throws(ValidationError) {
+        let (order, values) = (context.order, context.values)
         func filled(_ text: String) throws(ValidationError) -> String {
             try TaskTemplate(text).filled(with: values)
         }
@@ -73,7 +71,7 @@ struct HTTPPlan {
             maximumResponse: 1 << 40,
             identity: identity
         )
-        call.addresses = addresses
+        call.addresses = context.addresses
         call.needsNewConnection = !fallbacks.isEmpty
         // A task that sets `Accept-Encoding` gets the body still encoded.
         call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }

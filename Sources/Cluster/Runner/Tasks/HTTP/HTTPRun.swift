@@ -52,25 +52,19 @@ final class HTTPRun: ProcesslessTask {
     private let flowControl = TransferFlowControl()
     private let state = Mutex(State())
 
-    /// Sends the request of `task`, with `values` in its templates; events arrive after this
-    /// returns.
+    /// Sends the request of `task`; events arrive after this returns.
     ///
-    /// Asynchronous tasks need `callback`, at which their end is reported. `addresses` limits what
-    /// tasks may reach. `identity` holds the contents of the task's TLS files.
+    /// Asynchronous tasks need `callback`, at which their end is reported. `identity` holds the
+    /// contents of the task's TLS files.
     init(
         _ task: HTTPTask,
-        for order: RunOrder,
-        values: [String: String],
-        identity: HTTPIdentity = HTTPIdentity(),
-        callback: CallbackAddress? = nil,
-        addresses: AddressRule = AddressRule(),
-        through http: any HTTPSending,
-        on loop: EventLoop,
-        receive: @escaping TaskReceiver
+        in context: TaskContext,
+        identity: HTTPIdentity,
+        callback: CallbackAddress?
     ) {
-        self.loop = loop
-        self.receive = receive
-        self.http = http
+        loop = context.loop
+        receive = context.receive
+        http = context.http
         self.task = task
         self.callback = task.isAsynchronous ? callback : nil
         guard !task.isAsynchronous || callback != nil else {
@@ -79,22 +73,15 @@ final class HTTPRun: ProcesslessTask {
             return
         }
         do throws(ValidationError) {
-            let plan = try HTTPPlan(
-                task,
-                for: order,
-                values: values,
-                identity: identity,
-                callback: self.callback?.url,
-                addresses: addresses
-            )
+            let url = self.callback?.url
+            let plan = try HTTPPlan(task, in: context, identity: identity, callback: url)
             let request = Task(executorPreference: loop.tasks) { [self] in
                 let ending = await perform(plan)
                 if let ending { loop.call { self.finish(ending) } }
             }
             state.withLock { $0.request = request }
         } catch {
-            let why = error.detail
-            loop.call { self.finish(.failed(why)) }
+            loop.call { self.finish(.failed(error.detail)) }
         }
     }
 
@@ -165,7 +152,8 @@ extension HTTPRun {
                 try await http.stream(call) { self.receive($0, rules) }
             } catch {
                 guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
-                    return transferFailure(error)
+                    guard let status = state.withLock(\.status) else { return .failed("\(error)") }
+                    return .failed("HTTP \(status), but the response was cut off: \(error)")
                 }
                 addNote("\(error). Nothing was sent; trying \(next)")
                 continue
@@ -186,11 +174,6 @@ extension HTTPRun {
             guard !state.withLock({ $0.isOver }) else { return }
             receive(.note(text))
         }
-    }
-
-    private func transferFailure(_ error: HTTPClientError) -> RunMachine.Ending {
-        guard let status = state.withLock({ $0.status }) else { return .failed("\(error)") }
-        return .failed("HTTP \(status), but the response was cut off: \(error)")
     }
 
     /// Handles an event of the response, on the HTTP client's thread.
@@ -245,7 +228,8 @@ extension HTTPRun {
             }
             return early.map(ending(by:))
         }
-        guard let text = task.expectedBody, isExpected(status) else {
+        let expected = task.expectedStatus.isEmpty ? [200...299] : task.expectedStatus
+        guard let text = task.expectedBody, expected.contains(where: { $0.contains(status) }) else {
             return .exit(.httpStatus(status))
         }
         // The pattern was validated when the job was edited. Searching a megabyte would block the
@@ -259,11 +243,6 @@ extension HTTPRun {
             .httpStatus(status),
             failure: "HTTP \(status), but the body does not match expect_body"
         )
-    }
-
-    private func isExpected(_ status: Int) -> Bool {
-        let ranges = task.expectedStatus.isEmpty ? [200...299] : task.expectedStatus
-        return ranges.contains { $0.contains(status) }
     }
 }
 
