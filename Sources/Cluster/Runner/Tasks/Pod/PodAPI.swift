@@ -29,6 +29,15 @@ enum PodResponse: Equatable, Sendable {
             default: .unanswered(message)
             }
     }
+
+    /// Returns the response's document, which is null for a Pod that is missing or already exists.
+    fileprivate func document() throws(PodAPI.Failure) -> Value {
+        switch self {
+        case .done(let document): document
+        case .exists, .missing: .null
+        case .refused(let why), .unanswered(let why): throw PodAPI.Failure(message: why)
+        }
+    }
 }
 
 /// The Pods of one namespace.
@@ -57,26 +66,21 @@ package struct PodAPI: Sendable {
         limit: Int = 100
     ) async throws(Failure) -> (pods: [PodState], next: String) {
         let query = "?labelSelector=\(PodLabel.run)&limit=\(limit)&continue="
-        let page = try Self.document(await send("GET", query + TaskTemplate.escapedForURL(cursor)))
+        let page = try await send("GET", query + TaskTemplate.escapedForURL(cursor)).document()
         return (page.items("items").map(PodState.init), page.text(at: "metadata.continue") ?? "")
     }
 
     /// Reads the Pod `name`, or returns a blank state if it does not exist.
     package func pod(named name: String) async throws(Failure) -> PodState {
-        PodState(try Self.document(await send("GET", "/" + name)))
+        PodState(try await send("GET", "/" + name).document())
     }
 
     /// Deletes `pod`, which stops whatever still runs in it, and removes Rota's finalizer.
     package func remove(_ pod: PodState) async throws(Failure) {
-        if !pod.isDeleted {
-            _ = try Self.document(await delete(pod.name, pod.uid, grace: nil))
-        }
+        if !pod.isDeleted { _ = try await delete(pod.name, pod.uid, grace: nil).document() }
         guard let index = pod.finalizer else { return }
-        let steps = Self.removal(
-            of: .string(PodLabel.finalizer),
-            at: "/metadata/finalizers/\(index)"
-        )
-        _ = try Self.document(await patch(pod.name, pod.uid, steps))
+        let steps = removal(of: .string(PodLabel.finalizer), at: "/metadata/finalizers/\(index)")
+        _ = try await patch(pod.name, pod.uid, steps).document()
     }
 
     func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodResponse {
@@ -85,11 +89,8 @@ package struct PodAPI: Sendable {
         case .read: return await withWarning(send("GET", "/" + plan.name))
         case .openGate(let uid, let index):
             let gate: Value = ["name": .string(PodLabel.gate)]
-            return await patch(
-                plan.name,
-                uid,
-                Self.removal(of: gate, at: "/spec/schedulingGates/\(index)")
-            )
+            let steps = removal(of: gate, at: "/spec/schedulingGates/\(index)")
+            return await patch(plan.name, uid, steps)
         case .expire(let uid):
             let step: Value = ["op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1]
             return await patch(plan.name, uid, [step])
@@ -123,12 +124,10 @@ package struct PodAPI: Sendable {
 
     /// Adds the Pod's last warning event, if Rota may list events; only they show mount failures.
     private func withWarning(_ response: PodResponse) async -> PodResponse {
-        guard case .done(let pod) = response, PodState(pod).waitsWithoutReason else {
-            return response
-        }
-        let selector = TaskTemplate.escapedForURL(
-            "type=Warning,involvedObject.uid=" + PodState(pod).uid
-        )
+        guard case .done(let pod) = response, case let state = PodState(pod),
+            state.waitsWithoutReason
+        else { return response }
+        let selector = TaskTemplate.escapedForURL("type=Warning,involvedObject.uid=" + state.uid)
         guard case .done(let list) = await send("GET", "?fieldSelector=" + selector, of: "events"),
             let event = list.items("items").last
         else { return response }
@@ -136,15 +135,10 @@ package struct PodAPI: Sendable {
     }
 
     private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodResponse {
-        let options: Value = ["preconditions": ["uid": .string(uid)]]
+        var options: [String: Value] = ["preconditions": ["uid": .string(uid)]]
         // With no grace at all, Kubernetes would not wait for its kubelet.
-        return await send(
-            "DELETE",
-            "/" + name,
-            options.with(
-                grace.map { ["gracePeriodSeconds": .integer(max(1, $0.components.seconds))] } ?? [:]
-            )
-        )
+        options["gracePeriodSeconds"] = grace.map { .integer(max(1, $0.components.seconds)) }
+        return await send("DELETE", "/" + name, .object(options))
     }
 
     private func patch(_ name: String, _ uid: String, _ steps: [Value]) async -> PodResponse {
@@ -152,19 +146,12 @@ package struct PodAPI: Sendable {
         return await send("PATCH", "/" + name, .array([test] + steps))
     }
 
-    private static func removal(of value: Value, at path: String) -> [Value] {
+    /// The JSON Patch steps that remove `value`, and fail if something else is at `path`.
+    private func removal(of value: Value, at path: String) -> [Value] {
         [
             ["op": "test", "path": .string(path), "value": value],
             ["op": "remove", "path": .string(path)],
         ]
-    }
-
-    private static func document(_ response: PodResponse) throws(Failure) -> Value {
-        switch response {
-        case .done(let document): document
-        case .exists, .missing: .null
-        case .refused(let message), .unanswered(let message): throw Failure(message: message)
-        }
     }
 
     private func send(

@@ -2,125 +2,91 @@
 
 internal import Vocabulary
 
-/// The typed fields of a Pod's document; missing ones are empty.
+/// Typed access to the JSON of a Kubernetes Pod; missing fields are empty.
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod.
 struct PodDocument: Equatable, Sendable {
-    let metadata: Metadata
-    let spec: Spec
-    let status: Status
+    let value: Value
 
-    init(_ value: Value) {
-        metadata = Metadata(value["metadata"] ?? .null)
-        spec = Spec(value["spec"] ?? .null)
-        status = Status(value["status"] ?? .null)
-    }
+    var metadata: Metadata { Metadata(value: value["metadata"] ?? .null) }
+    var spec: Spec { Spec(value: value["spec"] ?? .null) }
+    var status: Status { Status(value: value["status"] ?? .null) }
 
-    struct Metadata: Equatable, Sendable {
-        let name: String
-        let namespace: String
-        let uid: String
-        let labels: [String: String]
-        let annotations: [String: String]
-        let finalizers: [String]
-        let createdAt: Instant?
+    struct Metadata {
+        let value: Value
+
+        var name: String { value.text("name") }
+        var namespace: String { value.text("namespace") }
+        var uid: String { value.text("uid") }
+        var finalizers: [String] { value.items("finalizers").map { $0.string ?? "" } }
+        var createdAt: Instant? { value["creationTimestamp"]?.instant }
+        var deletionGrace: Duration? { value.seconds("deletionGracePeriodSeconds") }
         /// When deletion was requested; Kubernetes itself records the end of the grace period.
-        let deletedAt: Instant?
-        let deletionGrace: Duration?
-
-        init(_ value: Value) {
-            deletionGrace = value.count("deletionGracePeriodSeconds").map { .seconds($0) }
-            let grace = deletionGrace ?? .zero
-            name = value.text("name")
-            namespace = value.text("namespace")
-            uid = value.text("uid")
-            labels = value["labels"]?.object?.compactMapValues(\.string) ?? [:]
-            annotations = value["annotations"]?.object?.compactMapValues(\.string) ?? [:]
-            finalizers = value.items("finalizers").map { $0.string ?? "" }
-            createdAt = value["creationTimestamp"]?.instant
-            deletedAt = value["deletionTimestamp"]?.instant?.advanced(by: .zero - grace)
+        var deletedAt: Instant? {
+            value["deletionTimestamp"]?.instant.map { $0 - (deletionGrace ?? .zero) }
         }
+
+        func label(_ name: String) -> String { value["labels"]?.text(name) ?? "" }
+        func annotation(_ name: String) -> String { value["annotations"]?.text(name) ?? "" }
     }
 
-    struct Spec: Equatable, Sendable {
-        let deadline: Duration?
-        let gates: [String]
-        /// The init containers that keep running alongside the others.
-        let sidecars: [String]
-        let grace: Duration
+    struct Spec {
+        let value: Value
+
+        var deadline: Duration? { value.seconds("activeDeadlineSeconds") }
+        var gates: [String] { value.items("schedulingGates").map { $0.text("name") } }
+        var grace: Duration { value.seconds("terminationGracePeriodSeconds") ?? .seconds(30) }
         /// The name of its Node in Kubernetes; empty while it has none.
-        let machine: String
-
-        init(_ value: Value) {
-            deadline = value.count("activeDeadlineSeconds").map { .seconds($0) }
-            gates = value.items("schedulingGates").map { $0.text("name") }
-            sidecars = value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
+        var machine: String { value.text("nodeName").sanitized.truncated(to: 253) }
+        /// The init containers that keep running alongside the others.
+        var sidecars: [String] {
+            value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
                 .map { $0.text("name") }
-            grace = .seconds(value.count("terminationGracePeriodSeconds") ?? 30)
-            machine = value.text("nodeName").sanitized.truncated(to: 253)
         }
     }
 
-    struct Status: Equatable, Sendable {
-        let hasFailed: Bool
-        let statusReason: StatusReason
-        let startedAt: Instant?
-        let initContainers: [Container]
-        let containers: [Container]
+    struct Status {
+        let value: Value
+
+        var hasFailed: Bool { value["phase"] == "Failed" }
+        var statusReason: StatusReason { StatusReason(value) }
+        var startedAt: Instant? { value["startTime"]?.instant }
+        var initContainers: [Container] { value.items("initContainerStatuses").map(Container.init) }
+        var containers: [Container] { value.items("containerStatuses").map(Container.init) }
         /// Why the Pod has not been scheduled.
-        let unscheduled: StatusReason?
+        var unscheduled: StatusReason? { condition("PodScheduled", "False").map(StatusReason.init) }
         /// Why the Pod is being evicted, and since when.
-        let eviction: StatusReason?
-        let evictedAt: Instant?
+        var eviction: StatusReason? { disruption.map(StatusReason.init) }
+        var evictedAt: Instant? { disruption?["lastTransitionTime"]?.instant }
+        private var disruption: Value? { condition("DisruptionTarget", "True") }
 
-        init(_ value: Value) {
-            func condition(_ type: Value, is state: Value) -> Value? {
-                value.items("conditions").first { $0["type"] == type && $0["status"] == state }
-            }
-            let disruption = condition("DisruptionTarget", is: "True")
-            hasFailed = value["phase"] == "Failed"
-            statusReason = StatusReason(value)
-            startedAt = value["startTime"]?.instant
-            initContainers = value.items("initContainerStatuses").map(Container.init)
-            containers = value.items("containerStatuses").map(Container.init)
-            unscheduled = condition("PodScheduled", is: "False").map(StatusReason.init)
-            eviction = disruption.map(StatusReason.init)
-            evictedAt = disruption?["lastTransitionTime"]?.instant
+        private func condition(_ type: Value, _ state: Value) -> Value? {
+            value.items("conditions").first { $0["type"] == type && $0["status"] == state }
         }
     }
 
-    struct Container: Equatable, Sendable {
-        let name: String
-        let image: String
-        let wait: StatusReason?
-        let isRunning: Bool
-        let end: End?
-        let hasEndedBefore: Bool
+    struct Container {
+        let value: Value
 
-        init(_ value: Value) {
-            let state = value["state"]
-            let reported = state?["terminated"].map(End.init)
-            name = value.text("name")
-            image = value.text("imageID")
-            wait = state?["waiting"].map(StatusReason.init)
-            isRunning = state?["running"] != nil
+        var name: String { value.text("name") }
+        var image: String { value.text("imageID") }
+        var wait: StatusReason? { value["state"]?["waiting"].map(StatusReason.init) }
+        var isRunning: Bool { value["state"]?["running"] != nil }
+        var hasEndedBefore: Bool { value["lastState"]?["terminated"] != nil }
+        var end: End? {
+            let reported = value["state"]?["terminated"].map(End.init)
             // A kubelet makes up an exit code for a container that it does not know.
-            end = reported?.statusReason.code == .statusUnknown ? nil : reported
-            hasEndedBefore = value["lastState"]?["terminated"] != nil
+            return reported?.statusReason.code == .statusUnknown ? nil : reported
         }
     }
 
     /// How a container terminated.
-    struct End: Equatable, Sendable {
-        let exitCode: Int32
-        let time: Instant
-        let statusReason: StatusReason
+    struct End {
+        let value: Value
 
-        init(_ value: Value) {
-            exitCode = Int32(clamping: value.count("exitCode") ?? -1)
-            time = value["finishedAt"]?.instant ?? .epoch
-            statusReason = StatusReason(value)
-        }
+        var exitCode: Int32 { Int32(clamping: value.count("exitCode") ?? -1) }
+        var time: Instant { value["finishedAt"]?.instant ?? .epoch }
+        var statusReason: StatusReason { StatusReason(value) }
     }
 
     /// The `reason` and `message` of a state, a condition or an event.
@@ -149,4 +115,8 @@ struct PodDocument: Equatable, Sendable {
                 .joined(separator: ": ").sanitized.truncated(to: 600)
         }
     }
+}
+
+extension Value {
+    fileprivate func seconds(_ name: String) -> Duration? { count(name).map { .seconds($0) } }
 }

@@ -32,6 +32,9 @@ struct PodMachine: Sendable {
         case leave(String)
     }
 
+    private static let lateLogNote =
+        "Rota started reading the Pod's log late, so the beginning of a long log may be missing"
+    /// How long Kubernetes may keep failing before the Pod is left to another node.
     private static let silenceLimit = Duration.seconds(60)
     /// How often a kubelet looks for logs to rotate.
     private static let rotationInterval = Duration.seconds(10)
@@ -135,14 +138,7 @@ struct PodMachine: Sendable {
         var actions: [Action] = []
         if let container = pod.logContainer, !exchange(&isFollowed, with: true) {
             if seenAt.duration(to: now) >= Self.rotationInterval {
-                actions = [
-                    .note(
-                        """
-                        Rota started reading the Pod's log late, so the beginning of a long log \
-                        may be missing
-                        """
-                    )
-                ]
+                actions = [.note(Self.lateLogNote)]
             }
             actions.append(.follow(container, image: pod.image))
         }

@@ -13,21 +13,21 @@ package struct PodState: Equatable, Sendable {
     private let warning: PodDocument.StatusReason?
 
     package init(_ document: Value) {
-        pod = PodDocument(document)
+        pod = PodDocument(value: document)
         warning = document[Self.warningField].map(PodDocument.StatusReason.init)
     }
 
     package var name: String { pod.metadata.name }
     /// The run that created the Pod.
-    package var run: RunID { RunID(pod.metadata.labels[PodLabel.run] ?? "") }
-    package var job: UID { UID(pod.metadata.labels[PodLabel.job] ?? "") }
+    package var run: RunID { RunID(pod.metadata.label(PodLabel.run)) }
+    package var job: UID { UID(pod.metadata.label(PodLabel.job)) }
     package var createdAt: Instant? { pod.metadata.createdAt }
     /// Whether the Pod's container has ended, or was never allowed to start.
     package var isIdle: Bool { ending != nil || gate != nil }
 
     /// The job's start timeout and exit codes as of the Pod's creation, ignoring later edits.
     package var terms: PodTask {
-        let text = pod.metadata.annotations[PodLabel.terms] ?? ""
+        let text = pod.metadata.annotation(PodLabel.terms)
         return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
             ?? PodTask(anyOf: PodSite.defaultName)
     }
@@ -36,7 +36,7 @@ package struct PodState: Equatable, Sendable {
     var uid: String { pod.metadata.uid }
     var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
-    var container: String { pod.metadata.annotations[PodLabel.container] ?? "" }
+    var container: String { pod.metadata.annotation(PodLabel.container) }
     var image: String { mainContainer?.image ?? "" }
     var hasStarted: Bool { mainContainer?.isRunning == true || mainContainer?.end != nil }
 
