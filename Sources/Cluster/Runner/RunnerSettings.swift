@@ -122,17 +122,10 @@ package struct RunnerHost: Equatable, Sendable {
     /// - Throws: ``HostRuleError`` if the file is untrusted or invalid, or if an explicitly named
     ///   file is missing, since the owner intended some rule.
     package func readRule() throws(HostRuleError) -> HostRule {
-        guard let rulePath else {
-            return try HostRuleFile.read(Self.standardRulePath) ?? HostRule()
-        }
-        guard let rule = try HostRuleFile.read(rulePath) else {
-            throw HostRuleError(
-                path: rulePath,
-                line: nil,
-                problem: "there is no such file. Create it, or omit --host-rule"
-            )
-        }
-        return rule
+        if let rule = try HostRuleFile.read(ruleFile) { return rule }
+        guard let rulePath else { return HostRule() }
+        let problem = "there is no such file. Create it, or omit --host-rule"
+        throw HostRuleError(path: rulePath, line: nil, problem: problem)
     }
 }
 

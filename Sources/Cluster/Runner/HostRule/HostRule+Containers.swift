@@ -62,17 +62,13 @@ extension HostRule {
     {
         try check(user: task.user ?? own, own: own)
         guard images.contains(where: { $0.allows(task.image) }) else {
-            throw refusal(
-                "the image \(task.image.reference)",
-                "ask the host's owner to add `image \(task.image.repository)` to it"
-            )
+            let line = "image \(task.image.repository)"
+            throw refusal("the image \(task.image.reference)", missingLine: line)
         }
         for mount in task.mounts where !allows(mount) {
             let value = mount.source + (mount.isReadOnly ? ":ro" : "")
-            throw refusal(
-                "a container to \(mount.isReadOnly ? "read" : "write") \(mount.source)",
-                "ask the host's owner to add `mount \(value)` to it"
-            )
+            let access = mount.isReadOnly ? "read" : "write"
+            throw refusal("a container to \(access) \(mount.source)", missingLine: "mount \(value)")
         }
         guard task.network != .host || allowsHostNetwork else {
             throw refusal("a container in the host's network", "write network: private")

@@ -15,11 +15,7 @@ extension HostRule {
 
     /// The likely mistakes, by tenant; empty if the rule grants no tenant anything on this host.
     package var gaps: [Gap] {
-        let givesAny = tenants.values.contains { rule in
-            var local = rule
-            local.sites = []
-            return local != TenantRule()
-        }
+        let givesAny = tenants.values.contains { $0 != TenantRule(sites: $0.sites) }
         guard givesAny else { return [] }
         guard let names = served.names else { return [.noServeLine] }
         let unserved = tenants.keys.filter { !names.contains($0) }.sorted()

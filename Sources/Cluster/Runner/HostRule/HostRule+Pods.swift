@@ -43,10 +43,7 @@ extension HostRule {
     /// Returns the cluster of `site`, or throws if Pods are not allowed there.
     func permit(_ site: PodSite) throws(HostDeniedError) -> KubernetesCluster {
         guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
-            throw refusal(
-                "Pods in \(site)",
-                "ask the host's owner to add `tenant NAME namespace \(site)` to it"
-            )
+            throw refusal("Pods in \(site)", missingLine: "tenant NAME namespace \(site)")
         }
         return cluster
     }

@@ -55,8 +55,6 @@ package struct HostRule: Equatable, Sendable {
         var images: [ImagePattern] = []
         var mounts: [Mount] = []
         var sites: [PodSite] = []
-
-        package init() {}
     }
 
     /// The rule as it holds for the tasks of `tenant`.
@@ -64,10 +62,7 @@ package struct HostRule: Equatable, Sendable {
     /// - Throws: ``HostDeniedError`` if this host does not serve it.
     package func narrowed(to tenant: String) throws(HostDeniedError) -> Self {
         guard served.contains(tenant) else {
-            throw refusal(
-                "tasks of the tenant \(tenant)",
-                "ask the host's owner to add `serve \(tenant)` to it"
-            )
+            throw refusal("tasks of the tenant \(tenant)", missingLine: "serve \(tenant)")
         }
         var rule = self
         rule.images += tenants[tenant]?.images ?? []
@@ -155,17 +150,12 @@ extension HostRule {
     /// Throws unless `program` is allowed; `fix` replaces the default hint about shells and `argv`.
     func check(program: String, fix: String? = nil) throws(HostDeniedError) {
         guard let programs else { return }
-        let isAllowed =
-            Self.isNormalized(program)
-            && programs.contains {
-                $0.hasSuffix("/") ? program.hasPrefix($0) : program == $0
-            }
-        guard !isAllowed else { return }
-        let all = programs.joined(separator: ", ")
-        throw refusal(
-            "the program \(program)",
-            fix ?? "use one of \(all), in argv unless it is a shell"
-        )
+        let isListed = programs.contains {
+            $0.hasSuffix("/") ? program.hasPrefix($0) : program == $0
+        }
+        if isListed, Self.isNormalized(program) { return }
+        let hint = "use one of \(programs.joined(separator: ", ")), in argv unless it is a shell"
+        throw refusal("the program \(program)", fix ?? hint)
     }
 
     /// Rejects a job's own files unless they are allowed.
@@ -182,13 +172,10 @@ extension HostRule {
 
     /// Rejects variables that load code, since they would bypass the list of allowed programs.
     private func check(variables: [String]) throws(HostDeniedError) {
-        guard programs != nil else { return }
-        let forbidden = variables.first(where: UnsafeVariables.loadsCode)
-        guard let forbidden else { return }
-        throw refusal(
-            "the variable \(forbidden), which could inject code into a program",
-            "leave it out"
-        )
+        guard programs != nil, let name = variables.first(where: UnsafeVariables.loadsCode)
+        else { return }
+        let what = "the variable \(name), which could inject code into a program"
+        throw refusal(what, "leave it out")
     }
 
     /// Why SQL tasks may not use the fully expanded connection string `text`; `nil` if they may.
@@ -223,39 +210,34 @@ extension HostRule {
         guard let directory else {
             throw refusal("a task without a directory", "use a directory under \(all)")
         }
-        let isAllowed =
-            Self.isNormalized(directory)
-            && directories.contains { allowed in
-                directory == allowed || directory.hasPrefix(allowed == "/" ? "/" : allowed + "/")
-            }
-        guard !isAllowed else { return }
+        let isListed = directories.contains {
+            directory == $0 || directory.hasPrefix($0 == "/" ? $0 : $0 + "/")
+        }
+        if isListed, Self.isNormalized(directory) { return }
         throw refusal("the directory \(directory)", "use a directory under \(all)")
     }
 
     func check(_ requested: TaskLimits) throws(HostDeniedError) {
-        let sizes = [
-            ("memory", requested.memory, limits.memory),
-            ("file_size", requested.fileSize, limits.fileSize),
-        ]
-        for case (let name, let requested?, let maximum?) in sizes where requested > maximum {
-            throw refusal(
-                "a limit of \(SizeText.format(requested)) on \(name)",
-                "write \(SizeText.format(maximum)) or less"
-            )
+        func check<Amount: Comparable>(
+            _ name: String,
+            _ limit: (TaskLimits) -> Amount?,
+            _ text: (Amount) -> String
+        ) throws(HostDeniedError) {
+            guard let asked = limit(requested), let most = limit(limits), asked > most else {
+                return
+            }
+            throw refusal("a limit of \(text(asked)) on \(name)", "write \(text(most)) or less")
         }
-        let counts = [
-            ("processes", requested.processes, limits.processes),
-            ("files", requested.files, limits.files),
-        ]
-        for case (let name, let requested?, let maximum?) in counts where requested > maximum {
-            throw refusal("a limit of \(requested) on \(name)", "write \(maximum) or less")
-        }
-        if let requested = requested.cpuTime, let maximum = limits.cpuTime, requested > maximum {
-            throw refusal(
-                "a limit of \(DurationText.format(requested)) on cpu",
-                "write \(DurationText.format(maximum)) or less"
-            )
-        }
+        try check("memory", \.memory, SizeText.format)
+        try check("file_size", \.fileSize, SizeText.format)
+        try check("processes", \.processes, \.description)
+        try check("files", \.files, \.description)
+        try check("cpu", \.cpuTime) { DurationText.format($0) }
+    }
+
+    /// The error for something that the rule would allow if it had `line`.
+    func refusal(_ what: String, missingLine line: String) -> HostDeniedError {
+        refusal(what, "ask the host's owner to add `\(line)` to it")
     }
 
     func refusal(_ what: String, _ fix: String) -> HostDeniedError {

@@ -4,14 +4,12 @@ internal import Manifests
 internal import Vocabulary
 
 /// What is wrong with a host's rule, where, and what to write instead.
-package struct HostRuleError: Error, Equatable, Sendable {
+package struct HostRuleError: Error, Equatable, Sendable, CustomStringConvertible {
     package let path: String
     /// The line number; `nil` if the error concerns the whole file.
     package let line: Int?
     package let problem: String
-}
 
-extension HostRuleError: CustomStringConvertible {
     package var description: String {
         "\(path)\(line.map { ", line \($0)" } ?? ""): \(problem)"
     }
@@ -127,11 +125,8 @@ package struct HostRuleReader {
             throw error("there is no rule \"\(first)\": \(advice)")
         }
         guard !values.isEmpty else { throw error("\(first) has no value; \(word.usage)") }
-        if word != .serve, word != .tenant, word != .advice,
-            let second = values.dropLast().first(where: {
-                Keyword(rawValue: $0)?.isUnambiguous == true
-            })
-        {
+        let second = values.dropLast().first { Keyword(rawValue: $0)?.isUnambiguous == true }
+        if let second, ![.serve, .tenant, .advice].contains(word) {
             throw error("\(second) is on the same line as \(first); move it to a new line")
         }
         switch word {
@@ -160,13 +155,20 @@ package struct HostRuleReader {
         throw error("\"\(invalid)\" is not a valid user name; \(Keyword.user.usage)")
     }
 
-    private func images(_ values: [String]) throws(HostRuleError) -> [ImagePattern] {
+    /// Converts each of `values`, or throws with the usage of `word` at the first invalid one.
+    private func parse<Item>(
+        _ word: Keyword,
+        _ values: [String],
+        by convert: (String) -> Item?
+    ) throws(HostRuleError) -> [Item] {
         try values.map { value throws(HostRuleError) in
-            guard Keyword(rawValue: value) == nil, let pattern = ImagePattern(value) else {
-                throw error("image is \"\(value)\"; \(Keyword.image.usage)")
-            }
-            return pattern
+            if let item = convert(value) { return item }
+            throw error("\(word.rawValue) is \"\(value)\"; \(word.usage)")
         }
+    }
+
+    private func images(_ values: [String]) throws(HostRuleError) -> [ImagePattern] {
+        try parse(.image, values) { Keyword(rawValue: $0) == nil ? ImagePattern($0) : nil }
     }
 
     private mutating func parseCluster(_ values: [String]) throws(HostRuleError) {
@@ -183,27 +185,15 @@ package struct HostRuleReader {
 
     private func sites(_ values: [String]) throws(HostRuleError) -> [PodSite] {
         try values.map { value throws(HostRuleError) in
-            guard let site = PodSite(value) else {
-                throw error("namespace is \"\(value)\"; \(Keyword.namespace.usage)")
-            }
-            guard rule.cluster(named: site.cluster) != nil else {
-                throw error(
-                    """
-                    cluster \(site.cluster) is not defined above this line; \(Keyword.cluster.usage)
-                    """
-                )
-            }
-            return site
+            let site = try parse(.namespace, [value]) { PodSite($0) }[0]
+            if rule.cluster(named: site.cluster) != nil { return site }
+            let usage = Keyword.cluster.usage
+            throw error("cluster \(site.cluster) is not defined above this line; \(usage)")
         }
     }
 
     private func mounts(_ values: [String]) throws(HostRuleError) -> [Mount] {
-        try values.map { value throws(HostRuleError) in
-            guard let mount = Mount(value), mount.source == mount.target else {
-                throw error("mount is \"\(value)\"; \(Keyword.mount.usage)")
-            }
-            return mount
-        }
+        try parse(.mount, values) { Mount($0).flatMap { $0.source == $0.target ? $0 : nil } }
     }
 
     private func folders(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> [String] {
@@ -211,12 +201,10 @@ package struct HostRuleReader {
     }
 
     private func paths(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> [String] {
-        for value in values {
-            let isFolder = word == .program && value.hasSuffix("/")
-            guard value == "/" || HostRule.isNormalized(isFolder ? String(value.dropLast()) : value)
-            else { throw error("\(word.rawValue) is \"\(value)\"; \(word.usage)") }
+        try parse(word, values) { value in
+            let path = word == .program && value.hasSuffix("/") ? String(value.dropLast()) : value
+            return value == "/" || HostRule.isNormalized(path) ? value : nil
         }
-        return values
     }
 
     private func check(tenant: String, after word: Keyword) throws(HostRuleError) {
@@ -308,13 +296,9 @@ package struct HostRuleReader {
     }
 
     private func isYes(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> Bool {
-        switch values {
-        case ["yes"]: return true
-        case ["no"]: return false
-        default:
-            let text = values.joined(separator: " ")
-            throw error("\(word.rawValue) is \"\(text)\"; write yes or no")
-        }
+        let text = values.joined(separator: " ")
+        if text == "yes" || text == "no" { return text == "yes" }
+        throw error("\(word.rawValue) is \"\(text)\"; write yes or no")
     }
 
     private func error(_ problem: String) -> HostRuleError {
