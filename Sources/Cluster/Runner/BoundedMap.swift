@@ -4,13 +4,9 @@ internal import Vocabulary
 
 /// Keeps only the `limit` most recently added entries.
 struct BoundedMap<Value> {
-    private let limit: Int
-    private var values: [RunID: Value] = [:]
-    private var order: ArraySlice<RunID> = []
-
-    init(limit: Int) {
-        self.limit = limit
-    }
+    let limit: Int
+    private(set) var values: [RunID: Value] = [:]
+    private(set) var order: ArraySlice<RunID> = []
 
     subscript(run: RunID) -> Value? {
         get { values[run] }

@@ -54,6 +54,10 @@ struct OutputBacklog: Sendable {
         }
     }
 
+    static func note(onMissing count: Int) -> String {
+        "\(count) bytes are missing here: the log store did not accept them in time"
+    }
+
     /// Removes and returns all buffered lines, in order.
     mutating func take() -> LogBatch {
         defer {
@@ -66,8 +70,7 @@ struct OutputBacklog: Sendable {
         var batch = head
         batch.reserve(size)
         if missing > 0 {
-            let text =
-                "\(missing) bytes are missing here: the log store did not accept them in time"
+            let text = Self.note(onMissing: missing)
             batch.append(LogLine(stream: .note, at: missingAt, text: Array(text.utf8)))
         }
         for piece in tail { batch.append(piece) }

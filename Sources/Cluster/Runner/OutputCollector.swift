@@ -44,12 +44,8 @@ package struct OutputCollector: Sendable {
     /// A task's notes about its output are placed after all of that output.
     package mutating func append(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
         if stream == .note { endLines(at: now) }
-        guard let mask else {
-            split(bytes, from: stream, at: now)
-            return
-        }
-        let clean = filters[stream, default: SecretFilter(mask)].redact(bytes)
-        split(clean, from: stream, at: now)
+        let clean = mask.map { filters[stream, default: SecretFilter($0)].redact(bytes) }
+        split(clean ?? bytes, from: stream, at: now)
     }
 
     /// Adds lines of Rota's own.
@@ -79,43 +75,29 @@ package struct OutputCollector: Sendable {
 
     private mutating func split(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
         var partial = partialLines.removeValue(forKey: stream) ?? []
-        var offset = 0
         // Work in pieces too small to contain a whole overlong line.
-        while offset < bytes.count {
-            let end = min(offset + Self.lineLimit, bytes.count)
-            splitPiece(bytes, in: offset..<end, &partial, from: stream, at: now)
-            offset = end
+        for offset in stride(from: 0, to: bytes.count, by: Self.lineLimit) {
+            var range = offset..<min(offset + Self.lineLimit, bytes.count)
+            if !partial.isEmpty {
+                let first = bytes.firstIndex(of: LogLine.newline, in: range) ?? range.upperBound
+                let capacity = Self.lineLimit - partial.count
+                if first - range.lowerBound > capacity {
+                    // An overlong line is cut at the limit, however the reads were split.
+                    partial += bytes[range.prefix(capacity)]
+                    add(partial, in: partial.indices, after: [], from: stream, at: now)
+                    partial = []
+                    range = range.dropFirst(capacity)
+                }
+            }
+            if let last = bytes.lastIndex(of: LogLine.newline, in: range) {
+                let lines = range.lowerBound..<last + 1
+                add(bytes, in: lines, after: partial, from: stream, at: now)
+                partial.removeAll(keepingCapacity: true)
+                range = last + 1..<range.upperBound
+            }
+            partial += bytes[range]
         }
         if !partial.isEmpty { partialLines[stream] = partial }
-    }
-
-    /// Splits a piece of at most `lineLimit` bytes into lines.
-    private mutating func splitPiece(
-        _ bytes: [UInt8],
-        in range: Range<Int>,
-        _ partial: inout [UInt8],
-        from stream: LogStream,
-        at now: Instant
-    ) {
-        var range = range
-        if !partial.isEmpty {
-            let first = bytes.firstIndex(of: LogLine.newline, in: range) ?? range.upperBound
-            let capacity = Self.lineLimit - partial.count
-            if first - range.lowerBound > capacity {
-                // An overlong line is cut at the limit, regardless of how the reads were split.
-                partial += bytes[range.prefix(capacity)]
-                add(partial, in: partial.indices, after: [], from: stream, at: now)
-                partial = []
-                range = range.dropFirst(capacity)
-            }
-        }
-        if let last = bytes.lastIndex(of: LogLine.newline, in: range) {
-            let lines = range.lowerBound..<last + 1
-            add(bytes, in: lines, after: partial, from: stream, at: now)
-            partial.removeAll(keepingCapacity: true)
-            range = last + 1..<range.upperBound
-        }
-        partial += bytes[range]
     }
 
     /// Adds the lines in `bytes[range]`, with `start` prepended to the first.

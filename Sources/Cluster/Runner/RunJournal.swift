@@ -93,13 +93,8 @@ package final class RunJournal {
 
     /// Records that `run` has started as the process `leader`.
     func record(_ run: RunID, leader: ProcessEntry) throws(SystemError) {
-        try record(
-            [
-                .pid: .integer(Int64(leader.processID)),
-                .start: .integer(Int64(clamping: leader.startTime)),
-            ],
-            of: run
-        )
+        let start = Value.integer(Int64(clamping: leader.startTime))
+        try record([.pid: .of(Int(leader.processID)), .start: start], of: run)
     }
 
     /// Records that a restarted runner must not accept a worker's report that `run` succeeded.

@@ -66,7 +66,7 @@ struct RunLog {
     private var facts = RunFacts()
     /// Whether the facts have changed since they were last written.
     private var hasNewFacts = false
-    private var factsWrittenAt: MonotonicInstant?
+    private var nextFactsAt: MonotonicInstant?
     /// The number of consecutive failed attempts.
     private(set) var failures = 0
     /// When the next try is due after one that failed.
@@ -149,7 +149,8 @@ struct RunLog {
     {
         var rest = self
         rest.collector.endLines(at: wall)
-        while case let batch = rest.collector.takeBatch(), !batch.isEmpty { rest.read(batch) }
+        let batch = rest.collector.takeBatch()
+        rest.read(batch)
         var dropped = rest.progress.dropped
         let all = rest.facts.results.filter { dropped[$0.key] == nil }
         let passed = all.forwardedResults
@@ -188,9 +189,9 @@ struct RunLog {
             }
         }
         isDue = false
-        if hasNewFacts, isEnding || mayWriteFacts(at: now) {
+        if hasNewFacts, isEnding || now >= nextFactsAt ?? now {
             hasNewFacts = false
-            factsWrittenAt = now
+            nextFactsAt = now + Self.factsInterval
             return .saveFacts(facts)
         }
         return isEnding ? .close : nil
@@ -201,8 +202,7 @@ struct RunLog {
         guard canStoreWhole, isEnding, collector.pendingBytes <= WholeLog.byteLimit else {
             return nil
         }
-        var lines = LogBatch()
-        while case let batch = collector.takeBatch(), !batch.isEmpty { lines.append(batch) }
+        let lines = collector.takeBatch()
         read(lines)
         unacknowledged = lines.isEmpty ? nil : lines
         canStoreWhole = false
@@ -219,10 +219,6 @@ struct RunLog {
         guard !lines.isEmpty else { return }
         facts.update(with: lines)
         hasNewFacts = true
-    }
-
-    private func mayWriteFacts(at now: MonotonicInstant) -> Bool {
-        factsWrittenAt.map { $0.duration(to: now) >= Self.factsInterval } ?? true
     }
 }
 
@@ -259,13 +255,14 @@ extension RunLog {
             case .findEnd, .close:
                 isComplete = true
                 return
-            case .open, .append, .saveFacts: restart(at: wall)
+            case .open, .append, .saveFacts:
+                // The sink has lost the log, so it restarts from offset 0.
+                if let end, end > 0 { noteLoss(of: end, at: wall) }
+                isOpen = false
+                end = 0
             }
         case .gap(_, from: let present, to: let start):
-            prependNote(
-                "\(max(0, start - present)) bytes are missing here: the log store lost them",
-                wall
-            )
+            noteLoss(of: max(0, start - present), at: wall)
             end = present
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
         case .unavailable, .tooManyConnections, .misconfigured: break
@@ -281,17 +278,9 @@ extension RunLog {
         retryAt = now + min(pause, Self.longestPause)
     }
 
-    /// Restarts the log from offset 0 after the sink has lost it.
-    private mutating func restart(at wall: Instant) {
-        if let end, end > 0 {
-            prependNote("\(end) bytes are missing here: the log store lost them", wall)
-        }
-        isOpen = false
-        end = 0
-    }
-
-    /// Inserts `text` as a note before the pending lines.
-    private mutating func prependNote(_ text: String, _ wall: Instant) {
+    /// Inserts a note before the pending lines, saying that the sink has lost `count` bytes.
+    private mutating func noteLoss(of count: Int64, at wall: Instant) {
+        let text = "\(count) bytes are missing here: the log store lost them"
         var batch = LogBatch([LogLine(stream: .note, at: wall, text: Array(text.utf8))])
         if let unacknowledged { batch.append(unacknowledged) }
         unacknowledged = batch
@@ -308,12 +297,7 @@ extension RunLog {
         var rest = RunLog(job: job, keep: keep)
         rest.isOpen = isOpen
         rest.end = nil
-        if lostBytes > 0 {
-            rest.addNote(
-                "\(lostBytes) bytes are missing here: the log store did not accept them in time",
-                at: wall
-            )
-        }
+        if lostBytes > 0 { rest.addNote(OutputBacklog.note(onMissing: lostBytes), at: wall) }
         return rest
     }
 }

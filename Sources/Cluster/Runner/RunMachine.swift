@@ -158,23 +158,13 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     private mutating func ended(_ ending: Ending, at now: MonotonicInstant) -> [Action] {
-        guard self.ending == nil else { return [] }
-        if rules.isRemote || rules.outlivesNode, phase != .idle {
-            self.ending = ending
-            return finish()
-        }
-        switch phase {
-        case .idle, .finished:
-            return []
-        case .starting, .running:
-            self.ending = ending
-            let until = lingeringEnd(from: now)
-            phase = .closing(.lingering, until: until)
-            return [.checkTree, .wake(at: until)] + poll(at: now)
-        case .closing:
-            self.ending = ending
-            return [.checkTree] + poll(at: now)
-        }
+        guard self.ending == nil, phase != .idle else { return [] }
+        self.ending = ending
+        if rules.isRemote || rules.outlivesNode { return finish() }
+        if case .closing = phase { return [.checkTree] + poll(at: now) }
+        let until = lingeringEnd(from: now)
+        phase = .closing(.lingering, until: until)
+        return [.checkTree, .wake(at: until)] + poll(at: now)
     }
 
     /// The time until which leftover processes may continue as part of the run.
@@ -211,10 +201,8 @@ package struct RunMachine: Equatable, Sendable {
         case .starting:
             pendingGrace = min(pendingGrace ?? grace, grace)
             return []
-        case .running:
-            return terminate(grace: grace, at: now)
-        case .closing(.lingering, _):
-            // The outcome is already decided; only the leftover processes end sooner.
+        case .running, .closing(.lingering, _):
+            // While lingering, the outcome is already decided; only leftover processes end sooner.
             return terminate(grace: grace, at: now)
         case .closing(.terminating, let until):
             let sooner = now + grace
@@ -282,15 +270,11 @@ package struct RunMachine: Equatable, Sendable {
                 """
             return [.closeOutput, .note(note)] + finish()
         case .terminating where rules.outlivesNode:
-            return [
-                .note(
-                    """
-                    the kill is not confirmed yet; the run stays open until Kubernetes reports \
-                    that it ended
-                    """
-                )
-            ]
-                + kill(at: now)
+            let note = """
+                the kill is not confirmed yet; the run stays open until Kubernetes reports that it \
+                ended
+                """
+            return [.note(note)] + kill(at: now)
         case .terminating where rules.isRemote:
             return [.note("its handler ignores the cancellation; the run stays open")]
                 + kill(at: now)

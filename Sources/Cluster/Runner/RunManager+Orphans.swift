@@ -40,12 +40,9 @@ extension RunManager {
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
             keep(report, of: order)
-            let unconfirmedEnd = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
-            endLog(
-                leftOpenBy: order,
-                closingWith: "the runner stopped before it had written all of this log"
-                    + unconfirmedEnd
-            )
+            let note = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
+            let text = "the runner stopped before it had written all of this log\(note)"
+            endLog(leftOpenBy: order, closingWith: text)
         }
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
@@ -118,11 +115,8 @@ extension RunManager {
     }
 
     private func areGone(_ orphans: Orphans, within limit: Duration) async -> Bool {
-        let deadline = SystemClock.monotonic + limit
-        while !orphans.areGone(in: takeOrphanSnapshot()) {
-            guard SystemClock.monotonic < deadline else { return false }
-            await pause()
+        await poll(until: SystemClock.monotonic + limit) {
+            orphans.areGone(in: takeOrphanSnapshot())
         }
-        return true
     }
 }

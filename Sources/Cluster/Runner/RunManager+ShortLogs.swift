@@ -24,7 +24,10 @@ extension RunManager {
         while !shortLogs.isEmpty {
             let batch = Array(shortLogs.prefix(Self.commitLimit))
             shortLogs.removeFirst(batch.count)
-            let isStored = await ifSuccessful { try await storeWhole(batch) } != nil
+            let stored: Void? = await ifSuccessful {
+                try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
+            }
+            let isStored = stored != nil
             isSinkDegraded = !isStored
             for log in batch {
                 logs[log.run]?.isWriting = false
@@ -36,10 +39,6 @@ extension RunManager {
             if shortLogs.count < Self.commitLimit { await loop.sleep(for: Self.commitPause) }
         }
         isWritingShortLogs = false
-    }
-
-    private func storeWhole(_ batch: [WholeLog]) async throws(LogError) {
-        try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
     }
 
     /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.

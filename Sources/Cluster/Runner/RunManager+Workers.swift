@@ -10,9 +10,10 @@ extension RunManager {
     /// Creates the lease under which a worker can take the run.
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
         _ = try order.filling(task.payload)
-        runs[order.grant.run]?.lease = WorkerLease(
-            app: AppName(task.app, in: order.name.tenant),
-            fence: order.grant.fence,
+        let (app, grant) = (AppName(task.app, in: order.name.tenant), order.grant)
+        runs[grant.run]?.lease = WorkerLease(
+            app: app,
+            fence: grant.fence,
             at: SystemClock.monotonic
         )
         armLeaseCheck()
@@ -29,11 +30,8 @@ extension RunManager {
     ) {
         let run = order.grant.run
         let entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
-        entry.lease = WorkerLease(
-            app: AppName(task.app, in: order.name.tenant),
-            fence: order.grant.fence,
-            inheritedAt: death
-        )
+        let app = AppName(task.app, in: order.name.tenant)
+        entry.lease = WorkerLease(app: app, fence: order.grant.fence, inheritedAt: death)
         entry.isSuccessBarred = isSuccessBarred
         runs[run] = entry
         logs[run] = RunLog(continuing: order)
@@ -44,35 +42,29 @@ extension RunManager {
     /// Handles a worker's report and responds for each run; an end is journaled before the
     /// response.
     func handleReport(_ report: WorkReport) -> WorkResponse {
-        let now = SystemClock.monotonic
+        let (worker, now) = (report.worker, SystemClock.monotonic)
         var response = WorkResponse()
         for item in report.items {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
-            guard let order = runs[run]?.order, !isNew || isTrusted(order),
-                case let lease = leaseLength(for: order),
-                let outcome = runs[run]?.lease?.handle(
-                    item,
-                    from: report.worker,
-                    granting: lease,
-                    at: now
-                )
+            guard let entry = runs[run], !isNew || isTrusted(entry.order),
+                case let lease = leaseLength(for: entry.order),
+                let outcome = entry.lease?.handle(item, from: worker, granting: lease, at: now)
             else {
                 response.runs[run.text] = WorkResponse.refusal
                 continue
             }
-            if isNew, let owner = runs[run]?.lease?.owner {
+            if isNew, let owner = entry.lease?.owner {
                 addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
-            let isVoid =
-                outcome.end?.state.isSuccessful == true && runs[run]?.isSuccessBarred == true
+            let isVoid = outcome.end?.state.isSuccessful == true && entry.isSuccessBarred
             if let end = outcome.end, end.state == .lost || isVoid {
                 handle(.ended(.cancelled(end.reason)), for: run)
             } else if let end = outcome.end {
                 close(run, end)
             } else {
-                barSuccessIfNeeded(of: run, after: outcome.output)
+                barSuccessIfNeeded(of: entry, after: outcome.output)
             }
             response.runs[run.text] = isVoid ? WorkResponse.refusal : outcome.response
             if outcome.response["go"] == true { response.grant(lease, to: run.text) }
@@ -94,17 +86,17 @@ extension RunManager {
     /// Journals that a restarted runner must not accept this run's success, if necessary.
     ///
     /// Call it before responding: the worker then discards `output` and learns of any kill.
-    private func barSuccessIfNeeded(of run: RunID, after output: [UInt8]) {
+    private func barSuccessIfNeeded(of entry: Active, after output: [UInt8]) {
         // An unfinished line may turn out to be a result.
-        if runs[run]?.hasResults == false, let last = output.last {
-            runs[run]?.hasResults =
+        if !entry.hasResults, let last = output.last {
+            entry.hasResults =
                 last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
         }
-        guard let entry = runs[run], !entry.isBarJournaled,
-            entry.hasResults || entry.machine.isKilledOrTimedOut
+        guard !entry.isBarJournaled, entry.hasResults || entry.machine.isKilledOrTimedOut
         else { return }
         // On a full disk, the next report tries again.
-        runs[run]?.isBarJournaled = ifSuccessful { try journal.barSuccess(of: run) } != nil
+        let run = entry.order.grant.run
+        entry.isBarJournaled = ifSuccessful { try journal.barSuccess(of: run) } != nil
     }
 
     /// Ends a run that no worker has started; one that has started goes on.

@@ -136,12 +136,7 @@ package actor RunManager: EventLoopActor {
         logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, on: loop, log: log)
-        containers = ContainerEngine(
-            dataFolder: dataFolder,
-            cgroups: host.cgroups,
-            on: loop,
-            log: log
-        )
+        containers = .init(dataFolder: dataFolder, cgroups: host.cgroups, on: loop, log: log)
     }
 
     /// The runs that have not been reported, in no order.
@@ -248,7 +243,7 @@ package actor RunManager: EventLoopActor {
     package func stopAll(grace: Duration) async {
         let end = SystemClock.monotonic + grace
         // Queued runs are already claimed, so no other node will start them.
-        while !waiting.isEmpty, SystemClock.monotonic < end { await pause() }
+        await poll(until: end) { waiting.isEmpty }
         isStopping = true
         while !waiting.isEmpty { startNext() }
         let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
@@ -267,26 +262,29 @@ package actor RunManager: EventLoopActor {
 
     /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
     package func awaitRemovals() async {
-        let deadline = SystemClock.monotonic + .seconds(5)
-        while folders.isRemoving, SystemClock.monotonic < deadline { await pause() }
+        await poll(until: SystemClock.monotonic + .seconds(5)) { !folders.isRemoving }
     }
 
     /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
     package func stopPodman() async {
         let deadline = SystemClock.monotonic + .seconds(5)
-        while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
+        await poll(until: deadline) { containers.processIDs.isEmpty }
         guard let cgroup = containers.cgroup else { return }
         cgroup.kill()
-        while cgroup.isPopulated, SystemClock.monotonic < deadline { await pause() }
+        await poll(until: deadline) { !cgroup.isPopulated }
         cgroup.remove()
     }
 
-    /// Sleeps briefly between polls of a condition that has no notification.
-    func pause() async {
-        await withCheckedContinuation { continuation in
-            let due = SystemClock.monotonic + .milliseconds(20)
-            loop.call(at: due) { continuation.resume() }
+    /// Waits for a condition that has no notification; returns `false` once `deadline` has passed.
+    @discardableResult
+    func poll(until deadline: MonotonicInstant, _ isMet: () -> Bool) async -> Bool {
+        while !isMet() {
+            guard SystemClock.monotonic < deadline else { return false }
+            await withCheckedContinuation { continuation in
+                loop.call(at: SystemClock.monotonic + .milliseconds(20)) { continuation.resume() }
+            }
         }
+        return true
     }
 
     /// Handles the connection of the node, which serves at `host:port` or `https://host:port`.
@@ -333,10 +331,8 @@ package actor RunManager: EventLoopActor {
         }
         do {
             let tenantHost = try host.serving(order.name.tenant)
-            let secrets = try tenantHost.secrets.values(
-                of: order.spec.secrets,
-                opened: order.secrets
-            )
+            let resolver = tenantHost.secrets
+            let secrets = try resolver.values(of: order.spec.secrets, opened: order.secrets)
             let hidden = order.spec.printedForms(of: secrets)
             if let why = SecretMask.refusal(of: hidden) {
                 return handle(.startFailed(why), for: run)
@@ -467,8 +463,7 @@ extension RunManager {
         let begin = SystemClock.monotonic
         // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = takeSnapshot()
-        var isGone: [(RunID, Bool)] = []
-        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
+        let isGone = pending.map { ($0, runs[$0]?.task?.isGone(in: snapshot) ?? true) }
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.

@@ -87,13 +87,7 @@ package struct RunReport: Equatable, Sendable {
 
     /// The report of `grant`.
     package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ ending: RunEnding) {
-        self.init(
-            run: grant.run,
-            key: grant.key,
-            fence: grant.fence,
-            state: state,
-            exit: exit,
-            ending: ending
-        )
+        let (run, key, fence) = (grant.run, grant.key, grant.fence)
+        self.init(run: run, key: key, fence: fence, state: state, exit: exit, ending: ending)
     }
 }

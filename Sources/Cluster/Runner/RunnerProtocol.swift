@@ -87,9 +87,10 @@ extension Line {
         self.init(value)
     }
 
-    fileprivate func bytes(ofType word: String) -> [UInt8] {
-        var line = self
-        line[.word] = .string(word)
+    /// Encodes a message, given as its type and its other fields.
+    fileprivate static func bytes(of message: (some RawRepresentable<String>, Self)) -> [UInt8] {
+        var line = message.1
+        line[.word] = .string(message.0.rawValue)
         return JSON.bytes(line.value)
     }
 
@@ -115,10 +116,7 @@ extension RunnerRequest {
         case successor
     }
 
-    package var line: [UInt8] {
-        let (word, members) = encoded
-        return members.bytes(ofType: word.rawValue)
-    }
+    package var line: [UInt8] { Line.bytes(of: encoded) }
 
     private var encoded: (MessageType, Line) {
         switch self {
@@ -197,10 +195,7 @@ extension RunnerEvent {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
     }
 
-    package var line: [UInt8] {
-        let (word, members) = encoded
-        return members.bytes(ofType: word.rawValue)
-    }
+    package var line: [UInt8] { Line.bytes(of: encoded) }
 
     private var encoded: (MessageType, Line) {
         switch self {
@@ -256,8 +251,8 @@ extension ProtocolVersions {
 extension SessionTrust {
     fileprivate var members: Line {
         [
-            .session: .integer(session.rawValue), .until: .integer(until.sinceBoot.nanosecondCount),
-            .grace: .integer(grace.milliseconds),
+            .session: .integer(session.rawValue), .grace: .integer(grace.milliseconds),
+            .until: .integer(Int64(until.sinceBoot.attoseconds / 1_000_000_000)),
         ]
     }
 
@@ -318,12 +313,5 @@ extension LogRetention {
             totalBytes: bytes,
             now: Instant(unixMilliseconds: moment)
         )
-    }
-}
-
-extension Duration {
-    fileprivate var nanosecondCount: Int64 {
-        let (seconds, attoseconds) = components
-        return seconds * 1_000_000_000 + attoseconds / 1_000_000_000
     }
 }

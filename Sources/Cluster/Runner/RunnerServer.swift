@@ -232,14 +232,12 @@ package actor RunnerServer: EventLoopActor {
 
     private func lock(hold path: String) {
         guard hold?.path != path else { return }
-        do throws(SystemError) {
+        warnOnError("runner.no-hold") {
             let lock = try FileLock(path: path)
             guard try lock.tryLock() else { return }
             hold = (path, lock)
             heldUntil = nil
             prolongHold()
-        } catch {
-            log.warning("runner.no-hold", ["error": "\(error)"])
         }
     }
 
@@ -251,11 +249,11 @@ package actor RunnerServer: EventLoopActor {
     private func prolongHold(until end: MonotonicInstant) {
         guard let hold, heldUntil.map({ $0 < end }) ?? true else { return }
         heldUntil = end
-        do throws(SystemError) {
-            try HoldDeadline(ofHoldFile: hold.path).extend(until: end)
-        } catch {
-            log.warning("runner.no-hold", ["error": "\(error)"])
-        }
+        warnOnError("runner.no-hold") { try HoldDeadline(ofHoldFile: hold.path).extend(until: end) }
+    }
+
+    private func warnOnError(_ event: String, _ work: () throws -> Void) {
+        do { try work() } catch { log.warning(event, ["error": "\(error)"]) }
     }
 
     /// Releases the hold once there is no node and no run, and so no session to protect.
@@ -307,17 +305,12 @@ package actor RunnerServer: EventLoopActor {
     ///
     /// Called only when a node connects, which proves that the new program and settings work.
     private func checkWhetherOutdated() {
-        do throws(SystemError) {
-            guard !isOutdated, try settings.isOutdated else { return }
-        } catch {
-            return log.warning("runner.settings-unreadable", ["error": "\(error)"])
-        }
-        isOutdated = true
+        guard !isOutdated else { return }
+        warnOnError("runner.settings-unreadable") { isOutdated = try settings.isOutdated }
+        guard isOutdated else { return }
         log.info("runner.outdated")
-        do {
+        warnOnError("runner.outdated-not-noted") {
             try FileStore.rewrite(settings.path(of: .outdated), with: [])
-        } catch {
-            log.warning("runner.outdated-not-noted", ["error": "\(error)"])
         }
         exitOnceIdle()
     }

@@ -50,10 +50,8 @@ package struct SecretResolver: Equatable, Sendable {
             case .file(let path): values[name] = try value(of: path, called: title(name))
             case .stored(let stored):
                 guard let value = opened.values[stored] else {
-                    throw Failure(
-                        description:
-                            "\(title(name)): \(DecryptedSecrets.missingValueMessage(of: stored))"
-                    )
+                    let why = DecryptedSecrets.missingValueMessage(of: stored)
+                    throw Failure(description: "\(title(name)): \(why)")
                 }
                 values[name] = value
             }

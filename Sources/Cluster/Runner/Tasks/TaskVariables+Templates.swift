@@ -16,9 +16,8 @@ extension TaskVariables {
             let isBlank = variable.isTimerVariable && order.spec.timers != nil
             own[variable.rawValue] = order[variable] ?? (isBlank ? "" : nil)
         }
-        return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }.merging(
-            order.grant.inputs
-        ) { mine, _ in mine }
+        own.merge(TaskTemplate.secretValues(secrets)) { mine, _ in mine }
+        return own.merging(order.grant.inputs) { mine, _ in mine }
     }
 
     /// Like `filling`, and also passes a timer's payload as standard input unless `task` has some.

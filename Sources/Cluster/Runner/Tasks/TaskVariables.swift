@@ -16,20 +16,8 @@ enum TaskVariables {
         ProcessVariables.value(of: "PATH") ?? "/usr/local/bin:/usr/bin:/bin"
     }
 
-    /// The environment of a shell task: the node's minimum, overridden by the job's, then Rota's.
-    ///
-    /// - Parameters:
-    ///   - order: The run.
-    ///   - task: The run's task.
-    ///   - user: The user that the task runs as, if it specifies one.
-    ///   - secrets: The secrets' values by name.
-    /// - Returns: The whole environment.
-    static func environment(
-        for order: RunOrder,
-        task: ShellTask,
-        user: HostUser? = nil,
-        secrets: [String: String] = [:]
-    ) -> [String: String] {
+    /// The variables of a shell task that its job may override; `user` is the one it names, if any.
+    static func defaults(of task: ShellTask, user: HostUser?) -> [String: String] {
         let home = ProcessVariables.value(of: "HOME") ?? "/"
         let language = ProcessVariables.value(of: "LANG") ?? "C.UTF-8"
         var variables = ["PATH": searchPath, "HOME": home, "LANG": language, "SHELL": task.shell]
@@ -39,7 +27,7 @@ enum TaskVariables {
             variables["LOGNAME"] = user.name
             if case .program = task.form, !user.shell.isEmpty { variables["SHELL"] = user.shell }
         }
-        return variables.merging(given(to: task, for: order, secrets: secrets)) { _, own in own }
+        return variables
     }
 
     /// The variables that every program gets: the job's own, its secrets, and Rota's.

@@ -68,10 +68,10 @@ final class ContainerEngine: Sendable {
             let child = try ChildProcess.spawn(command, on: loop) { [self] event in
                 switch event {
                 case .output(let stream, let bytes):
-                    if let forward {
-                        forward(stream, bytes)
-                    } else {
-                        bufferOutput(bytes, stream, of: number)
+                    if let forward { return forward(stream, bytes) }
+                    calls.withLock { calls in
+                        let all = (calls[number]?.printed[stream] ?? []) + bytes
+                        calls[number]?.printed[stream] = Array(all.suffix(Self.keptBytes))
                     }
                 case .closed: break
                 case .exited(let exit): finish(number, with: exit).map(completion)
@@ -164,13 +164,6 @@ final class ContainerEngine: Sendable {
         loop.call(next)
     }
 
-    private func bufferOutput(_ bytes: [UInt8], _ stream: ChildStream, of number: Int) {
-        calls.withLock { calls in
-            let all = (calls[number]?.printed[stream] ?? []) + bytes
-            calls[number]?.printed[stream] = Array(all.suffix(Self.keptBytes))
-        }
-    }
-
     private func scheduleTimeout(_ number: Int, to timeout: Duration) {
         loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
             self?.calls.withLock { calls in
@@ -188,10 +181,6 @@ final class ContainerEngine: Sendable {
         if let overrun = call.overrun {
             return .failed("podman took longer than \(DurationText.format(overrun))")
         }
-        return Podman.Response(
-            exit,
-            output: call.printed[.out] ?? [],
-            errors: call.printed[.err] ?? []
-        )
+        return .init(exit, output: call.printed[.out] ?? [], errors: call.printed[.err] ?? [])
     }
 }

@@ -50,10 +50,8 @@ struct ExecutorResponse: Sendable {
 
     /// The text in a response to `log` that starts at `line`; `nil` if there is none yet.
     func page(from line: Int) -> (text: String, next: Int)? {
-        guard
-            let page = ["content", "data"].compactMap({ body[$0] }).first(where: {
-                $0.object != nil
-            }),
+        let candidates = ["content", "data"].compactMap { body[$0] }
+        guard let page = candidates.first(where: { $0.object != nil }),
             let last = page.count("toLineNum"), (line..<Int(Int32.max)).contains(last)
         else { return nil }
         let text = page.text("logContent")

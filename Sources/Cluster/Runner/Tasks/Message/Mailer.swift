@@ -30,7 +30,16 @@ struct Mailer: Sendable {
             loop.call {
                 do throws(SpawnError) {
                     let tenantHost = try host.serving(message.tenant)
-                    var command = try Self.command(program, for: message, at: tenantHost)
+                    let fix = "ask the host's owner to add `program \(program)` to it"
+                    try SpawnError.forbidding {
+                        try tenantHost.rule.check(program: program, fix: fix)
+                    }
+                    let recipient = message.address.recipient
+                    var command = try tenantHost.command(
+                        running: program,
+                        ["-i", Mailbox(address: recipient)?.address ?? recipient],
+                        environment: ["PATH": "/usr/sbin:/usr/bin:/bin"]
+                    )
                     command.input = text.filter { $0 != 0x0D }
                     try run(command, at: tenantHost) { continuation.resume(returning: $0) }
                 } catch {
@@ -38,25 +47,6 @@ struct Mailer: Sendable {
                 }
             }
         }
-    }
-
-    private static func command(
-        _ program: String,
-        for message: Message,
-        at host: TenantHost
-    ) throws(SpawnError) -> ChildCommand {
-        try SpawnError.forbidding {
-            try host.rule.check(
-                program: program,
-                fix: "ask the host's owner to add `program \(program)` to it"
-            )
-        }
-        let recipient = message.address.recipient
-        return try host.command(
-            running: program,
-            ["-i", Mailbox(address: recipient)?.address ?? recipient],
-            environment: ["PATH": "/usr/sbin:/usr/bin:/bin"]
-        )
     }
 
     private func run(

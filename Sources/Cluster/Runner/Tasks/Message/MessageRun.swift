@@ -51,13 +51,9 @@ final class MessageRun: RunningTask {
             guard table.joined().allSatisfy({ mask.masking($0) == $0 }) else {
                 return finish(.failed(Self.secretInRowsMessage))
             }
-            state.withLock {
-                $0.order = MessageOrder(
-                    run: order.grant.run,
-                    values: TaskVariables.values(for: order, secrets: [:]),
-                    table: table
-                )
-            }
+            let plain = TaskVariables.values(for: order, secrets: [:])
+            let messages = MessageOrder(run: order.grant.run, values: plain, table: table)
+            state.withLock { $0.order = messages }
             waiting.map(submit)
         }
         guard let statement = task.query else {

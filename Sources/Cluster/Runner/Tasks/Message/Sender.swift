@@ -23,10 +23,8 @@ struct Sender: Sendable {
     func send(_ delivery: Delivery) async -> Attempt {
         var delivery = delivery
         let message = delivery.message
-        if let validationError = delivery.channel.validationError(
-            ofRecipient: message.address.recipient
-        ) {
-            return Attempt(.refused, validationError)
+        if let why = delivery.channel.validationError(ofRecipient: message.address.recipient) {
+            return Attempt(.refused, why)
         }
         var identity = HTTPIdentity()
         var sheet: [UInt8]?

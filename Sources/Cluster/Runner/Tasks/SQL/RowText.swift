@@ -8,15 +8,11 @@ internal import ODBC
 /// hexadecimal digits. A truncated value ends in `…`.
 enum RowText {
     static func line(_ columns: [Column]) -> [UInt8] {
-        join(columns.map { escaped($0.name) })
+        line(columns.map { Cell.text($0.name, isTruncated: false) })
     }
 
     static func line(_ cells: [Cell]) -> [UInt8] {
-        join(cells.map(text(of:)))
-    }
-
-    private static func join(_ texts: [[UInt8]]) -> [UInt8] {
-        Array(texts.joined(separator: [0x09])) + [0x0A]
+        Array(cells.map(text(of:)).joined(separator: [0x09])) + [0x0A]
     }
 
     private static func text(of cell: Cell) -> [UInt8] {

@@ -40,11 +40,9 @@ final class SQLChild: Sendable {
         defer { withExtendedLifetime(sockets.childs) {} }
         var command = command
         command.inputDescriptor = sockets.childs.descriptor
-        let spawned = try host.spawn(command, named: name, on: loop) { [inbox] event, _ in
+        (process, cgroup) = try host.spawn(command, named: name, on: loop) { [inbox] event, _ in
             inbox.post(.process(event))
         }
-        process = spawned.child
-        cgroup = spawned.cgroup
         memoryLimit = command.limits.memory
         channel = LineChannel(sockets.own, on: loop)
         channel.start { [inbox] in inbox.post(.channel($0)) }
@@ -117,14 +115,10 @@ final class SQLChildren: Sendable {
         let spare = state.withLock { state in
             state.spares.firstIndex { $0.tenant == host.tenant }.map { state.spares.remove(at: $0) }
         }
-        let child: SQLChild
-        if let spare, spare.command == command {
-            child = spare.child
-        } else {
-            // Any spare was started under a host rule that has since changed.
-            if let spare { dismiss(spare.child) }
-            child = try start(command, at: host)
-        }
+        let usable = spare?.command == command ? spare?.child : nil
+        // Any other spare was started under a host rule that has since changed.
+        if let spare, usable == nil { dismiss(spare.child) }
+        let child = if let usable { usable } else { try start(command, at: host) }
         // Delay the spare, so that it does not compete with the statement for CPU.
         loop.call(at: SystemClock.monotonic + .milliseconds(50)) { [weak self] in
             self?.addSpare(command, at: host)

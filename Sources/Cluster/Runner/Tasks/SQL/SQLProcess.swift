@@ -25,7 +25,7 @@ package enum SQLProcess {
         do throws(SystemError) {
             try DetachedThread.start("rota-sql") {
                 guard let request = readRequest() else { Terminal.exitAtOnce(2) }
-                hooks.send(.ended(SQLWork(request, hooks: hooks).run()))
+                hooks.send(.ended(SQLWork(request: request, hooks: hooks).run()))
                 Terminal.exitAtOnce(0)
             }
         } catch {

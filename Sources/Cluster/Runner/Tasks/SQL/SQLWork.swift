@@ -8,19 +8,15 @@ internal import Vocabulary
 /// Blocks its thread throughout. Before each step it checks `hooks` for cancellation, and it gives
 /// `hooks` the means to cancel the coming step.
 struct SQLWork {
-    private let hooks: SQLProcess.Hooks
-    private let task: SQLTask
-    private let connection: ODBCConnectionString
-    private let guardRow: GuardRow?
-    private let wantsTable: Bool
-    private let connectTimeout = Duration.seconds(30)
+    let request: SQLRequest
+    let hooks: SQLProcess.Hooks
 
-    init(_ request: SQLRequest, hooks: SQLProcess.Hooks) {
-        self.hooks = hooks
-        task = request.task
-        connection = ODBCConnectionString(task.connection, password: task.password)
-        guardRow = request.guardRow
-        wantsTable = request.wantsTable
+    private var task: SQLTask { request.task }
+    private var guardRow: GuardRow? { request.guardRow }
+
+    private func connect() throws -> Connection {
+        let address = ODBCConnectionString(task.connection, password: task.password)
+        return try Connection(to: address, within: .seconds(30))
     }
 
     func run() -> SQLEnd {
@@ -37,7 +33,7 @@ struct SQLWork {
     /// Returns the number of rows found and changed; `nil` if an earlier attempt did the work.
     private func perform(table: inout [[String]]) throws -> Int? {
         try hooks.check()
-        let session = try Connection(to: connection, within: connectTimeout)
+        let session = try connect()
         try hooks.check()
         guard task.isTransaction else {
             try session.commitEachStatement()
@@ -80,7 +76,7 @@ struct SQLWork {
                 if let count = statement.changedRows {
                     hooks.addNote(Self.rows(count) + " changed")
                 }
-            } else if wantsTable {
+            } else if request.wantsTable {
                 table = try RowTable.read(statement, limit: task.rowLimit, hooks)
                 rows += table.count - 1
             } else {
@@ -114,12 +110,8 @@ struct SQLWork {
         func tableExists() -> Bool {
             // In some databases, a failed statement aborts the transaction.
             defer { bestEffort { try session.rollBack() } }
-            do throws(ODBCError) {
-                _ = try row.find(on: session)
-                return true
-            } catch {
-                return false
-            }
+            do { _ = try row.find(on: session) } catch { return false }
+            return true
         }
         if tableExists() { return }
         var creationError: ODBCError?
@@ -209,8 +201,7 @@ struct SQLWork {
                 throw SQLFailure("\(error). It is unknown whether the statement took effect")
             }
             // If the database is reachable, the guard row shows whether the commit succeeded.
-            let found = ifSuccessful { try Connection(to: connection, within: connectTimeout) }
-                .flatMap { fresh in ifSuccessful { try guardRow.find(on: fresh) } }
+            let found = ifSuccessful { try guardRow.find(on: connect()) }
             guard case .isDone(guardRow.run) = found else {
                 throw SQLFailure(
                     "\(error). The next attempt will check whether the statement took effect"

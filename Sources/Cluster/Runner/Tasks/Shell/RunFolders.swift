@@ -72,15 +72,12 @@ final class RunFolders: Sendable {
     func removeLeftovers() {
         var left: [Folder] = []
         for name in FileStore.names(in: markerFolder) ?? [] {
-            let marker: [UInt8]?
-            do { marker = try FileStore.readIfPresent("\(markerFolder)/\(name)") } catch {
+            do {
+                let marker = try FileStore.readIfPresent("\(markerFolder)/\(name)")
+                let folder = marker.flatMap { Folder(named: name, marker: $0) }
+                if let folder { left.append(folder) } else { forget(name) }
+            } catch {
                 log.warning("run.folder-left", ["folder": name, "error": "\(error)"])
-                continue
-            }
-            if let marker, let folder = Folder(named: name, marker: marker) {
-                left.append(folder)
-            } else {
-                forget(name)
             }
         }
         if !left.isEmpty { remove(inTurn: left) }

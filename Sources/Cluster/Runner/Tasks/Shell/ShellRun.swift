@@ -54,9 +54,7 @@ final class ShellRun: RunningTask {
             if let script = task.script { command.arguments.append("\(made.path)/\(script.name)") }
         }
         do throws(SpawnError) {
-            let spawned = try Self.spawn(command, in: context)
-            child = spawned.child
-            cgroup = spawned.cgroup
+            (child, cgroup) = try Self.spawn(command, in: context)
         } catch {
             if let folder { folders.remove(folder) }
             throw error
