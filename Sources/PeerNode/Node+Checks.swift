@@ -8,6 +8,8 @@ internal import Platform
 internal import Runner
 internal import Vocabulary
 
+private let reasons = Reasons.checks
+
 extension NodeContext {
     var doctor: MemberDoctor {
         MemberDoctor(settings.member, services, client: client)
@@ -27,11 +29,7 @@ extension NodeContext {
         let session: CheckResult =
             await dispatcher.isTrusted
             ? .ok(.session, "the node has a session in the store and can claim runs")
-            : .fail(
-                .session,
-                Reasons.checks.noSession(),
-                fix: "journalctl -u rota-node"
-            )
+            : .fail(.session, reasons.noSession(), fix: "journalctl -u rota-node")
         return [session, await checkRunner(), checkCgroups()] + checkHostRule() + checkTraces()
             + checkLogLimit() + checkLogStore() + checkKeyFile()
             + (await PodController(self).checkResults())
@@ -44,28 +42,22 @@ extension NodeContext {
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
         else { return [] }
-        return [
-            .fail(.settings, Reasons.checks.keyFileOutdated(path), fix: Reasons.checks.saveKeys())
-        ]
+        return [.fail(.settings, reasons.keyFileOutdated(path), fix: reasons.saveKeys())]
     }
 
     private func checkLogStore() -> [CheckResult] {
         let path = settings.path(of: .logFailure)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
-        let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
+        let failure = reasons.logStoreFails(String(decoding: bytes, as: UTF8.self))
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
     }
 
     /// Warns for one day after `log-limit` has removed logs.
     private func checkLogLimit() -> [CheckResult] {
-        let path = settings.path(of: .logLimit)
-        guard let text = ifAvailable({ try TextFileDecoder.oneLine(FileStore.read(path)) }),
-            let time = Instant(rfc3339: text),
+        guard let text = text(at: settings.path(of: .logLimit)), let time = Instant(rfc3339: text),
             time.duration(to: SystemClock.wall) < .seconds(86_400)
         else { return [] }
-        return [
-            .warn(.disk, Reasons.checks.logLimitReached(time), fix: Reasons.checks.raiseLogLimit())
-        ]
+        return [.warn(.disk, reasons.logLimitReached(time), fix: reasons.raiseLogLimit())]
     }
 
     private func checkTraces() -> [CheckResult] {
@@ -73,13 +65,7 @@ extension NodeContext {
         guard let failure = spans.failure else {
             return [.ok(.traces, "spans sent: \(spans.counts.sent)")]
         }
-        return [
-            .warn(
-                .traces,
-                Reasons.checks.spansNotSent(failure),
-                fix: Reasons.checks.checkCollector()
-            )
-        ]
+        return [.warn(.traces, reasons.spansNotSent(failure), fix: reasons.checkCollector())]
     }
 
     /// Checks the host rule, the host owner's limits on tasks; returns only problems.
@@ -89,23 +75,13 @@ extension NodeContext {
         do throws(HostRuleError) {
             rule = try settings.host.readRule()
         } catch {
-            return [
-                .fail(
-                    .settings,
-                    Reasons.checks.ruleBroken("\(error)"),
-                    fix: Reasons.checks.editFile(path)
-                )
-            ]
+            return [.fail(.settings, reasons.ruleBroken("\(error)"), fix: reasons.editFile(path))]
         }
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
-        let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }.map
-        { user in
-            CheckResult.fail(.settings, Reasons.checks.noUser(path, user), fix: "useradd \(user)")
-        }
+        let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }
+            .map { CheckResult.fail(.settings, reasons.noUser(path, $0), fix: "useradd \($0)") }
         return missing + checkContainers(under: rule)
-            + rule.gaps.map {
-                .warn(.settings, $0.reason(in: path), fix: Reasons.checks.editFile(path))
-            }
+            + rule.gaps.map { .warn(.settings, $0.reason(in: path), fix: reasons.editFile(path)) }
     }
 
     /// Checks the host's prerequisites for containers, if its rule allows them.
@@ -113,33 +89,26 @@ extension NodeContext {
         guard rule.allowsContainers else { return [] }
         let packages = Podman.missingPackages.joined(separator: " ")
         guard packages.isEmpty else {
-            return [.fail(.settings, Reasons.checks.noPodman(), fix: "apt install \(packages)")]
+            return [.fail(.settings, reasons.noPodman(), fix: "apt install \(packages)")]
         }
         let tables = SubordinateIDs.tables
         let names = rule.containerUsers(own: settings.host.taskUser ?? HostUser.own.name)
-        return names.compactMap { name in ifSuccessful { try HostUser.named(name) } }.compactMap {
-            user in
+        return names.compactMap { name in
+            guard let user = ifSuccessful({ try HostUser.named(name) }) else { return nil }
             guard user.userID != 0 else {
-                return .warn(
-                    .settings,
-                    Reasons.checks.containersAsRoot(),
-                    fix: "task-user = rota-task"
-                )
+                return .warn(.settings, reasons.containersAsRoot(), fix: "task-user = rota-task")
             }
             guard let range = SubordinateIDs.missing(for: user, in: tables)
             else { return nil }
             let ids = "\(range.lowerBound)-\(range.upperBound)"
-            return .warn(
-                .settings,
-                Reasons.checks.noSubordinateIDs(user.name),
-                fix: "usermod --add-subuids \(ids) --add-subgids \(ids) \(user.name)"
-            )
+            let fix = "usermod --add-subuids \(ids) --add-subgids \(ids) \(user.name)"
+            return .warn(.settings, reasons.noSubordinateIDs(user.name), fix: fix)
         }
     }
 
     private func checkRunner() async -> CheckResult {
         guard await runner.isReady, !health.conditions.isRunnerUnresponsive else {
-            return .fail(.runner, Reasons.checks.runnerSilent(), fix: "journalctl -u rota-runner")
+            return .fail(.runner, reasons.runnerSilent(), fix: "journalctl -u rota-runner")
         }
         if let lag = await runner.mismatch {
             return lag.checkResult(at: settings.member.name, refusesRuns: await runner.refusesRuns)
@@ -147,30 +116,23 @@ extension NodeContext {
         guard FileStore.exists(settings.path(of: .outdated)) else {
             return .ok(.runner, "its runner is responding")
         }
-        return .warn(
-            .runner,
-            Reasons.checks.runnerOutdated(),
-            fix: Reasons.checks.drain(settings.member.name)
-        )
+        return .warn(.runner, reasons.runnerOutdated(), fix: reasons.drain(name))
+    }
+
+    private func text(at path: String) -> String? {
+        ifAvailable { try TextFileDecoder.oneLine(FileStore.read(path)) }
     }
 
     private func checkCgroups() -> CheckResult {
-        func text(at path: String) -> String? {
-            ifSuccessful { try TextFileDecoder.oneLine(FileStore.read(path)) }
-        }
-        let fix = Reasons.checks.useUnits()
+        let fix = reasons.useUnits()
         if CheckResult.isInImage {
             return .ok(.cgroups, "its container's limits apply to all runs together")
         }
         guard let group = text(at: settings.path(of: .cgroup)) else {
-            return .warn(.cgroups, Reasons.checks.noCgroups(), fix: fix)
+            return .warn(.cgroups, reasons.noCgroups(), fix: fix)
         }
         guard text(at: group + "/cgroup.subtree_control")?.contains("memory") == true else {
-            return .warn(
-                .cgroups,
-                Reasons.checks.noMemoryController(),
-                fix: fix
-            )
+            return .warn(.cgroups, reasons.noMemoryController(), fix: fix)
         }
         return .ok(.cgroups, "each run has a cgroup with its limits")
     }
@@ -179,9 +141,9 @@ extension NodeContext {
 extension HostRule.Gap {
     fileprivate func reason(in path: String) -> Reason {
         switch self {
-        case .noServeLine: Reasons.checks.noServeLine(path)
-        case .unserved(let tenant): Reasons.checks.unserved(path, tenant)
-        case .sharedUser(let tenant): Reasons.checks.sharedUser(path, tenant)
+        case .noServeLine: reasons.noServeLine(path)
+        case .unserved(let tenant): reasons.unserved(path, tenant)
+        case .sharedUser(let tenant): reasons.sharedUser(path, tenant)
         }
     }
 }

@@ -51,12 +51,8 @@ extension NodeContext {
     func publishStatus() async {
         let status = await dispatcher.status
         let conditions = health.conditions
-        await gossip.setLoad(
-            MemberLoad(
-                running: UInt32(clamping: status.openRuns),
-                slots: UInt32(clamping: status.slots)
-            )
-        )
+        let (running, slots) = (UInt32(clamping: status.openRuns), UInt32(clamping: status.slots))
+        await gossip.setLoad(MemberLoad(running: running, slots: slots))
         var flags = MemberFlags()
         flags[.draining] = status.isDraining
         flags[.stale] = conditions.isStale
@@ -73,12 +69,9 @@ extension NodeContext {
 
     /// Passes the current candidate nodes to the dispatcher.
     func updateCandidates(_ members: [Member]) async {
-        let status = await dispatcher.status
-        var candidates = members.candidates(
-            name,
-            isDraining: status.isDraining,
-            conditions: health.conditions
-        )
+        let isDraining = await dispatcher.status.isDraining
+        let conditions = health.conditions
+        var candidates = members.candidates(name, isDraining: isDraining, conditions: conditions)
         if let me = candidates.firstIndex(where: { $0.name == name }) {
             candidates[me].tags.merge(await broker.tags.all) { $1 }
             tenants.capabilities.writeTags(&candidates[me].tags)
@@ -124,10 +117,7 @@ extension NodeContext {
     private func checkRunnerHealth() async {
         await dispatcher.updateRunner(isOutdated: runner.refusesRuns)
         let isSilent = await runner.checkSilence()
-        guard health.change({ $0.isRunnerUnresponsive = isSilent }).isRunnerUnresponsive != isSilent
-        else {
-            return
-        }
+        guard health.set(\.isRunnerUnresponsive, to: isSilent) else { return }
         guard isSilent else { return log.info("runner.back") }
         log.error(
             "runner.out-of-race",
@@ -150,7 +140,7 @@ extension NodeContext {
         )
         if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
         let isFull = await !dispatcher.isDiskWritable || isScarce
-        guard health.change({ $0.isDiskFull = isFull }).isDiskFull != isFull else { return }
+        guard health.set(\.isDiskFull, to: isFull) else { return }
         guard isFull else { return log.info("disk.has-room", ["folder": folder]) }
         let fields: KeyValuePairs<String, String> = [
             "folder": folder, "effect": "output of runs is no longer kept here",
@@ -213,7 +203,7 @@ extension NodeContext {
         }
         let common = Eligibility.commonRelease(of: alive.map { Candidate($0) })
         let other = common == own || common.isEmpty ? nil : common
-        guard health.change({ $0.otherZoneData = other }).otherZoneData != other else { return }
+        guard health.set(\.otherZoneData, to: other) else { return }
         guard let other else { return log.info("tzdata.back", ["ours": own]) }
         let fields: KeyValuePairs<String, String> = [
             "ours": own, "most": other,

@@ -10,16 +10,12 @@ extension NodeContext {
     func maintainSession() async {
         let former = await formerSession()
         await withTaskGroup(of: Void.self) { group in
-            group.addTask {
-                await forgottenRuns.watch(every: Self.forgottenInterval, under: monitor)
-            }
+            group.addTask { await forgottenRuns.watch(every: .seconds(30), under: monitor) }
             if let former { group.addTask { await forgottenRuns.close(of: former) } }
             await sessions.run(resuming: former)
             group.cancelAll()
         }
     }
-
-    private static let forgottenInterval = Duration.seconds(30)
 
     private var forgottenRuns: ForgottenRuns {
         ForgottenRuns(

@@ -12,6 +12,7 @@ internal import Membership
 package import Platform
 internal import Runner
 internal import Scheduler
+internal import Synchronization
 internal import Vocabulary
 
 /// One `rota-node`, from startup to shutdown.
@@ -61,7 +62,7 @@ package struct Node: Sendable {
                     await context.keys.run(under: context.monitor)
                     return context.keys.isRemoved
                 }
-                for job in backgroundLoops {
+                for job in context.backgroundLoops(with: server) {
                     group.addTask {
                         await job()
                         return false
@@ -79,42 +80,36 @@ package struct Node: Sendable {
         server.stop()
         context.log.info("node.stopped")
     }
-
-    private var backgroundLoops: [@Sendable () async -> Void] {
-        let context = context
-        return [
-            { await context.completions.run() },
-            { await context.dispatcher.run() },
-            { await context.maintainSession() },
-            { await context.routeEvents() },
-            { await context.follower.run(under: context.monitor) },
-            { await context.watch.run(under: context.monitor) },
-            {
-                await server.renewCertificates(
-                    by: context.client,
-                    context.gossip,
-                    under: context.monitor
-                )
-            },
-            { await ServiceManager.report { await context.statusLine() } },
-            { await context.maintainStatus() },
-            { await context.doctor.keepChecking { await context.checkResults() } },
-            { await context.operations.rejections.saveRefusals(under: context.monitor) },
-            { await context.publishProfile() },
-            { await context.pruneLogs() },
-            { await context.pruneStore() },
-            { await context.copier?.run(under: context.monitor) },
-            { await context.checkStoreHealth() },
-            { await Notifier(context).run(listeningTo: context.notifierWakeUp) },
-            { await context.compat.watchPings(under: context.monitor) },
-            { await context.catchUpWindows() },
-            { await context.spans?.run(under: context.monitor) },
-            { await PodController(context).run() },
-        ]
-    }
 }
 
 extension NodeContext {
+    fileprivate func backgroundLoops(with server: MemberServer) -> [@Sendable () async -> Void] {
+        [
+            { await completions.run() },
+            { await dispatcher.run() },
+            { await maintainSession() },
+            { await routeEvents() },
+            { await follower.run(under: monitor) },
+            { await watch.run(under: monitor) },
+            { await server.renewCertificates(by: client, gossip, under: monitor) },
+            { await ServiceManager.report { await statusLine() } },
+            { await maintainStatus() },
+            { await doctor.keepChecking { await checkResults() } },
+            { await operations.rejections.saveRefusals(under: monitor) },
+            { await publishProfile() },
+            { await pruneLogs() },
+            { await pruneStore() },
+            { await copier?.run(under: monitor) },
+            { await checkStoreHealth() },
+            { await Notifier(self).run(listeningTo: notifierWakeUp) },
+            { await compat.watchPings(under: monitor) },
+            { await catchUpWindows() },
+            { await spans?.run(under: monitor) },
+            { await PodController(self).run() },
+        ]
+    }
+
+    /// Feeds this node's copy of the job list to the dispatcher.
     var follower: JobListFollower {
         JobListFollower(replica: replica, feed: feed, consumer: dispatcher, me: name, log: log)
     }
@@ -166,7 +161,7 @@ extension NodeContext {
         case .runner(.messages(let messages, let order)): send(messages, of: order)
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.report(let report)):
-            counters.record(report.state)
+            counters.byState.withLock { $0[report.state, default: 0] += 1 }
             copier?.recordEnd(report)
             mailings.recordEnd(report)
             await broker.runEnded(report.run)
@@ -217,7 +212,11 @@ extension NodeContext {
     private func route(_ update: SessionManager.Update) async {
         switch update {
         case .trusted(let session, let until):
-            await runner.rely(on: trust(in: session, until: until))
+            var trust: SessionTrust?
+            if let session, let until {
+                trust = SessionTrust(session: session, until: until, term: settings.session.term)
+            }
+            await runner.rely(on: trust)
             await dispatcher.handle(.trusted(session, until: until))
             if let session { saveSessionTask.request(session) }
         case .renewal(let renewal):
@@ -233,12 +232,6 @@ extension NodeContext {
         case .nameInUse(let error):
             log.error("node.name-in-use", ["error": "\(error)"])
         }
-    }
-
-    /// Returns the notice to the runner that `session` is certain to be alive until `until`.
-    private func trust(in session: SessionID?, until: MonotonicInstant?) -> SessionTrust? {
-        guard let session, let until else { return nil }
-        return SessionTrust(session: session, until: until, term: settings.session.term)
     }
 }
 

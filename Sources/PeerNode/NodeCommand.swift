@@ -167,15 +167,12 @@ package enum NodeCommand {
     private static func tags(_ arguments: [String]) throws(MemberError) -> [String: String] {
         var tags: [String: String] = [:]
         for argument in arguments {
-            let parts = argument.split(
-                separator: "=",
-                maxSplits: 1,
-                omittingEmptySubsequences: false
-            )
-            guard parts.count == 2, !parts[0].isEmpty, argument.utf8.count <= 256 else {
+            guard let sign = argument.firstIndex(of: "="), sign > argument.startIndex,
+                argument.utf8.count <= 256
+            else {
                 throw MemberError("--tag is \"\(argument)\". Write KEY=VALUE, as in disk=ssd")
             }
-            tags[String(parts[0])] = String(parts[1])
+            tags[String(argument[..<sign])] = String(argument[sign...].dropFirst())
         }
         for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag, PodTask.nodeTag]
         where tags[own] != nil {

@@ -87,7 +87,8 @@ private struct NodeBuilder {
             broker: broker,
             operations: operations,
             compat: CompatAPI(settings.member, services, operations, client: client),
-            tenants: tenants
+            tenants: tenants,
+            restoredLogs: RestoredLogs(path: settings.member.dataFolder + "/restored.db")
         )
     }
 
@@ -108,19 +109,17 @@ private struct NodeBuilder {
         _ runner: RunnerConnection,
         _ spans: SpanExporter?
     ) -> Completions {
-        Completions(
-            loop: loop,
-            store: store,
-            log: log,
-            onTriggered: { eventQueue.post(.dispatcher(.triggered)) },
-            onFailed: { eventQueue.post(.failuresPosted) },
-            onTimersEnded: { job, outcome in
+        Completions(loop: loop, store: store, log: log) { update in
+            switch update {
+            case .recorded(let run): runner.assumeIsolated { $0.acknowledge(run) }
+            case .triggered: eventQueue.post(.dispatcher(.triggered))
+            case .failed: eventQueue.post(.failuresPosted)
+            case .spanEnded(let run): spans?.add(ended: run)
+            case .timersEnded(let job, let outcome):
                 spans?.add(outcome.spans)
                 eventQueue.post(.timersEnded(job, TimerHint(outcome.dueSoon, of: job)))
-            },
-            onRunEnded: { spans?.add(ended: $0) },
-            onRecorded: { run in runner.assumeIsolated { $0.acknowledge(run) } }
-        )
+            }
+        }
     }
 
     private func runnerConnection(_ tenants: TenantWatch) -> RunnerConnection {
@@ -162,23 +161,17 @@ private struct NodeBuilder {
     /// Opens the logs for reading, and writes the files that give the runner its log store and host
     /// settings.
     private func openLogs() throws -> any LogReader {
-        let folder = RunnerFile.folder(in: settings.member.dataFolder)
-        try FileStore.makeFolder(folder, mode: 0o700)
+        let data = settings.member.dataFolder
+        try FileStore.makeFolder(RunnerFile.folder(in: data), mode: 0o700)
         func writePrivate(_ text: String?, to file: RunnerFile) throws {
-            try FileStore.rewrite(
-                settings.path(of: file),
-                with: Array((text ?? "").utf8),
-                mode: 0o600
-            )
+            try FileStore.rewrite(file.path(in: data), with: Array((text ?? "").utf8), mode: 0o600)
         }
         try writePrivate(settings.logStore?.text, to: .logStore)
         try FileStore.rewrite(settings.path(of: .host), with: settings.host.fileBytes)
         try writePrivate(settings.logStorePath, to: .logStoreSource)
-        let url = settings.logStore ?? .local(in: settings.member.dataFolder)
-        return try url.reader(
-            dataFolder: settings.member.dataFolder,
-            reread: FileSetting(url.text, path: settings.logStorePath).current
-        )
+        let url = settings.logStore ?? .local(in: data)
+        let setting = FileSetting(url.text, path: settings.logStorePath)
+        return try url.reader(dataFolder: data, reread: setting.current)
     }
 
     /// Opens the storage for other nodes' log copies and the copier for this node's; both are `nil`
@@ -215,7 +208,7 @@ private struct NodeBuilder {
         _ operations: Operations,
         notify: @escaping @Sendable (Dispatcher.Update) -> Void
     ) -> Dispatcher {
-        let me = settings.member.name
+        let (me, slots) = (settings.member.name, settings.slots)
         let scheduler = SchedulerMachine(
             me: me,
             settings: settings.scheduling,
@@ -227,12 +220,7 @@ private struct NodeBuilder {
             // The dispatcher identifies jobs by uid, so its reads need not wait for name
             // resolution.
             store: services.store.namingJobs(by: .stored),
-            machine: DispatchMachine(
-                me: me,
-                scheduler: scheduler,
-                slots: settings.slots,
-                seed: SecureRandom.seed()
-            ),
+            machine: .init(me: me, scheduler: scheduler, slots: slots, seed: SecureRandom.seed()),
             log: log,
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica)
@@ -242,9 +230,9 @@ private struct NodeBuilder {
                     log.warning("sessions.unavailable", ["error": "\(error)"])
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }
-                let completed = try await operations.apps.registry.addingExecutors(jobs)
+                jobs = try await operations.apps.registry.addingExecutors(jobs)
                 return try await operations.secrets.withSecrets(
-                    completed,
+                    jobs,
                     renewKeys: services.keys.fetch
                 )
             },
@@ -273,14 +261,10 @@ private struct NodeBuilder {
     private func definitions(of uids: [UID], in replica: Replica) async -> [UID: JobDefinition] {
         do throws(ReplicaError) {
             let found = try await replica.definitions(of: uids)
-            return found.compactMapValues { result -> JobDefinition? in
-                switch result {
-                case .success(let definition): return definition
-                case .failure(let error):
-                    log.error("job.unreadable", ["error": "\(error)"])
-                    return nil
-                }
+            for case .failure(let error) in found.values {
+                log.error("job.unreadable", ["error": "\(error)"])
             }
+            return found.compactMapValues { result in ifValid { try result.get() } }
         } catch {
             log.warning("list.unreadable", ["jobs": "\(uids.count)", "error": "\(error)"])
             return [:]

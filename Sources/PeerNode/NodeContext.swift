@@ -39,7 +39,7 @@ struct NodeContext: Sendable {
     let operations: Operations
     let compat: CompatAPI
     let tenants: TenantWatch
-    let restoredFile = RestoredLogs.File()
+    let restoredLogs: RestoredLogs
     let health = NodeHealth()
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = PendingSends()
@@ -70,9 +70,8 @@ struct NodeContext: Sendable {
     }
 
     func checks() async -> [(name: String, isPassing: Bool)] {
-        let trusted = await dispatcher.isTrusted
-        return [
-            ("session", trusted),
+        [
+            ("session", await dispatcher.isTrusted),
             ("clock", !health.conditions.isClockSkewed),
             ("list-fresh", !health.conditions.isStale),
             ("runner", !health.conditions.isRunnerUnresponsive),
@@ -81,26 +80,11 @@ struct NodeContext: Sendable {
             ("tzdata", ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),
         ]
     }
-
-    func memberCounts() -> [(state: String, count: Int)] {
-        var counts: [String: Int] = [:]
-        for member in gossip.members { counts["\(member.state)", default: 0] += 1 }
-        return counts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
 }
 
 /// Counts how runs ended here.
 final class RunCounters: Sendable {
-    private let counts = Mutex<[RunState: Int]>([:])
-
-    func record(_ state: RunState) {
-        counts.withLock { $0[state, default: 0] += 1 }
-    }
-
-    func outcomes() -> [(outcome: String, count: Int)] {
-        let counts = counts.withLock { $0 }
-        return RunState.allCases.filter { !$0.isOpen }.map { ($0.rawValue, counts[$0] ?? 0) }
-    }
+    let byState = Mutex<[RunState: Int]>([:])
 }
 
 /// An event from one of a node's components to those that are created after it.

@@ -39,8 +39,6 @@ package struct NodeRetention: Sendable {
     /// How often retention is applied, here and in the store; default 60 s.
     package var interval = Duration.seconds(60)
 
-    package init() {}
-
     /// Only the total is limited here; each job's `keep` decides the number and age of its logs.
     func policy(at now: Instant) -> LogRetention {
         LogRetention(

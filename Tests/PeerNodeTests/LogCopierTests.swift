@@ -170,7 +170,7 @@ import Vocabulary
 
     @Test func `a restored log stays as long as its job keeps runs`() async throws {
         let folder = try TestFolder()
-        let restored = RestoredLogs(path: folder.path("restored.db"), file: RestoredLogs.File())
+        let restored = RestoredLogs(path: folder.path("restored.db"))
         try await SQLiteLogSink(path: restored.path).add(
             ["audit", "plain"].map {
                 WholeLog(LogBatch(), of: RunID($0), job: UID($0), keep: Retention())

@@ -28,7 +28,7 @@ package struct AppTags: Equatable, Sendable {
     /// Tenants take turns. An omitted app still runs here, but other nodes do not expect it to.
     package func gossiped(with own: [String: String]) -> [String: String] {
         var tags = own
-        var size = own.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
+        var size = own.byteCount
         let present = Self.interleaved(builds.map { ($0, $0.tag, "\($1)") })
         let former = Self.interleaved(gone.map { ($0, $0.goneTag, "\($1)") })
         for (name, value) in present + former where tags.count < 32 {
@@ -44,13 +44,9 @@ package struct AppTags: Equatable, Sendable {
     private static func interleaved(
         _ tags: [(app: AppName, name: String, value: String)]
     ) -> [(String, String)] {
-        var counts: [String: Int] = [:]
-        var turns: [(turn: Int, name: String, value: String)] = []
-        for tag in tags.sorted(by: { $0.name < $1.name }) {
-            let turn = counts[tag.app.tenant] ?? 0
-            counts[tag.app.tenant] = turn + 1
-            turns.append((turn, tag.name, tag.value))
-        }
-        return turns.sorted { ($0.turn, $0.name) < ($1.turn, $1.name) }.map { ($0.name, $0.value) }
+        let byTenant = Dictionary(grouping: tags.sorted { $0.name < $1.name }, by: \.app.tenant)
+        return byTenant.values.flatMap { $0.enumerated() }
+            .sorted { ($0.offset, $0.element.name) < ($1.offset, $1.element.name) }
+            .map { ($1.name, $1.value) }
     }
 }

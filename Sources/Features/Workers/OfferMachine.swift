@@ -209,10 +209,8 @@ package struct OfferMachine: Sendable {
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
         if let closedReason, !isBound { return closedReason }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
-        return tableUsage.refusal(
-            of: needed - (workers[poll.worker]?.tableUsage ?? 0),
-            for: poll.worker.app
-        )
+        let allocated = workers[poll.worker]?.tableUsage ?? 0
+        return tableUsage.refusal(of: needed - allocated, for: poll.worker.app)
     }
 
     /// The reason, if any, to reject `report`; one with runs or from a leaving worker is accepted.

@@ -75,24 +75,19 @@ package struct WorkReport: Sendable {
         init(_ value: Value, at pointer: String) throws(Problem) {
             let fields = Fields(value, at: pointer)
             guard let state = State(rawValue: value.text("state")) else {
-                throw fields.invalid(
-                    "state",
-                    "one of " + State.allCases.map(\.rawValue).joined(separator: ", ")
-                )
+                let states = State.allCases.map(\.rawValue).joined(separator: ", ")
+                throw fields.invalid("state", "one of \(states)")
             }
             guard let fence = try fields.number("fence") else {
                 throw fields.invalid("fence", "the fencing token of the offer")
             }
-            (run, self.fence, self.state) = (
-                RunID(try fields.name("run")), FencingToken(Int64(fence)), state
-            )
-            why =
-                String(
-                    String.UnicodeScalarView(try fields.text("why").unicodeScalars.prefix(1_000))
-                ).sanitized
-            (offset, text, self.value) = (
-                try fields.number("at") ?? 0, try fields.text("text"), value
-            )
+            self.value = value
+            self.state = state
+            self.fence = FencingToken(Int64(fence))
+            run = RunID(try fields.name("run"))
+            why = String(try fields.text("why").unicodeScalars.prefix(1_000)).sanitized
+            offset = try fields.number("at") ?? 0
+            text = try fields.text("text")
             retry = try fields.number("retry_ms", from: -1).map {
                 min(.milliseconds($0), .seconds(7 * 86_400))
             }
@@ -176,15 +171,11 @@ private struct Fields {
     init(_ value: Value, at pointer: String = "#") { (self.value, self.pointer) = (value, pointer) }
 
     func invalid(_ name: String, _ form: String) -> Problem {
-        let shown = value[name].map {
-            $0.string.map { "\"\(String($0.unicodeScalars.prefix(40)).sanitized)\"" } ?? $0.integer?
-                .description
-                ?? $0.kindDescription
-        }
-        return Problems.workers.workerFieldInvalid(name, shown, form).at(
-            "\(pointer)/\(name)",
-            Problems.workers.writeForm(form)
-        )
+        let found = value[name]
+        let quoted = found?.string.map { "\"\(String($0.unicodeScalars.prefix(40)).sanitized)\"" }
+        let shown = quoted ?? found?.integer?.description ?? found?.kindDescription
+        return Problems.workers.workerFieldInvalid(name, shown, form)
+            .at("\(pointer)/\(name)", Problems.workers.writeForm(form))
     }
 
     func text(_ name: String) throws(Problem) -> String {

@@ -70,10 +70,8 @@ struct DeliveryRelay: Sendable {
     /// was sent.
     func forward(_ delivery: Delivery) async -> Attempt? {
         let others = node.members.filter { $0.name != node.name }
-        return await Self.offer(delivery, to: Self.relayNodes(of: delivery.message, among: others))
-        {
-            await send($0, for: delivery)
-        }
+        let nodes = Self.relayNodes(of: delivery.message, among: others)
+        return await Self.offer(delivery, to: nodes) { await send($0, for: delivery) }
     }
 
     private func send(_ relayNode: Member, for delivery: Delivery) async -> Reply {

@@ -20,20 +20,14 @@ struct NodeAPI: Sendable {
             identify: identify,
             hasTenant: { await node.replica.hasTenant($0) }
         ) { _, response in
-            var response = response
-            response.headers.append((name: "Rota-Node", value: node.settings.member.name.text))
-            return response
+            modified(response) { $0.headers.append((name: "Rota-Node", value: node.name.text)) }
         }
     }
 
     private var routes: [Route] {
         let shared =
             [.health, .readiness(checks), node.events.route] + LogRoutes(node.logProxy).routes
-        let timers = TimerRoutes(
-            node.operations,
-            at: node.settings.member.name,
-            among: { node.gossip.members }
-        ).routes
+        let timers = TimerRoutes(node.operations, at: node.name) { node.members }.routes
         return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes + timers
     }
 
@@ -65,11 +59,19 @@ struct NodeAPI: Sendable {
     }
 
     private func readRoutes(at path: String, of logs: any LogReader) -> [Route] {
-        [
-            .readingLogs(at: path + "/{id}/log") { try await log($0, logs) },
-            .readingLogs(at: path + "/{id}/log:search") { try await search($0, logs) },
-            .readingLogs(at: path + "/{id}/facts") { try await facts($0, logs) },
-        ]
+        typealias Read = @Sendable (Call, RunID, any LogReader) async throws -> HTTPResponse
+        func route(_ name: String, _ read: @escaping Read) -> Route {
+            Route("GET", "\(path)/{id}/\(name)", .cluster) { call async throws(Problem) in
+                let run = RunID(call.capture("id"))
+                let logs = await node.restoredLogs.reader(of: run) ?? logs
+                do { return try await read(call, run, logs) } catch {
+                    throw error as? Problem
+                        ?? Problem(error as? LogError ?? .unavailable("\(error)"))
+                }
+            }
+        }
+        let facts = route("facts") { _, run, logs in .json(try await logs.facts(of: run).value) }
+        return [route("log", log), route("log:search", search), facts]
     }
 
     /// Runs the readiness checks, and throws unless all pass.
@@ -122,12 +124,14 @@ struct NodeAPI: Sendable {
     /// end.
     ///
     /// The parameter `packed` is like `limit`, but asks for a compact encoding in place of JSON.
-    private func log(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
-        let run = RunID(call.capture("id"))
+    private func log(
+        _ call: Call,
+        of run: RunID,
+        in logs: any LogReader
+    ) async throws -> HTTPResponse {
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))
         let limit = try call.number("limit", default: 65_536, in: 0...1_048_576)
         let wait = try call.number("wait", default: 0, in: 0...30_000)
-        let logs = await node.restoredLogs.reader(of: run) ?? logs
         if wait > 0 {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
@@ -142,16 +146,17 @@ struct NodeAPI: Sendable {
     }
 
     /// Searches a log for a string; the calling master has already validated the query.
-    private func search(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
+    private func search(
+        _ call: Call,
+        of run: RunID,
+        in logs: any LogReader
+    ) async throws -> HTTPResponse {
         let query = LogSearchOptions(
             text: call.request.parameter("q") ?? "",
             letters: call.request.parameter("letters") == "any" ? .anyCase : .exact,
             limit: try call.number("limit", default: 200, in: LogSearchOptions.limits)
         )
-        let run = RunID(call.capture("id"))
-        let logs = await node.restoredLogs.reader(of: run) ?? logs
-        let hits = try await logs.search(run, for: query.needle, limit: query.limit)
-        return .json(hits.value)
+        return .json(try await logs.search(run, for: query.needle, limit: query.limit).value)
     }
 
     /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
@@ -180,12 +185,5 @@ struct NodeAPI: Sendable {
         guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
         try await copyStore.store(logs)
         return [:]
-    }
-
-    /// Returns the progress and results that a run has reported.
-    private func facts(_ call: Call, _ logs: any LogReader) async throws -> HTTPResponse {
-        let run = RunID(call.capture("id"))
-        let logs = await node.restoredLogs.reader(of: run) ?? logs
-        return .json(try await logs.facts(of: run).value)
     }
 }

@@ -1,11 +1,13 @@
 // A node's Prometheus metrics.
 
 internal import Notifier
+internal import Gossip
 internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Platform
 internal import Scheduler
+internal import Synchronization
 internal import Vocabulary
 
 /// The node's metrics in the text format 0.0.4.
@@ -28,9 +30,11 @@ enum NodeMetrics {
         await addClaimMetrics(node, to: &page)
         page.add(.waitingCompletions, count: await node.completions.count)
         page.add(.endsLate, while: await node.areCompletionsLate)
-        for (state, count) in node.memberCounts() { page.add(.members, count: count, state) }
-        for (outcome, count) in node.counters.outcomes() {
-            page.add(.endedRuns, count: count, outcome)
+        let members = Dictionary(node.members.map { ("\($0.state)", 1) }, uniquingKeysWith: +)
+        for (state, count) in members.sorted(by: <) { page.add(.members, count: count, state) }
+        let ended = node.counters.byState.withLock(\.self)
+        for state in RunState.allCases where !state.isOpen {
+            page.add(.endedRuns, count: ended[state] ?? 0, state.rawValue)
         }
         let spans = node.spans?.counts ?? SpanExporter.Counts()
         page.add(.spans, count: spans.sent, "sent")

@@ -18,18 +18,6 @@ extension Problem {
 }
 
 extension Route {
-    /// A route through which a member reads a log.
-    static func readingLogs(
-        at pattern: String,
-        _ read: @escaping @Sendable (Call) async throws -> HTTPResponse
-    ) -> Route {
-        Route("GET", pattern, .cluster) { call async throws(Problem) in
-            do { return try await read(call) } catch {
-                throw error as? Problem ?? Problem(error as? LogError ?? .unavailable("\(error)"))
-            }
-        }
-    }
-
     /// A route through which a member sends logs; an error of the log store means unavailable.
     static func storingLogs(
         at pattern: String,

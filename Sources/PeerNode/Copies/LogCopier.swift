@@ -88,7 +88,7 @@ final class LogCopier: Sendable {
     }
 
     func recordEnd(_ run: RunID) {
-        pending.withLock { $0.recordEnd(run) }
+        pending.withLock { $0.copies[run]?.roundsSinceEnd = 0 }
     }
 
     /// Queues the logs that this node's previous process may not have finished copying.
@@ -133,11 +133,9 @@ final class LogCopier: Sendable {
 
     private func countUncopied() async -> Int {
         let runs = pending.withLock { Array($0.copies.keys) }
-        guard !runs.isEmpty, let lengths = await ifSuccessful({ try await logs.lengths(of: runs) })
-        else {
-            return runs.count
-        }
-        return logsWithNewOutput(by: lengths).count
+        guard !runs.isEmpty else { return 0 }
+        let lengths = await ifSuccessful { try await logs.lengths(of: runs) }
+        return lengths.map { logsWithNewOutput(by: $0).count } ?? runs.count
     }
 
     private func runFinalRounds() async {
@@ -203,7 +201,7 @@ final class LogCopier: Sendable {
             }
             guard response.status == 200 else { break }
             record(nil, neighbour)
-            pending.withLock { for log in batch { $0.remove(log.run) } }
+            pending.withLock { for log in batch { $0.copies[log.run] = nil } }
         }
         return true
     }
@@ -215,7 +213,7 @@ final class LogCopier: Sendable {
             guard let length = lengths[run] else { return nil }
             if length.isComplete, length.end == 0 {
                 // Nothing was printed, so nothing is lost: most short runs cost no request.
-                pending.withLock { $0.remove(run) }
+                pending.withLock { $0.copies[run] = nil }
                 return nil
             }
             return length.end > copy.offset || length.isComplete ? (run, copy) : nil
@@ -228,61 +226,33 @@ final class LogCopier: Sendable {
         _ copy: PendingCopies.Copy,
         to neighbour: Neighbour
     ) async -> Bool {
-        var offset = copy.offset
-        for _ in 0..<Self.pagesPerRound {
-            guard
-                let page = await ifSuccessful({
-                    try await logs.read(run, from: offset, limit: Self.pageBytes)
-                }),
-                page.next > offset || page.isComplete
-            else { return true }
-            switch await send(page, from: offset, of: run, copy, to: neighbour) {
-            case .noResponse: return false
-            case .rejected: return true
-            case .end(let end):
-                if page.isComplete, end >= page.end {
-                    pending.withLock { $0.remove(run) }
-                    return true
-                }
-                pending.withLock { $0.recordOffset(end, of: run) }
-                guard end != offset else { return true }
-                offset = end
-            }
-        }
-        return true
-    }
-
-    private enum SendResult {
-        /// The offset at which the neighbour's copy ends.
-        case end(Int64)
-        case rejected
-        case noResponse
-    }
-
-    private func send(
-        _ page: LogPage,
-        from offset: Int64,
-        of run: RunID,
-        _ copy: PendingCopies.Copy,
-        to neighbour: Neighbour
-    ) async -> SendResult {
-        let keep = copy.keep
-        let query = """
-            from=\(offset)&bytes=\(max(0, keep.logBytes))\
-            &age=\(max(0, keep.age.components.seconds))\
+        let target = "/v1/copies/\(PercentCoding.encode(run.text))"
+        let settings = """
+            bytes=\(max(0, copy.keep.logBytes))&age=\(max(0, copy.keep.age.components.seconds))\
             &job=\(PercentCoding.encode(copy.job.text))
             """
-        let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
-        guard let response = await post(page.value, at: path, to: neighbour) else {
-            return .noResponse
+        var offset = copy.offset
+        for _ in 0..<Self.pagesPerRound {
+            let page = await ifSuccessful {
+                try await logs.read(run, from: offset, limit: Self.pageBytes)
+            }
+            guard let page, page.next > offset || page.isComplete else { break }
+            let path = "\(target)?from=\(offset)&\(settings)"
+            guard let reply = await post(page.value, at: path, to: neighbour) else { return false }
+            let value = reply.status == 200 ? JSON.parseIfValid(reply.body) : nil
+            guard let end = value?["end"]?.integer, end >= 0 else {
+                record("HTTP \(reply.status)", neighbour)
+                break
+            }
+            record(nil, neighbour)
+            let isDone = page.isComplete && end >= page.end
+            pending.withLock {
+                if isDone { $0.copies[run] = nil } else { $0.copies[run]?.offset = end }
+            }
+            if isDone || end == offset { break }
+            offset = end
         }
-        let value = response.status == 200 ? JSON.parseIfValid(response.body) : nil
-        guard let end = value?["end"]?.integer, end >= 0 else {
-            record("HTTP \(response.status)", neighbour)
-            return .rejected
-        }
-        record(nil, neighbour)
-        return .end(end)
+        return true
     }
 
     private func post(
@@ -290,14 +260,9 @@ final class LogCopier: Sendable {
         at path: String,
         to neighbour: Neighbour
     ) async -> HTTPClientResponse? {
+        let address = neighbour.address
         let response = await ifSuccessful {
-            try await client.send(
-                "POST",
-                path,
-                to: neighbour.address,
-                body: body,
-                within: .seconds(5)
-            )
+            try await client.send("POST", path, to: address, body: body, within: .seconds(5))
         }
         if response == nil { record("nothing", neighbour) }
         return response

@@ -42,9 +42,7 @@ struct LogCopies: Sendable {
 
     /// Adds short logs, in one commit.
     func store(_ logs: [WholeLog]) async throws(LogError) {
-        var logs = logs
-        for index in logs.indices { logs[index].keep = Self.clamped(logs[index].keep) }
-        try await sink.add(logs)
+        try await sink.add(logs.map { log in modified(log) { $0.keep = Self.clamped($0.keep) } })
     }
 
     private static func clamped(_ options: Retention) -> Retention {

@@ -19,7 +19,7 @@ struct PendingCopies: Equatable, Sendable {
     /// The number of rounds after a run's end before its incomplete log is abandoned.
     static let roundLimit = 60
 
-    private(set) var copies: [RunID: Copy] = [:]
+    var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
     /// Whether the copy loop is active.
     var isAwake = false
@@ -35,10 +35,6 @@ struct PendingCopies: Equatable, Sendable {
         copies[run] = Copy(job: job, keep: keep)
     }
 
-    mutating func recordEnd(_ run: RunID) {
-        copies[run]?.roundsSinceEnd = 0
-    }
-
     /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
     /// 0.
     mutating func beginRound(to neighbour: NodeName) -> [RunID: Copy] {
@@ -50,14 +46,5 @@ struct PendingCopies: Equatable, Sendable {
         }
         self.neighbour = neighbour
         return copies
-    }
-
-    /// Records that the neighbour has the log of `run` up to `offset`.
-    mutating func recordOffset(_ offset: Int64, of run: RunID) {
-        copies[run]?.offset = offset
-    }
-
-    mutating func remove(_ run: RunID) {
-        copies[run] = nil
     }
 }

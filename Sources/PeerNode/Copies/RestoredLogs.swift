@@ -2,7 +2,6 @@
 
 internal import LogSink
 internal import MemberAPI
-internal import Membership
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
@@ -11,26 +10,24 @@ internal import Vocabulary
 ///
 /// A restored log has no original, so it is kept separately from neighbours' copies, which are
 /// deleted after a week or when space is short.
-struct RestoredLogs: Sendable {
+final class RestoredLogs: Sendable {
+    let path: String
     /// The open file; most nodes never have one.
-    final class File: Sendable {
-        private let opened = Mutex<SQLiteLogSink?>(nil)
+    private let opened = Mutex<SQLiteLogSink?>(nil)
 
-        fileprivate func sink(at path: String) throws(LogError) -> SQLiteLogSink {
-            try opened.withLock { opened throws(LogError) in
-                let sink = if let opened { opened } else { try SQLiteLogSink(path: path) }
-                opened = sink
-                return sink
-            }
+    init(path: String) { self.path = path }
+
+    private func open() throws(LogError) -> SQLiteLogSink {
+        try opened.withLock { opened throws(LogError) in
+            let sink = if let opened { opened } else { try SQLiteLogSink(path: path) }
+            opened = sink
+            return sink
         }
     }
 
-    let path: String
-    let file: File
-
     /// The route through which a master sends restored logs.
     var route: Route {
-        .storingLogs(at: LogRestore.path) { call in
+        .storingLogs(at: LogRestore.path) { [self] call in
             guard let logs = SavedLog.all(in: try call.document()["logs"] ?? .null) else {
                 throw Problems.nodes.restoredLogsMalformed()
             }
@@ -41,7 +38,7 @@ struct RestoredLogs: Sendable {
 
     /// Returns a reader for the log of `run`, if it was restored to this node.
     func reader(of run: RunID) async -> (any LogReader)? {
-        guard FileStore.exists(path), let sink = ifSuccessful({ try file.sink(at: path) }),
+        guard FileStore.exists(path), let sink = ifSuccessful({ try open() }),
             await ifSuccessful({ try await sink.facts(of: run) }) != nil
         else { return nil }
         return sink
@@ -55,7 +52,7 @@ struct RestoredLogs: Sendable {
     ) async throws {
         let age = Retention().age
         guard FileStore.exists(path) else { return }
-        let sink = try file.sink(at: path)
+        let sink = try open()
         try await sink.close(openedBefore: now - age)
         try await sink.extendRetention(at: now, ages: ages)
         var policy = NodeRetention().policy(at: now)
@@ -68,15 +65,9 @@ struct RestoredLogs: Sendable {
         var keep = Retention()
         keep.runs = .max
         keep.logBytes = 1 << 40
-        let sink = try file.sink(at: path)
+        let sink = try open()
         let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: keep)
         guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }
         if !log.facts.isEmpty { try await sink.record(log.facts, of: log.run) }
-    }
-}
-
-extension NodeContext {
-    var restoredLogs: RestoredLogs {
-        RestoredLogs(path: settings.member.dataFolder + "/restored.db", file: restoredFile)
     }
 }

@@ -2,13 +2,14 @@
 
 package import LockLease
 package import Platform
+package import Runner
 package import Vocabulary
 
 /// Sends completions to the store, keeping each until the store has acknowledged it.
 ///
 /// Completions wait in independent queues, called lanes: one for plain jobs, one for each tenant's
 /// chains, shards and pools, and one for each job's timers.
-package actor Completions {
+package actor Completions: EventLoopActor {
     /// One finished run.
     package struct Item: Sendable {
         package let session: SessionID
@@ -29,6 +30,19 @@ package actor Completions {
         fileprivate var lane: Lane { timer.map { .timers($0.job) } ?? .runs(completion.lane) }
     }
 
+    /// What follows from a batch that the store has answered.
+    package enum Update {
+        /// The store has recorded the run's end, or never will.
+        case recorded(RunID)
+        /// Other runs may start now.
+        case triggered
+        /// Some of the runs have failed.
+        case failed
+        case timersEnded(UID, TimerOutcome)
+        /// This node is to export the run's trace span.
+        case spanEnded(RunID)
+    }
+
     fileprivate enum Lane: Hashable {
         case runs(CommitLane)
         case timers(UID)
@@ -40,14 +54,10 @@ package actor Completions {
     private static let batchLimit = 200
     private static let batchDelay = Duration.milliseconds(5)
 
-    private let loop: EventLoop
+    package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let log: DaemonLog
-    private let onRecorded: @Sendable (RunID) -> Void
-    private let onTriggered: @Sendable () -> Void
-    private let onFailed: @Sendable () -> Void
-    private let onTimersEnded: @Sendable (UID, TimerOutcome) -> Void
-    private let onRunEnded: @Sendable (RunID) -> Void
+    private let notify: @Sendable (Update) -> Void
     /// The time at which each lane first tried to deliver its current batch.
     private var firstAttempts: [Lane: MonotonicInstant] = [:]
     /// The queued completions by lane; a lane has an entry for as long as it is being delivered.
@@ -55,31 +65,17 @@ package actor Completions {
     private var waiting: Set<RunID> = []
     private let newLanes = Mailbox<Lane>()
 
-    /// Calls `onRecorded` on the loop for each run whose end the store has recorded, or never will.
-    ///
-    /// `onFailed` is called after the store has recorded ends that need attention.
+    /// Creates the queues, which are idle until ``run()``; `notify` is called on the loop.
     package init(
         loop: EventLoop,
         store: any LeaseStore,
         log: DaemonLog,
-        onTriggered: @escaping @Sendable () -> Void = {},
-        onFailed: @escaping @Sendable () -> Void = {},
-        onTimersEnded: @escaping @Sendable (UID, TimerOutcome) -> Void = { _, _ in },
-        onRunEnded: @escaping @Sendable (RunID) -> Void = { _ in },
-        onRecorded: @escaping @Sendable (RunID) -> Void
+        notify: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.log = log
-        self.onRecorded = onRecorded
-        self.onTriggered = onTriggered
-        self.onFailed = onFailed
-        self.onTimersEnded = onTimersEnded
-        self.onRunEnded = onRunEnded
-    }
-
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe loop.asUnownedSerialExecutor()
+        self.notify = notify
     }
 
     /// The number of completions that are not yet recorded.
@@ -164,44 +160,37 @@ package actor Completions {
                 logOutcome(verdict, of: end.completion)
             }
             waiting.remove(end.completion.run)
-            onRecorded(end.completion.run)
+            notify(.recorded(end.completion.run))
         }
-        onTimersEnded(job, outcome)
+        notify(.timersEnded(job, outcome))
     }
 
     private func deliver(_ batch: [Item]) async throws(StoreError) {
         if let job = batch[0].timer?.job { return try await deliver(batch, ofTimersOf: job) }
-        let outcomes = try await store.finish(
-            batch[0].session,
-            completions: batch.map(\.completion)
-        )
-        if batch.contains(where: \.isAwaited) { onTriggered() }
-        if batch.contains(where: { RunState.failures.contains($0.completion.state) }) { onFailed() }
-        for (item, outcome) in zip(batch, outcomes) {
-            logOutcome(outcome, of: item.completion)
-            if outcome.closesSpan(after: item.completion) { onRunEnded(item.completion.run) }
-            waiting.remove(item.completion.run)
-            onRecorded(item.completion.run)
+        let ends = batch.map(\.completion)
+        let outcomes = try await store.finish(batch[0].session, completions: ends)
+        if batch.contains(where: \.isAwaited) { notify(.triggered) }
+        if ends.contains(where: { RunState.failures.contains($0.state) }) { notify(.failed) }
+        for (end, outcome) in zip(ends, outcomes) {
+            logOutcome(outcome, of: end)
+            if outcome.closesSpan(after: end) { notify(.spanEnded(end.run)) }
+            waiting.remove(end.run)
+            notify(.recorded(end.run))
         }
     }
 
     private func logOutcome(_ outcome: FinishOutcome, of completion: Completion) {
-        let run = completion.run.text
+        let (run, ours) = (completion.run.text, completion.state.rawValue)
         switch outcome {
         case .recorded(let retry):
-            log.info(
-                "run.ended",
-                [
-                    "run": run, "state": completion.state.rawValue,
-                    "retry": retry.map { "\($0.rawValue)" } ?? "none",
-                ]
-            )
+            let retry = retry.map { "\($0.rawValue)" } ?? "none"
+            log.info("run.ended", ["run": run, "state": ours, "retry": retry])
         case .stale(let state):
             // The run was closed while this node was cut off, so its outcome is only added as a
             // note.
             log.warning(
                 "run.ended-too-late",
-                ["run": run, "ours": completion.state.rawValue, "verdict": state.rawValue]
+                ["run": run, "ours": ours, "verdict": state.rawValue]
             )
         case .noSuchRun:
             log.warning("run.unknown-to-store", ["run": run])

@@ -140,18 +140,11 @@ extension DispatchMachine {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = min(
-                max(1, capacity / (jobs.count - index)),
-                assignment.workerCapacity ?? .max
-            )
+            let evenShare = max(1, capacity / (jobs.count - index))
+            let limit = min(evenShare, assignment.workerCapacity ?? .max)
             guard limit > 0 else { continue }
-            let nonce = ClaimNonce(timers.random.next())
-            var claim = TimerClaim(
-                by: session,
-                revision: assignment.revision,
-                nonce: nonce,
-                limit: limit
-            )
+            let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
+            var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes
             claim = timers.queues.send(claim, of: job, at: now)
             capacity -= claim.limit
@@ -169,10 +162,8 @@ extension DispatchMachine {
 
     private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {
         timers.summaryCount += 1
-        let hasUnconfirmedClaims = hasUnconfirmedClaims(at: now)
-        let through =
-            hasUnconfirmedClaims
-            ? summary.clock : summary.clock - TimerQueues.summaryInterval
+        let isUnsure = hasUnconfirmedClaims(at: now)
+        let through = isUnsure ? summary.clock : summary.clock - TimerQueues.summaryInterval
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {
@@ -181,7 +172,7 @@ extension DispatchMachine {
                 timers.queues.recordOldest(job, oldest: oldest, at: summary.clock, assignment)
             }
             guard let oldest = found.oldest[.running], oldest <= through,
-                hasUnconfirmedClaims || own.contains(job)
+                isUnsure || own.contains(job)
                     || assignment?.lanes.contains(TimerLanes(lane: 0)) == true
                     || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
             else { continue }
@@ -205,12 +196,9 @@ extension DispatchMachine {
                 let isUnstarted =
                     attempt.claimedAt < timers.firstResponseTime
                     || timers.unconfirmedClaims.contains { $0.nonce == nonce }
-                let end = Completion(
-                    losing: attempt,
-                    as: isUnstarted ? .returned : .lost,
-                    because: isUnstarted
-                        ? Reasons.endings.neverStarted() : Reasons.endings.unknownToNode()
-                )
+                let why = isUnstarted ? Reasons.endings.neverStarted : Reasons.endings.unknownToNode
+                let state: RunState = isUnstarted ? .returned : .lost
+                let end = Completion(losing: attempt, as: state, because: why())
                 actions.append(.close(job, TimerEnd(end, of: key)))
             }
         }
@@ -247,10 +235,8 @@ extension DispatchMachine {
             where grant.inputs[InputName.parameter(name)] == nil {
                 grant.inputs[InputName.parameter(name)] = parameter.defaultValue
             }
-            if let why = isTrusted
-                ? (grant.digest == definition.digest ? nil : .differs) : NotStartedReason.untrusted
-            {
-                actions += refuse(grant, why, at: now)
+            if !isTrusted || grant.digest != definition.digest {
+                actions += refuse(grant, isTrusted ? .differs : .untrusted, at: now)
             } else if let report = definition.spec.failure(ofInputsOf: grant) {
                 actions += end(report, at: now)
             } else {

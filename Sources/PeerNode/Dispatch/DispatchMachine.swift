@@ -170,7 +170,7 @@ package struct DispatchMachine: Sendable {
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
                 isDiskWritable = false
             }
-            let ends = reports.compactMap { close($0) }
+            let ends = reports.compactMap { close($0) }.map(Action.finish)
             return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
         case .definitionsLoaded(let id, let found): return applyDefinitions(id, found, at: now)
         case .definitionsUnavailable(let id):
@@ -437,20 +437,15 @@ package struct DispatchMachine: Sendable {
         by session: SessionID,
         at now: Moment
     ) -> RunOrder {
-        var order = RunOrder(
-            grant: grant,
-            name: job.name,
-            spec: job.spec,
-            node: me,
-            session: session
-        )
+        let (name, spec) = (job.name, job.spec)
+        var order = RunOrder(grant: grant, name: name, spec: spec, node: me, session: session)
         if !job.executors.isEmpty {
             let json = JSON.bytes(.object(job.executors.mapValues(Value.string)))
             order.grant.inputs[ExecutorTask.executorsInput] = String(decoding: json, as: UTF8.self)
         }
         order.body = job.body
         order.secrets = job.secrets
-        order.localTime = scheduler.localTime(of: grant, job.spec)
+        order.localTime = scheduler.localTime(of: grant, spec)
         order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order
     }
@@ -458,13 +453,10 @@ package struct DispatchMachine: Sendable {
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)
-        let retries = granted[grant.key.job]?.spec.retries
-        if case .approval? = granted[grant.key.job]?.spec.task { approvals.insert(grant.run) }
-        openRuns[grant.run] = OpenRun(
-            session: session,
-            retries: retries,
-            lane: granted[grant.key.job]?.lane ?? .plain
-        )
+        let job = granted[grant.key.job]
+        if case .approval? = job?.spec.task { approvals.insert(grant.run) }
+        let lane = job?.lane ?? .plain
+        openRuns[grant.run] = OpenRun(session: session, retries: job?.spec.retries, lane: lane)
     }
 
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
@@ -496,19 +488,18 @@ package struct DispatchMachine: Sendable {
         apply(.ended([report]), at: now)
     }
 
-    private mutating func close(_ report: RunReport) -> Action? {
+    private mutating func close(_ report: RunReport) -> EndedRun? {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         successors.remove(report.run)
         timers.runs[report.run] = nil
-        let ended = EndedRun(
+        return EndedRun(
             session: run.session,
             report: report,
             retries: run.retries ?? RetryPolicy(),
             lane: run.lane,
             timer: run.timer
         )
-        return .finish(ended)
     }
 }
 

@@ -29,16 +29,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case successor(of: RunID, at: Instant)
     }
 
-    private enum Work: Sendable {
-        case loadDefinitions(RequestID, [UID])
-        case claim(RequestID, [ClaimItem], SessionID)
-        case readCursors([UID])
-        case readLastNodes([UID])
-        case survey(JobSurvey)
-        case readSummary
-        case claimTimers(UID, TimerClaim)
-        case audit(UID, through: Instant)
-    }
+    /// A call to the store, which runs as a child task of ``run()``.
+    private typealias Work = @Sendable (isolated Dispatcher) async -> Void
 
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
@@ -47,7 +39,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     private let notify: @Sendable (Update) -> Void
     private var machine: DispatchMachine
     private var wakeUpTimer = WakeUpTimer()
-    private(set) var claimCounts = ClaimCounts()
+    /// The claim requests so far, the jobs and triggers in them, and those lost to other nodes.
+    private(set) var claimCounts = (sent: 0, items: 0, lost: 0)
     private var ends = CompletionBatch()
     private let work = Mailbox<Work>()
 
@@ -76,7 +69,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         handle(.began)
         await withDiscardingTaskGroup { group in
             for await item in work {
-                group.addImmediateTask { await self.perform(item) }
+                group.addImmediateTask { await item(self) }
             }
         }
     }
@@ -166,11 +159,12 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in machine.handle(event, at: now) {
             switch action {
-            case .loadDefinitions(let id, let uids): work.post(.loadDefinitions(id, uids))
-            case .claim(let id, let items, let session): work.post(.claim(id, items, session))
+            case .loadDefinitions(let id, let uids): work.post { await $0.load(uids, for: id) }
+            case .claim(let id, let items, let session):
+                work.post { await $0.claim(id, items, session) }
             case .start(let order): start(order)
             case .successor(let run, let time): notify(.successor(of: run, at: time))
-            case .survey(let survey): work.post(.survey(survey))
+            case .survey(let survey): work.post { await $0.fill(in: survey) }
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
@@ -178,8 +172,9 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
                 let timer = run.timer.map { (job: run.report.key.job, key: $0) }
                 notify(.finish(.init(session: run.session, completion: completion, timer: timer)))
             case .timers(let action): perform(action)
-            case .readCursors(let uids): work.post(.readCursors(uids))
-            case .readLastNodes(let uids): work.post(.readLastNodes(uids))
+            case .readCursors(let uids): work.post { await $0.readCursors(uids) }
+            case .readLastNodes(let uids):
+                work.post { for uid in uids { await $0.readLastNode(uid) } }
             case .settle(let notes): notify(.settle(notes))
             case .pass(let notes): notify(.pass(notes))
             case .placement(let lastNodes): notify(.placement(lastNodes))
@@ -191,9 +186,9 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     private func perform(_ action: TimerAction) {
         switch action {
-        case .readSummary: work.post(.readSummary)
-        case .claim(let job, let claim): work.post(.claimTimers(job, claim))
-        case .audit(let job, let through): work.post(.audit(job, through: through))
+        case .readSummary: work.post { await $0.readSummary() }
+        case .claim(let job, let claim): work.post { await $0.send(claim, of: job) }
+        case .audit(let job, let through): work.post { await $0.audit(job, through: through) }
         case .kill(let order): notify(.kill(order))
         case .close(let job, let end):
             let session = machine.session ?? SessionID(0)
@@ -231,34 +226,32 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     // MARK: Calls to the store
 
-    private func perform(_ work: Work) async {
-        switch work {
-        case .loadDefinitions(let id, let uids):
-            do {
-                handle(.definitionsLoaded(id, try await definitions(uids)))
-            } catch {
-                log.warning("claim.refused", ["request": id.text, "error": "\(error)"])
-                handle(.definitionsUnavailable(id))
-            }
-        case .claim(let id, let items, let session): await claim(id, items, session)
-        case .readCursors(let uids):
-            do throws(StoreError) {
-                handle(.scheduler(.cursors(try await store.cursors(of: uids))))
-            } catch {
-                log.debug("cursors.unavailable", ["error": "\(error)"])
-                handle(.scheduler(.cursorsUnavailable(uids)))
-            }
-        case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
-        case .survey(let survey): await fill(in: survey)
-        case .readSummary:
-            handle(.timers(.summary(await ifSuccessful { try await store.timerSummary() })))
-        case .claimTimers(let job, let claim): handle(.timers(await send(claim, of: job)))
-        case .audit(let job, let through):
-            let running = await ifSuccessful {
-                try await store.runningTimers(of: job, through: through)
-            }
-            if let running { handle(.timers(.audited(job, running))) }
+    private func load(_ uids: [UID], for id: RequestID) async {
+        do {
+            handle(.definitionsLoaded(id, try await definitions(uids)))
+        } catch {
+            log.warning("claim.refused", ["request": id.text, "error": "\(error)"])
+            handle(.definitionsUnavailable(id))
         }
+    }
+
+    /// Reads each job's cursor, the last scheduled time that any node has handled.
+    private func readCursors(_ uids: [UID]) async {
+        do throws(StoreError) {
+            handle(.scheduler(.cursors(try await store.cursors(of: uids))))
+        } catch {
+            log.debug("cursors.unavailable", ["error": "\(error)"])
+            handle(.scheduler(.cursorsUnavailable(uids)))
+        }
+    }
+
+    private func readSummary() async {
+        handle(.timers(.summary(await ifSuccessful { try await store.timerSummary() })))
+    }
+
+    private func audit(_ job: UID, through time: Instant) async {
+        let running = await ifSuccessful { try await store.runningTimers(of: job, through: time) }
+        if let running { handle(.timers(.audited(job, running))) }
     }
 
     /// Reads the surveyed jobs, the rest of their chains, and which upstream ones are running.
@@ -282,21 +275,18 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
-    private func send(_ claim: TimerClaim, of job: UID) async -> TimerEvent {
+    private func send(_ claim: TimerClaim, of job: UID) async {
         guard let definition = await ifSuccessful({ try await definitions([job])[job] }) else {
-            return .failed(job, isUnknown: false)
+            return handle(.timers(.failed(job, isUnknown: false)))
         }
         var claim = claim
         claim.deadline = definition.spec.timers?.deadline
         do throws(StoreError) {
-            return .claimed(
-                job,
-                try await store.timers(TimerOrder(.claim(claim), of: job), posting: []),
-                definition
-            )
+            let outcome = try await store.timers(TimerOrder(.claim(claim), of: job), posting: [])
+            handle(.timers(.claimed(job, outcome, definition)))
         } catch {
             log.warning("timers.unclaimed", ["job": definition.name.name, "error": "\(error)"])
-            return .failed(job, isUnknown: error.mayHaveCommitted)
+            handle(.timers(.failed(job, isUnknown: error.mayHaveCommitted)))
         }
     }
 
@@ -319,7 +309,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
             claimCounts.sent += 1
             claimCounts.items += items.count
             let outcomes = try await store.claimWithInputs(session, id: id, items: items)
-            claimCounts.record(outcomes)
+            for case .taken in outcomes { claimCounts.lost += 1 }
             handle(.claimed(id, outcomes))
             if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
                 notify(.triggered)

@@ -16,7 +16,10 @@ extension JobListFollower {
         // Changes made during the load are delivered again by the feed.
         let start = await replica.position().revision
         try await loadCalendars()
-        let count = try await loadJobs()
+        let (count, unreadable) = try await ListColumns.read(from: replica, limit: Self.pageLimit) {
+            await consumer.update(.load($0))
+        }
+        if unreadable > 0 { log.error("jobs.unreadable", ["count": "\(unreadable)"]) }
         let seconds = began.duration(to: SystemClock.monotonic).inSeconds
         log.info(
             "list.loaded",
@@ -38,21 +41,11 @@ extension JobListFollower {
             )
             guard let last = records.last else { break }
             key = last.key
-            let entries = records.compactMap { CalendarEntry($0, log: log) }
+            let entries = records.compactMap(calendar)
             found.formUnion(entries.map(\.name))
             await consumer.update(.loadCalendars(entries))
         }
         await consumer.removeCalendars(allBut: found)
-    }
-
-    private func loadJobs() async throws -> Int {
-        let counts = try await ListColumns.read(from: replica, limit: Self.pageLimit) { page in
-            await consumer.update(.load(page))
-        }
-        if counts.unreadable > 0 {
-            log.error("jobs.unreadable", ["count": "\(counts.unreadable)"])
-        }
-        return counts.read
     }
 }
 
@@ -113,7 +106,7 @@ private struct OutlineNumbering {
     /// The replica's numbers of all outlines seen so far, readable or not.
     private(set) var known: Set<Int64> = []
 
-    /// Fills `page`, and returns the number of rows omitted because they cannot be read.
+    /// Fills the empty `page`, and returns the number of rows omitted because they cannot be read.
     mutating func convert(_ rows: EntryPage, into page: inout JobPage) -> Int {
         for (number, outline) in rows.outlines.sorted(by: { $0.key < $1.key }) {
             known.insert(number)
@@ -123,12 +116,8 @@ private struct OutlineNumbering {
             page.outlines.append(outline)
         }
         page.rows.reserveCapacity(rows.entries.count)
-        var leftOut = 0
         for entry in rows.entries {
-            guard let number = entry.outline, let index = indices[number] else {
-                leftOut += 1
-                continue
-            }
+            guard let number = entry.outline, let index = indices[number] else { continue }
             page.rows.append(
                 JobPage.Row(
                     uid: entry.uid,
@@ -138,6 +127,6 @@ private struct OutlineNumbering {
                 )
             )
         }
-        return leftOut
+        return rows.entries.count - page.rows.count
     }
 }

@@ -69,10 +69,9 @@ struct JobListFollower: Sendable {
                 switch record.key.kind {
                 // An unreadable edit removes the job, so that its previous version is no longer
                 // scheduled.
-                case .job: jobs[record.uid] = .some(entry(of: record))
+                case .job: jobs[record.uid] = .some(parse(record, "job", JobEntry.init))
                 case .node: await setDrain(record)
-                case .calendar:
-                    calendars[record.key] = .some(CalendarEntry(record, log: log))
+                case .calendar: calendars[record.key] = .some(calendar(in: record))
                 case .channel, .template, .policy, .pool, .secret, .token, .member, .keyring: break
                 }
             case .delete(let record):
@@ -93,13 +92,24 @@ struct JobListFollower: Sendable {
         if !changed.isEmpty { await consumer.update(.put(changed)) }
     }
 
-    /// Parses a job's record; if this release cannot, it logs that and returns `nil`, so others
-    /// continue.
-    private func entry(of record: ObjectRecord) -> JobEntry? {
+    /// Parses a calendar; an unreadable one counts as deleted, so its jobs wait and report why.
+    func calendar(in record: ObjectRecord) -> CalendarEntry? {
+        parse(record, "calendar") {
+            let days = try CalendarDocument.decode($0)
+            return .init(name: $0.key, revision: $0.revision, digest: $0.digest, calendar: days)
+        }
+    }
+
+    /// Parses a record; if this release cannot, it logs that and returns `nil`, so others continue.
+    private func parse<Entry>(
+        _ record: ObjectRecord,
+        _ kind: String,
+        _ decode: (ObjectRecord) throws -> Entry
+    ) -> Entry? {
         do {
-            return try JobEntry(record)
+            return try decode(record)
         } catch {
-            log.error("job.unreadable", ["job": record.key.description, "error": "\(error)"])
+            log.error("\(kind).unreadable", [kind: record.key.description, "error": "\(error)"])
             return nil
         }
     }
@@ -123,26 +133,5 @@ extension JobEntry {
             job: try JobDocument.decodeBody(record.body),
             createdAt: record.createdAt
         )
-    }
-}
-
-extension CalendarEntry {
-    /// Parses a calendar's record; an unreadable one counts as deleted, so its jobs wait and report
-    /// why.
-    init?(_ record: ObjectRecord, log: DaemonLog) {
-        do {
-            self.init(
-                name: record.key,
-                revision: record.revision,
-                digest: record.digest,
-                calendar: try CalendarDocument.decode(record)
-            )
-        } catch {
-            log.error(
-                "calendar.unreadable",
-                ["calendar": record.key.description, "error": "\(error)"]
-            )
-            return nil
-        }
     }
 }

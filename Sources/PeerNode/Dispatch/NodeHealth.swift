@@ -45,14 +45,14 @@ final class NodeHealth: Sendable {
 
     var conditions: Conditions { state.withLock(\.self) }
 
-    /// Updates the health state, and returns its previous value.
-    @discardableResult
-    func change(_ change: (inout Conditions) -> Void) -> Conditions {
-        state.withLock { conditions in
-            let before = conditions
-            change(&conditions)
-            return before
-        }
+    func change(_ change: (inout Conditions) -> Void) { state.withLock { change(&$0) } }
+
+    /// Sets one condition, and returns whether that has changed it.
+    func set<Field: Equatable & Sendable>(
+        _ field: WritableKeyPath<Conditions, Field>,
+        to new: Field
+    ) -> Bool {
+        state.withLock { exchange(&$0[keyPath: field], with: new) != new }
     }
 }
 

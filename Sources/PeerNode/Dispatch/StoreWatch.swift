@@ -62,19 +62,15 @@ package struct StoreWatch: Sendable {
     /// Watches until the surrounding task is cancelled.
     package func run(under monitor: ActivityMonitor) async {
         var last: StorePulse?
-        var replicationLag: ReplicationLag?
+        var lag: ReplicationLag?
         var lastEditAt: MonotonicInstant?
         var freshness = Freshness(timeout: Self.staleAfter)
         await monitor.loop("store-watch", every: .zero) {
-            let pulse = try await next(
-                after: last,
-                behindSince: replicationLag?.since,
-                lastEditAt: lastEditAt
-            )
+            let pulse = try await next(after: last, behindSince: lag?.since, lastEditAt: lastEditAt)
             // Report triggers before fetching edits, which may take long.
             if pulse.triggers != last?.triggers { await notify(.triggers) }
             if let last, last.head != pulse.head { lastEditAt = SystemClock.monotonic }
-            replicationLag = await follow(pulse.head, replicationLag)
+            lag = await follow(pulse.head, lag)
             let isCaughtUp = await isCaughtUp(with: pulse.head, last: last?.head)
             if let isStale = freshness.update(isCaughtUp: isCaughtUp, at: SystemClock.monotonic) {
                 await notify(.stale(isStale))
@@ -124,15 +120,15 @@ package struct StoreWatch: Sendable {
         let local = await replica.position()
         guard local != head else { return nil }
         let now = SystemClock.monotonic
-        var replicationLag = known ?? ReplicationLag(head: head, since: now)
-        if local.revision >= replicationLag.head.revision, head.revision > local.revision {
-            replicationLag = ReplicationLag(head: head, since: now)
+        var lag = known ?? ReplicationLag(head: head, since: now)
+        if local.revision >= lag.head.revision, head.revision > local.revision {
+            lag = ReplicationLag(head: head, since: now)
         }
-        if isTailer() || replicationLag.since.duration(to: now) > Self.gossipTimeout {
+        if isTailer() || lag.since.duration(to: now) > Self.gossipTimeout {
             _ = await tailer.catchUp()
             return nil
         }
-        return replicationLag
+        return lag
     }
 }
 

@@ -13,6 +13,8 @@ internal import Vocabulary
 /// users request after this node has been cut off. A survey is a lookup of the running jobs and
 /// their chains. A forecast of `.epoch` means at once, and `.endOfTime` never.
 struct SuccessorForecast: Sendable {
+    typealias Action = DispatchMachine.Action
+
     /// The upstream jobs of a job without a schedule; any start of them leads to a run of that job.
     private struct Chain {
         let upstream: Set<UID>
@@ -123,7 +125,7 @@ struct SuccessorForecast: Sendable {
         _ event: DispatchMachine.Event,
         by scheduler: inout SchedulerMachine,
         at now: Instant
-    ) -> [DispatchMachine.Action] {
+    ) -> [Action] {
         switch event {
         case .triggers(let triggers, let counts):
             waiting = counts
@@ -137,12 +139,8 @@ struct SuccessorForecast: Sendable {
             let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
             for edited in jobs {
                 for entry in running[edited.uid] ?? [] {
-                    let exclusion = Exclusion(
-                        of: entry.grant.cause,
-                        edited.job.spec,
-                        in: entry.chain
-                    )
-                    entries[entry.grant.run]?.exclusion = exclusion
+                    entries[entry.grant.run]?.exclusion =
+                        Exclusion(of: entry.grant.cause, edited.job.spec, in: entry.chain)
                 }
             }
             return updateForecasts(&scheduler, now) + survey(scheduler, now)
@@ -150,11 +148,10 @@ struct SuccessorForecast: Sendable {
             return updateForecasts(&scheduler, now) + survey(scheduler, now)
         case .timers(.audited(_, let running)):
             var hasChanged = false
-            for (_, attempt) in running.runs
-            where entries[attempt.run]?.isFollowedAfterLoss == !running.replaced.contains(
-                attempt.run
-            ) {
-                entries[attempt.run]?.isFollowedAfterLoss.toggle()
+            for (_, attempt) in running.runs {
+                let isReplaced = running.replaced.contains(attempt.run)
+                guard entries[attempt.run]?.isFollowedAfterLoss == !isReplaced else { continue }
+                entries[attempt.run]?.isFollowedAfterLoss = isReplaced
                 hasChanged = true
             }
             return hasChanged ? updateForecasts(&scheduler, now) : []
@@ -165,7 +162,7 @@ struct SuccessorForecast: Sendable {
 
     /// Requests a survey of jobs that may have been edited, or whose forecast depends on their
     /// chain.
-    private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [DispatchMachine.Action] {
+    private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [Action] {
         let open = entries.values.filter { entry in
             scheduler.knownRevision(of: entry.grant.key.job) != entry.revision
                 || entry.exclusion == .chain || entry.chain != nil || entry.hasFollowers
@@ -177,7 +174,7 @@ struct SuccessorForecast: Sendable {
         of jobs: Set<UID>,
         _ scheduler: SchedulerMachine,
         _ now: Instant
-    ) -> [DispatchMachine.Action] {
+    ) -> [Action] {
         var revisions: [UID: Revision] = [:]
         for job in jobs { revisions[job] = scheduler.knownRevision(of: job) }
         return revisions.isEmpty ? [] : [.survey(JobSurvey(revisions: revisions, requestedAt: now))]
@@ -204,7 +201,7 @@ struct SuccessorForecast: Sendable {
     private mutating func updateForecasts(
         _ scheduler: inout SchedulerMachine,
         _ now: Instant
-    ) -> [DispatchMachine.Action] {
+    ) -> [Action] {
         var changes: [(RunID, Instant)] = []
         for (run, var entry) in entries {
             // A start that waits now may be running before the next survey.
@@ -221,11 +218,8 @@ struct SuccessorForecast: Sendable {
     }
 
     private func entry(of order: RunOrder, cursor: Instant?) -> Entry {
-        Entry(
-            grant: order.grant,
-            cursorAtStart: cursor ?? order.grant.key.scheduledTime,
-            successorAt: order.successorAt
-        )
+        let cursor = cursor ?? order.grant.key.scheduledTime
+        return Entry(grant: order.grant, cursorAtStart: cursor, successorAt: order.successorAt)
     }
 
     /// Returns when a successor could begin; `nil` if data is missing, as just after the node
@@ -248,11 +242,8 @@ struct SuccessorForecast: Sendable {
                 return .epoch
             }
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
-            next = scheduler.nextStart(
-                of: chain.first,
-                after: max(key.scheduledTime, decided),
-                at: now
-            )
+            let latest = max(key.scheduledTime, decided)
+            next = scheduler.nextStart(of: chain.first, after: latest, at: now)
         case .ownJob(let queues):
             // The cursor (the last scheduled time handled) may have passed starts that are queued
             // but not yet seen here, so a job that queues ignores its advance.

@@ -21,30 +21,25 @@ struct TriggerWatch: Sendable {
         log: DaemonLog,
         publish: ([Trigger], [UID: Int]) async -> Void
     ) async {
+        @Sendable func fetch() async {
+            do throws(StoreError) {
+                events.post(.fetched(try await store.triggerOutlook(perJob: TriggerMachine.limit)))
+            } catch {
+                log.debug("triggers.unavailable", ["error": "\(error)"])
+                events.post(.failed)
+            }
+        }
         var machine = TriggerMachine()
         await withDiscardingTaskGroup { group in
             for await event in events {
                 for action in machine.handle(event, at: SystemClock.monotonic) {
                     switch action {
-                    case .fetch:
-                        group.addImmediateTask { events.post(await fetch(store, log)) }
+                    case .fetch: group.addImmediateTask { await fetch() }
                     case .publish(let triggers, let waiting): await publish(triggers, waiting)
                     case .wake(let alarm): loop.call(at: alarm) { events.post(.deadlineReached) }
                     }
                 }
             }
-        }
-    }
-
-    private func fetch(
-        _ store: any LeaseStore,
-        _ log: DaemonLog
-    ) async -> TriggerMachine.Event {
-        do throws(StoreError) {
-            return .fetched(try await store.triggerOutlook(perJob: TriggerMachine.limit))
-        } catch {
-            log.debug("triggers.unavailable", ["error": "\(error)"])
-            return .failed
         }
     }
 }

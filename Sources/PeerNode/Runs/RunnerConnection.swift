@@ -59,7 +59,7 @@ package actor RunnerConnection: EventLoopActor {
     /// The latest trust update; the outer `nil` means that there has been none.
     private var trust: SessionTrust??
     private var holdPath: String?
-    private var callbackCount: Int64 = 0
+    private var requestCount: Int64 = 0
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
     private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
     /// Maps each pending liveness probe to the delivery for which it was sent.
@@ -186,8 +186,7 @@ package actor RunnerConnection: EventLoopActor {
     /// Returns `nil` if the runner does not respond; the call then had no known effect.
     package func callback(_ run: RunID, token: String, outcome: CallbackOutcome) async -> Bool? {
         guard isReady else { return nil }
-        callbackCount += 1
-        let number = callbackCount
+        let number = nextNumber()
         send(.callback(number, run, token: token, outcome), after: [run])
         schedule(after: timeout) { $0.completeCallback(number, nil) }
         return await withCheckedContinuation { callbacks[number] = $0 }
@@ -209,8 +208,7 @@ package actor RunnerConnection: EventLoopActor {
             return .hostFailure(.later, "the node's runner is unavailable or from an older release")
                 .heldUp
         }
-        callbackCount += 1
-        let number = callbackCount
+        let number = nextNumber()
         var delivery = delivery
         // A runner that recovers from a presumed hang must not send what is retried elsewhere.
         delivery.deadline = delivery.deadline.map { min($0, now + timeout * 3) }
@@ -239,9 +237,15 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Pings the runner with a callback for no run, to which every release responds in order.
     private func sendPing() -> Int64 {
-        callbackCount += 1
-        send(.callback(callbackCount, RunID(""), token: "", CallbackOutcome(succeeded: false)))
-        return callbackCount
+        let number = nextNumber()
+        send(.callback(number, RunID(""), token: "", CallbackOutcome(succeeded: false)))
+        return number
+    }
+
+    /// Returns the number that matches a new request with its response.
+    private func nextNumber() -> Int64 {
+        requestCount += 1
+        return requestCount
     }
 
     private func completeDelivery(_ number: Int64, _ attempt: Attempt? = nil) {
@@ -255,8 +259,7 @@ package actor RunnerConnection: EventLoopActor {
     /// Forwards a worker's report of `runs`; returns the runner's response, or `nil` if none.
     func forward(report: Value, of runs: [RunID]) async -> Value? {
         guard isReady, supportsFlows else { return nil }
-        callbackCount += 1
-        let number = callbackCount
+        let number = nextNumber()
         send(.work(number, report), after: runs)
         schedule(after: .seconds(2)) { $0.completeReport(number, nil) }
         return await withCheckedContinuation { reports[number] = $0 }
@@ -414,13 +417,8 @@ package actor RunnerConnection: EventLoopActor {
 
     private func connectLater() {
         if failures % 50 == 49 {
-            log.error(
-                "runner.silent",
-                [
-                    "attempts": "\(failures)",
-                    "next": "look for the runner's errors earlier in this log",
-                ]
-            )
+            let next = "look for the runner's errors earlier in this log"
+            log.error("runner.silent", ["attempts": "\(failures)", "next": next])
         }
         let pause = Duration.milliseconds(min(500, 5 * failures))
         schedule(after: pause) { $0.connect() }
@@ -493,7 +491,10 @@ package actor RunnerConnection: EventLoopActor {
             if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
         case .report(var report):
-            if !isReady { notifyKnown(report.run) }
+            // The order of a previous process's run must precede that run's report.
+            if !isReady, ordered[report.run] == nil, let order = known[report.run] {
+                notify(.known([order]))
+            }
             let job = (ordered[report.run] ?? known[report.run])?.spec
             if version < 4 { report.recordIgnoredInterpreter(of: job?.task) }
             if let job, !job.mailTo.isEmpty {
@@ -522,12 +523,6 @@ package actor RunnerConnection: EventLoopActor {
             receive(LineChannel.Event.ended)
         case .stopped: stopped()
         }
-    }
-
-    /// Reports the order of a previous process's run, which must precede that run's report.
-    private func notifyKnown(_ run: RunID) {
-        guard ordered[run] == nil, let order = known[run] else { return }
-        notify(.known([order]))
     }
 
     private func becomeReady() {

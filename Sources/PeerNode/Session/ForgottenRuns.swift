@@ -38,11 +38,7 @@ struct ForgottenRuns: Sendable {
                 guard !Task.isCancelled, live == nil || live == session else { return }
                 if live != nil, let forgotten = await untrackedRuns(for: session) {
                     for record in forgotten where reported.insert(record.id).inserted {
-                        report(
-                            record,
-                            of: session,
-                            unstarted: "its node was restarted just after claiming it"
-                        )
+                        report(record, unstarted: "its node was restarted just after claiming it")
                     }
                     break
                 }
@@ -65,7 +61,7 @@ struct ForgottenRuns: Sendable {
                 let why =
                     await isUnanswered(record.id)
                     ? "its node never received the response to its claim" : nil
-                report(record, of: session, unstarted: why)
+                report(record, unstarted: why)
             }
             suspects = Set(found.map(\.id))
         }
@@ -90,11 +86,7 @@ struct ForgottenRuns: Sendable {
     }
 
     /// Closes a run; `why` is the reason it has definitely not begun, or `nil` if it may have.
-    private func report(
-        _ record: RunRecord,
-        of session: SessionID,
-        unstarted why: String?
-    ) {
+    private func report(_ record: RunRecord, unstarted why: String?) {
         log.warning("run.forgotten", ["run": record.id.text, "job": record.name.name])
         var completion = Completion(
             run: record.id,
@@ -107,6 +99,6 @@ struct ForgottenRuns: Sendable {
         )
         // A record does not say whether other jobs run after this one, so assume that some do.
         completion.lane = .flows(tenant: record.name.tenant)
-        finish(Completions.Item(session: session, completion: completion))
+        finish(Completions.Item(session: record.session, completion: completion))
     }
 }

@@ -103,7 +103,8 @@ package struct SessionMachine: Equatable, Sendable {
             return ours == session ? becomeLive(session, sentAt: sentAt, at: now) : []
 
         case (.resuming(let ours, nil), .resumeFailed(let session, let isLost)):
-            return ours == session ? resumeFailed(session, isLost: isLost, at: now) : []
+            guard ours == session else { return [] }
+            return isLost ? abandonSession() : retryResuming(session, at: now)
 
         case (.opening, .opened(let session, let sentAt)):
             return becomeLive(session, sentAt: sentAt, at: now)
@@ -150,14 +151,9 @@ package struct SessionMachine: Equatable, Sendable {
         }
     }
 
-    private mutating func resumeFailed(
-        _ session: SessionID,
-        isLost: Bool,
-        at now: MonotonicInstant
-    ) -> [Action] {
-        if isLost { return abandonSession() }
+    private mutating func retryResuming(_ id: SessionID, at now: MonotonicInstant) -> [Action] {
         let retry = now + settings.reopenInterval
-        phase = .resuming(session, until: retry)
+        phase = .resuming(id, until: retry)
         return wake(at: retry, now)
     }
 

@@ -25,7 +25,8 @@ actor SessionManager: EventLoopActor {
     private let log: DaemonLog
     private let notify: @Sendable (Update) -> Void
     private var machine: SessionMachine
-    private var session: SessionID?
+    /// The live session, as far as this node knows.
+    private(set) var current: SessionID?
     private let work = Mailbox<SessionMachine.Action>()
 
     init(
@@ -56,9 +57,6 @@ actor SessionManager: EventLoopActor {
         }
     }
 
-    /// The live session, as far as this node knows.
-    var current: SessionID? { session }
-
     /// Renews the session early, because data that a renewal returns has changed.
     func renewNow() {
         handle(.renewNow)
@@ -67,7 +65,7 @@ actor SessionManager: EventLoopActor {
     /// Closes the session gracefully; no claim may be in flight.
     func close() async {
         work.close()
-        guard let session else { return }
+        guard let session = current else { return }
         do {
             try await store.closeSession(session)
         } catch {
@@ -80,8 +78,7 @@ actor SessionManager: EventLoopActor {
             switch action {
             case .open, .resume, .renew, .observe, .expire, .takeOver: work.post(action)
             case .trust(let session, let until):
-                if session != self.session { logChange(to: session) }
-                self.session = session
+                if exchange(&current, with: session) != session { logChange(to: session) }
                 notify(.trusted(session, until: until))
             case .wake(let time):
                 schedule(at: time) { $0.handle(.deadlineReached) }
@@ -90,11 +87,8 @@ actor SessionManager: EventLoopActor {
     }
 
     private func logChange(to session: SessionID?) {
-        if let session {
-            log.info("session.opened", ["id": "\(session.rawValue)"])
-        } else {
-            log.warning("session.lost")
-        }
+        guard let session else { return log.warning("session.lost") }
+        log.info("session.opened", ["id": "\(session.rawValue)"])
     }
 
     private func perform(_ work: SessionMachine.Action) async {
@@ -129,7 +123,7 @@ actor SessionManager: EventLoopActor {
 
     /// Closes the runs of `dead` whose `outage_grace` is over.
     private func takeOver(_ dead: SessionID, endedFor age: Duration) async throws(StoreError) {
-        guard let session else { return }
+        guard let session = current else { return }
         let open = try await store.openRuns(of: dead)
         let spared = Set(open.filter { $0.values.outageGrace > age }.map(\.id))
         guard spared.count < open.count else { return }
@@ -159,9 +153,8 @@ actor SessionManager: EventLoopActor {
             notify(.nameInUse(error))
             handle(.openRefused)
         case .resume(let session):
-            let isLost = Self.isOver(error)
             log.warning("session.not-resumed", ["error": "\(error)"])
-            handle(.resumeFailed(session, isLost: isLost))
+            handle(.resumeFailed(session, isLost: Self.isOver(error)))
         case .renew(let session):
             log.warning("session.renew-failed", ["error": "\(error)"])
             handle(.renewFailed(session, isLost: error == .sessionLost))

@@ -27,7 +27,8 @@ final class SpanExporter: Sendable {
     private struct State {
         /// The pending items; only the single sending task removes them, from the front.
         var queue: [Item] = []
-        var counts = Counts()
+        var sent = 0
+        var dropped = 0
         var failure: String?
     }
 
@@ -57,7 +58,9 @@ final class SpanExporter: Sendable {
         )
     }
 
-    var counts: Counts { state.withLock { $0.counts } }
+    var counts: Counts {
+        state.withLock { Counts(waiting: $0.queue.count, sent: $0.sent, dropped: $0.dropped) }
+    }
     /// The reason why the last batch was not delivered, if it failed.
     var failure: String? { state.withLock { $0.failure } }
 
@@ -92,9 +95,8 @@ final class SpanExporter: Sendable {
                 guard let accepted = try await deliver(spans) else { return false }
                 state.withLock { state in
                     state.queue.removeFirst(count)
-                    state.counts.waiting -= count
-                    state.counts.sent += accepted
-                    state.counts.dropped += spans.count - accepted
+                    state.sent += accepted
+                    state.dropped += spans.count - accepted
                 }
             } catch {
                 recordFailure("\(error)")
@@ -109,8 +111,7 @@ final class SpanExporter: Sendable {
         state.withLock { state in
             let fitting = items.prefix(Self.queueLimit - state.queue.count)
             state.queue += fitting
-            state.counts.waiting += fitting.count
-            state.counts.dropped += items.count - fitting.count
+            state.dropped += items.count - fitting.count
         }
         exportTask.request(())
     }
@@ -164,11 +165,8 @@ final class SpanExporter: Sendable {
     /// Records the current error, and logs it only if it has changed.
     private func recordFailure(_ failure: String?) {
         guard state.withLock({ exchange(&$0.failure, with: failure) }) != failure else { return }
-        if let failure {
-            log.warning("spans.not-sent", ["error": failure])
-        } else {
-            log.info("spans.sent")
-        }
+        guard let failure else { return log.info("spans.sent") }
+        log.warning("spans.not-sent", ["error": failure])
     }
 }
 

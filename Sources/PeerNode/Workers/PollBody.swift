@@ -17,9 +17,8 @@ final class PollBody: HTTPBodyStream {
 
     func next() async -> [UInt8]? {
         guard var iterator = offers.withLock({ $0.take() })?.makeAsyncIterator() else { return nil }
-        return JSON.bytes(["runs": .array(await iterator.next(isolation: #isolation) ?? [])]) + [
-            0x0A
-        ]
+        let runs = await iterator.next(isolation: #isolation) ?? []
+        return JSON.bytes(["runs": .array(runs)]) + [0x0A]
     }
 
     func cancel() { hangUp() }

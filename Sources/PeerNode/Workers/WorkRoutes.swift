@@ -33,12 +33,8 @@ final class WorkRoutes: Sendable {
             },
             Route(Endpoints.declareJobs, .worker, declare),
             Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
-                .json(
-                    await node.broker.handle(
-                        try WorkReport(forwarded: call.document()),
-                        isDirect: false
-                    ).0.value
-                )
+                let report = try WorkReport(forwarded: call.document())
+                return .json(await node.broker.handle(report, isDirect: false).response.value)
             },
             Route("GET", "/v1/member/workers", .cluster) { [node] in
                 .page(await node.broker.view(of: $0.tenant))
@@ -49,7 +45,7 @@ final class WorkRoutes: Sendable {
 
     private func poll(_ call: Call) async throws(Problem) -> HTTPResponse {
         let poll = try WorkPoll(call.document(), tenant: call.tenant)
-        try node.caller(call).requireWorkerAccess(of: poll.worker.app.name)
+        try caller(call).requireWorkerAccess(of: poll.worker.app.name)
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", "application/json")],
@@ -62,7 +58,7 @@ final class WorkRoutes: Sendable {
             throw Problems.nodes.reportTooLarge(call.request.body.count)
         }
         let report = try WorkReport(call.document(), tenant: call.tenant)
-        try node.caller(call).requireWorkerAccess(of: report.worker.app.name)
+        try caller(call).requireWorkerAccess(of: report.worker.app.name)
         try await node.broker.admit(report)
         var (response, others) = await node.broker.handle(report, isDirect: true)
         var itemsByOwner: [NodeName: [WorkReport.Item]] = [:]
@@ -101,9 +97,10 @@ final class WorkRoutes: Sendable {
         of report: WorkReport,
         to owner: NodeName
     ) async -> Value? {
-        var part = report
-        part.items = items
-        if owner == node.name { return await node.broker.handle(part, isDirect: false).0.value }
+        let part = modified(report) { $0.items = items }
+        if owner == node.name {
+            return await node.broker.handle(part, isDirect: false).response.value
+        }
         // Use a short timeout, because the leases of the report's other runs are running down.
         if let member = node.members.first(where: { $0.name == owner }),
             let response = await ifSuccessful({
@@ -134,10 +131,9 @@ final class WorkRoutes: Sendable {
         }
         guard let items = request.body.manifests else { throw .noManifests }
         let tag = AppName(app, in: call.tenant).tag
-        let liveBuilds = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
-        let isElsewhere = node.members.aliveNodes.contains {
-            $0.name != node.name && $0.tags[tag] != nil
-        }
+        let hosts = node.members.aliveNodes.filter { $0.tags[tag] != nil }
+        let liveBuilds = hosts.compactMap { $0.tags[tag].flatMap { Int($0) } }
+        let isElsewhere = hosts.contains { $0.name != node.name }
         let workersHere = await node.broker.view(of: call.tenant).count {
             $0.text("app") == app && $0["state"] != "leaving"
         }
@@ -147,8 +143,8 @@ final class WorkRoutes: Sendable {
             build: request.query.build,
             newestLiveBuild: liveBuilds.max() ?? 0,
             isOnlyWorker: workersHere == 1 && !isElsewhere,
-            timings: node.settings.member.timings,
-            as: node.caller(call)
+            timings: node.timings,
+            as: caller(call)
         )
     }
 
@@ -159,19 +155,14 @@ final class WorkRoutes: Sendable {
             succeeded: body["succeeded"] == true,
             message: body.text("message")
         )
-        guard
-            await node.runner.callback(
-                RunID(call.capture("id")),
-                token: CallbackAddress.preauthenticated,
-                outcome: outcome
-            ) != nil
-        else { throw Problems.nodes.runnerSilent() }
+        let (run, token) = (RunID(call.capture("id")), CallbackAddress.preauthenticated)
+        let isKnown = await node.runner.callback(run, token: token, outcome: outcome)
+        guard isKnown != nil else { throw Problems.nodes.runnerSilent() }
         return .json([:])
     }
-}
 
-extension NodeContext {
-    fileprivate func caller(_ call: Call) -> Caller {
-        call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
+    /// The identity on whose behalf `call` acts.
+    private func caller(_ call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: node.name)
     }
 }

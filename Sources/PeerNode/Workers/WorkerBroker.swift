@@ -94,7 +94,7 @@ actor WorkerBroker: EventLoopActor {
     func handle(
         _ report: WorkReport,
         isDirect: Bool
-    ) async -> (WorkResponse, others: [WorkReport.Item]) {
+    ) async -> (response: WorkResponse, others: [WorkReport.Item]) {
         if isDirect {
             machine.apply(report, at: SystemClock.monotonic)
             if report.isLeaving || ticks == nil { stepSoon() }

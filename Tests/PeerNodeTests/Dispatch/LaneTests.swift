@@ -233,7 +233,8 @@ import Vocabulary
             loop: loop,
             store: store,
             log: DaemonLog(name: "test", minimumLevel: .error)
-        ) { run in
+        ) { update in
+            guard case .recorded(let run) = update else { return }
             _ = recorded.withLock { $0.insert(run.text) }
         }
         let running = Task { await completions.run() }
