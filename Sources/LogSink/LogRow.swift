@@ -36,11 +36,7 @@ struct ExpiredLog: Equatable, Sendable {
     static let step = 100
 }
 
-extension Retention {
-    /// The retention period in whole milliseconds, capped at a hundred years.
-    var ageInMilliseconds: Int64 { min(max(.zero, age), .seconds(3_155_760_000)).milliseconds }
-}
-
-extension LogRetention {
-    var ageInMilliseconds: Int64 { min(max(.zero, age), .seconds(3_155_760_000)).milliseconds }
+extension Duration {
+    /// A retention period in whole milliseconds, capped at a hundred years.
+    var storedAge: Int64 { min(max(.zero, self), .seconds(3_155_760_000)).milliseconds }
 }

@@ -77,13 +77,8 @@ package struct LogHits: Sendable {
 
 /// The search state for lines that were too long to be stored in one piece.
 private struct OpenLines {
-    private struct Part {
-        /// The last bytes searched so far, in which a match may begin.
-        var text: [UInt8]
-        var isFound: Bool
-    }
-
-    private var parts: [LogStream: Part] = [:]
+    /// For each stream, the last bytes searched, in which a match may begin, and any earlier find.
+    private var parts: [LogStream: (text: [UInt8], isFound: Bool)] = [:]
 
     /// Whether a match ends in `line`, even one begun in an earlier piece; true once per whole
     /// line.
@@ -94,7 +89,7 @@ private struct OpenLines {
         let isFound = needle.isIn(text)
         if line.isOpen {
             let rest = Array(text.suffix(max(0, needle.bytes.count - 1)))
-            parts[line.stream] = Part(text: rest, isFound: isFound || before?.isFound == true)
+            parts[line.stream] = (text: rest, isFound: isFound || before?.isFound == true)
         }
         return isFound && before?.isFound != true
     }

@@ -5,24 +5,19 @@
 /// A slow store therefore blocks nothing else and is queried no faster than it responds, and
 /// responses stay in order.
 struct CoalescingTask<Request: Sendable>: Sendable {
-    private let requests: AsyncStream<Request>
-    private let queue: AsyncStream<Request>.Continuation
-
-    init() {
-        (requests, queue) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-    }
+    private let requests = AsyncStream<Request>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     func request(_ request: Request) {
-        queue.yield(request)
+        requests.continuation.yield(request)
     }
 
     /// Makes ``run(_:)`` return once the pending request has been handled.
     func end() {
-        queue.finish()
+        requests.continuation.finish()
     }
 
     /// Handles requests until ``end()`` is called or the surrounding task is cancelled.
     func run(_ work: (Request) async -> Void) async {
-        for await request in requests { await work(request) }
+        for await request in requests.stream { await work(request) }
     }
 }

@@ -38,9 +38,10 @@ final class TenantWatch: Sendable {
     var served: ServedTenants { capabilities.served }
 
     /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
-    var mayRequireIsolation: Bool {
-        guard let rule = ifSuccessful({ try host.readRule() }) else { return true }
-        return memory.effectiveRule(rule, at: SystemClock.monotonic).isolatesTenants
+    var mayRequireIsolation: Bool { currentRule()?.isolatesTenants ?? true }
+
+    private func currentRule() -> HostRule? {
+        ifSuccessful { memory.effectiveRule(try host.readRule(), at: SystemClock.monotonic) }
     }
 
     /// Rereads the rule, and returns whether the advertised capabilities have changed.
@@ -48,18 +49,14 @@ final class TenantWatch: Sendable {
     /// An unreadable rule changes nothing here; runs then fail with an explanation.
     @discardableResult
     func refresh() -> Bool {
-        guard let rule = ifSuccessful({ try host.readRule() }) else { return false }
-        let steady = memory.effectiveRule(rule, at: SystemClock.monotonic)
-        let found = HostCapabilities(
-            served: steady.served,
-            runsContainers: steady.allowsContainers && Podman.missingPackages.isEmpty
-                && steady.containerUsers(own: host.taskUser ?? HostUser.own.name).contains(
-                    where: SubordinateIDs.areReady
-                ),
-            clusters: Set(steady.podSites.keys.map(\.cluster)).subtracting(
-                unreachableClusters.withLock(\.self)
-            ).sorted()
-        )
+        guard let rule = currentRule() else { return false }
+        var found = HostCapabilities(served: rule.served)
+        if rule.allowsContainers, Podman.missingPackages.isEmpty {
+            let users = rule.containerUsers(own: host.taskUser ?? HostUser.own.name)
+            found.runsContainers = users.contains(where: SubordinateIDs.areReady)
+        }
+        let unreachable = unreachableClusters.withLock(\.self)
+        found.clusters = Set(rule.podSites.keys.map(\.cluster)).subtracting(unreachable).sorted()
         return known.withLock { exchange(&$0, with: found) } != found
     }
 }

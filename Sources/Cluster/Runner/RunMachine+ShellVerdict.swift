@@ -24,10 +24,8 @@ extension RunMachine.Rules {
 
     func description(forSignal number: Int32) -> String {
         let status = ExitStatus.signal(number).description
-        if let description = limitDescription(forSignal: number) {
-            return "\(description) (\(status))"
-        }
-        return "ended by \(status), which Rota did not send"
+        return limitDescription(forSignal: number).map { "\($0) (\(status))" }
+            ?? "ended by \(status), which Rota did not send"
     }
 
     /// The limit that the kernel enforces with this signal, if the task has it.

@@ -463,7 +463,8 @@ extension RunManager {
         let begin = SystemClock.monotonic
         // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = takeSnapshot()
-        let isGone = pending.map { ($0, runs[$0]?.task?.isGone(in: snapshot) ?? true) }
+        var isGone: [(RunID, Bool)] = []
+        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.

@@ -9,9 +9,13 @@ package struct SessionTrust: Equatable, Sendable {
     package let until: MonotonicInstant
     /// The delay between TERM and KILL after `until`, when other nodes may soon restart the runs.
     package let grace: Duration
-}
 
-extension SessionTrust {
+    package init(session: SessionID, until: MonotonicInstant, grace: Duration) {
+        self.session = session
+        self.until = until
+        self.grace = grace
+    }
+
     /// Derives the grace from `term`, which is how long a session lasts without renewal.
     ///
     /// `until` is 0.6 terms after a renewal, and no takeover happens before 1.2 terms. A grace of

@@ -26,10 +26,8 @@ final class SpecTexts: Sendable {
     func spec(of text: String, _ digest: Digest) -> JobSpec? {
         let found = known.withLock { $0.last { $0.digest == digest && $0.text == text } }
         if let found { return found.spec }
-        guard let spec = ifValid({ try JobDocument.decodeBody(Array(text.utf8)).spec }) else {
-            return nil
-        }
-        remember(spec, text, digest)
+        let spec = ifValid { try JobDocument.decodeBody(Array(text.utf8)).spec }
+        if let spec { remember(spec, text, digest) }
         return spec
     }
 

@@ -74,7 +74,7 @@ final class PostgresLogClient {
     {
         if let failure, ContinuousClock.now < failure.until { throw failure.error }
         do throws(PostgresError) {
-            let address = url.currentAddress()
+            let address = try url.currentAddress()
             let opened = try Connection(to: address, within: Self.connectTimeout, until: deadline)
             try PostgresLogSchema(connection: opened, schema: url.schema, deadline: deadline)
                 .prepare()

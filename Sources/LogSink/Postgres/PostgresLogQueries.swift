@@ -75,7 +75,7 @@ enum PostgresLogQueries {
             """,
             [
                 .text(run.text), .text(job.text), .integer(max(0, keep.logBytes)),
-                .integer(max(0, keep.runs)), .integer(keep.ageInMilliseconds),
+                .integer(max(0, keep.runs)), .integer(keep.age.storedAge),
                 .integer(now.unixMilliseconds),
             ]
         )
@@ -102,7 +102,7 @@ enum PostgresLogQueries {
             [
                 .integer(now.unixMilliseconds), .text(log.run.text), .text(log.job.text),
                 .integer(max(0, log.keep.logBytes)), .integer(max(0, log.keep.runs)),
-                .integer(log.keep.ageInMilliseconds), .integer(layout.end),
+                .integer(log.keep.age.storedAge), .integer(layout.end),
                 .integer(layout.headEnd),
                 .integer(layout.tailStart), .flag(layout.isHeadFull), .integer(layout.kept),
                 .text(log.facts.isEmpty ? nil : log.facts.text),

@@ -133,7 +133,7 @@ actor PostgresLogUpkeep {
     ) async throws(LogError) -> Int {
         let jobs: [Parameter] = [
             .texts(logs.map(\.job)), .integer(max(0, round.policy.runsPerJob)),
-            .integer(round.policy.ageInMilliseconds),
+            .integer(round.policy.age.storedAge),
         ]
         let steps: [Step?] = [
             Step.once(Inventory.lock), change,

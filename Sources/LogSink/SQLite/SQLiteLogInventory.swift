@@ -8,15 +8,9 @@ internal import Vocabulary
 /// The table is in memory, so the file stays compatible with earlier releases. Temporary triggers
 /// keep it current. It is rebuilt when the policy changes or another process has written the file.
 struct SQLiteLogInventory {
-    /// The file version and policy that the table was built for.
-    private struct Basis: Equatable {
-        let dataVersion: Int64
-        let runsPerJob: Int
-        let age: Int64
-    }
-
     private let connection: Connection
-    private var basis: Basis?
+    /// The file version and the policy's limits that the table was built for.
+    private var basis: [Int64] = []
 
     init(_ connection: Connection) throws(SQLiteError) {
         self.connection = connection
@@ -25,18 +19,12 @@ struct SQLiteLogInventory {
 
     /// Returns a batch of closed logs that exceed the age or count limit of `policy` or their job.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        let present = Basis(
-            dataVersion: try connection.number("PRAGMA data_version"),
-            runsPerJob: max(0, policy.runsPerJob),
-            age: policy.ageInMilliseconds
-        )
+        let (runs, age) = (Int64(max(0, policy.runsPerJob)), policy.age.storedAge)
+        let present = [try connection.number("PRAGMA data_version"), runs, age]
         if basis != present { try connection.execute(Self.rebuild) }
         basis = present
-        let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(present.age)]
-        let found = try logs(
-            Self.surplusOfDueJobs,
-            times + [.integer(present.runsPerJob), .integer(ExpiredLog.batch)]
-        )
+        let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(age)]
+        let found = try batch(Self.surplusOfDueJobs, times + [.integer(runs)])
         if found.isEmpty {
             _ = try connection.run(Self.reschedule, times)
             try connection.execute(Self.forgetJobsWithoutLogs)
@@ -51,14 +39,12 @@ struct SQLiteLogInventory {
         guard try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes else {
             return []
         }
-        return try logs(
-            LogShares.surplus,
-            [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
-        )
+        return try batch(LogShares.surplus, [.integer(policy.totalBytes)])
     }
 
-    private func logs(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {
-        try connection.query(sql, values) {
+    /// Runs a query whose last parameter, after `values`, is the size of a batch.
+    private func batch(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {
+        try connection.query(sql, values + [.integer(ExpiredLog.batch)]) {
             ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
         }
     }

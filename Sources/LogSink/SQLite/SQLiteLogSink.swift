@@ -62,7 +62,7 @@ package actor SQLiteLogSink: LogSink {
             """,
             [
                 .text(run.text), .text(job.text), .integer(max(0, keep.logBytes)),
-                .integer(max(0, keep.runs)), .integer(keep.ageInMilliseconds),
+                .integer(max(0, keep.runs)), .integer(keep.age.storedAge),
                 .integer(clock().unixMilliseconds),
             ]
         )

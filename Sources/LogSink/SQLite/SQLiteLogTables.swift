@@ -171,7 +171,7 @@ struct SQLiteLogTables {
             [
                 .integer(now.unixMilliseconds), .text(log.run.text), .text(log.job.text),
                 .integer(max(0, log.keep.logBytes)), .integer(max(0, log.keep.runs)),
-                .integer(log.keep.ageInMilliseconds), .integer(layout.end),
+                .integer(log.keep.age.storedAge), .integer(layout.end),
                 .integer(layout.headEnd),
                 .integer(layout.tailStart), .integer(layout.isHeadFull ? 1 : 0),
                 .integer(layout.kept),

@@ -2,7 +2,7 @@
 
 package import LockLease
 package import Platform
-package import Runner
+internal import Runner
 package import Vocabulary
 
 /// Sends completions to the store, keeping each until the store has acknowledged it.

@@ -141,8 +141,7 @@ struct Freshness: Sendable {
     /// Returns whether the replica is now stale, or `nil` if that has not changed.
     mutating func update(isCaughtUp: Bool, at now: MonotonicInstant) -> Bool? {
         behindSince = isCaughtUp ? nil : behindSince ?? now
-        let wasStale = isStale
-        isStale = behindSince.map { $0.duration(to: now) >= timeout } ?? false
-        return isStale == wasStale ? nil : isStale
+        let isLate = behindSince.map { $0.duration(to: now) >= timeout } ?? false
+        return exchange(&isStale, with: isLate) == isLate ? nil : isLate
     }
 }

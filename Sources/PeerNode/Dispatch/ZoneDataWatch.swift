@@ -24,16 +24,10 @@ package struct ZoneDataWatch: Sendable {
 
     /// Returns the release to switch to, once a different one has been installed for long enough.
     package mutating func renewal(found: String, at now: MonotonicInstant) -> String? {
-        guard found != own, found != "unknown" else {
-            installed = nil
-            return nil
-        }
-        guard let installed, installed.release == found else {
-            installed = (found, now)
-            return nil
-        }
-        guard installed.since.duration(to: now) >= Self.settleTime else { return nil }
-        self.installed = nil
+        if installed?.release != found { installed = (found, now) }
+        guard found != own, found != "unknown", let since = installed?.since,
+            since.duration(to: now) >= Self.settleTime
+        else { return nil }
         own = found
         known = [:]
         return found

@@ -73,7 +73,7 @@ package struct SessionMachine: Equatable, Sendable {
         var since: MonotonicInstant
     }
 
-    private let settings: SessionSettings
+    let settings: SessionSettings
     private var phase = Phase.idle
     private var nextRenewal: MonotonicInstant?
     private var nextObservation: MonotonicInstant?
@@ -253,12 +253,11 @@ package struct SessionMachine: Equatable, Sendable {
                 continue
             }
             let isWatched = isWritable && gap <= settings.observationInterval * 2 + view.term / 2
-            guard isWatched, let seen = observations[view.id], seen.beat == view.beat else {
+            if !isWatched || observations[view.id]?.beat != view.beat {
                 observations[view.id] = Observation(beat: view.beat, since: now)
-                if view.isGone { actions.append(.expire(view.id, observed: view.beat)) }
-                continue
             }
-            if view.isGone || seen.since.duration(to: now) > view.term * 1.2 {
+            let silence = observations[view.id]?.since.duration(to: now) ?? .zero
+            if view.isGone || silence > view.term * 1.2 {
                 actions.append(.expire(view.id, observed: view.beat))
             }
         }

@@ -21,7 +21,6 @@ actor SessionManager: EventLoopActor {
     nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let identity: NodeIdentity
-    private let settings: SessionSettings
     private let log: DaemonLog
     private let notify: @Sendable (Update) -> Void
     private var machine: SessionMachine
@@ -40,7 +39,6 @@ actor SessionManager: EventLoopActor {
         self.loop = loop
         self.store = store
         self.identity = identity
-        self.settings = settings
         self.log = log
         self.notify = notify
         machine = SessionMachine(settings: settings)
@@ -96,7 +94,7 @@ actor SessionManager: EventLoopActor {
         do throws(StoreError) {
             switch work {
             case .open:
-                let session = try await store.openSession(identity, term: settings.term)
+                let session = try await store.openSession(identity, term: machine.settings.term)
                 handle(.opened(session, sentAt: sentAt))
             case .resume(let session):
                 try await store.resumeSession(session, of: identity.name)
