@@ -1,4 +1,4 @@
-// A log server, with the node's own file for the logs that the server has no connection for.
+// Stores logs in PostgreSQL, or in the node's own file while that server has too many connections.
 
 internal import Vocabulary
 

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// One row of the `log` table, in any database.
+/// One row of the `log` table; a log over its `limit` lacks the bytes `headEnd..<tailStart`.
 struct LogRow: Equatable, Sendable {
     let number: Int64
     let limit: Int64

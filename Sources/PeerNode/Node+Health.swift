@@ -67,7 +67,7 @@ extension NodeContext {
         await broker.setOpen(dispatcher.acceptsRuns && !isExcluded && !isRedirecting, as: name)
     }
 
-    /// Passes the current candidate nodes to the dispatcher.
+    /// Passes the live nodes to the dispatcher, which derives from them who should claim each run.
     func updateCandidates(_ members: [Member]) async {
         let isDraining = await dispatcher.status.isDraining
         let conditions = health.conditions

@@ -23,7 +23,7 @@ extension NodeContext {
         }
     }
 
-    /// Keeps this node's tags, drain state and stuck Pods up to date in the store.
+    /// Keeps the store current on this node's tags, drain state, and Pods that fail to stop.
     func publishProfile() async {
         var written: LedgerWrite?
         var profile = NodeProfile.blank

@@ -19,7 +19,7 @@ package struct OutageRule: Sendable {
         renewal = (wall, monotonic)
     }
 
-    /// How long the task of `order` may go on without another renewal, up to `limit`.
+    /// How long the task may go on, up to `limit`, before its successor could start elsewhere.
     package func timeLeft(
         for order: RunOrder,
         atMost limit: Duration,

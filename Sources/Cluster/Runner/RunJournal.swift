@@ -7,8 +7,8 @@ package import Vocabulary
 
 /// A single file that tracks every run from before its start until the store has recorded its end.
 ///
-/// Each step is a line: the order, the run's session leader, the report. Creating and removing a
-/// file for each run would cost nine times as much.
+/// Each step is a line: the order to start (the intent), the run's main process (its leader), and
+/// the report of its outcome. A file for each run would cost nine times as much.
 package final class RunJournal {
     /// The fields of one journal line.
     fileprivate typealias Step = KeyedMapping<Key>
@@ -23,7 +23,7 @@ package final class RunJournal {
         /// The leader's pid; `nil` if the runner died between recording the intent and the start.
         var processID: Int32?
         var startTime: UInt64?
-        /// Whether its worker's success must be ignored; runners before 0.3.0 do not record this.
+        /// Whether to ignore a worker's success (see `barSuccess`); unrecorded before 0.3.0.
         var isSuccessBarred = true
         /// The run's outcome, if it was recorded.
         var report: RunReport?

@@ -28,7 +28,7 @@ package struct RunMachine: Equatable, Sendable {
         case flushing
     }
 
-    /// Why Rota ends the run.
+    /// Why Rota ends the run; `sessionLost` means that other nodes may take this one for dead.
     private enum Stop: Equatable {
         case timeout(Duration)
         case killed(by: String)
@@ -124,7 +124,7 @@ package struct RunMachine: Equatable, Sendable {
         return [.note(why.text), .finish(.returned, nil, RunEnding(why))]
     }
 
-    /// Stops watching a task that outlives this node, on an event that would end any other task.
+    /// Leaves a Kubernetes Pod running for another node, on an event that would end any other task.
     private mutating func leave(at event: Event) -> [Action]? {
         guard rules.outlivesNode else { return nil }
         let cause: Reason

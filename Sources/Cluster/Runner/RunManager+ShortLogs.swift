@@ -1,4 +1,4 @@
-// The logs of short runs: stored whole, many in a commit, and before their runs are reported.
+// Stores the complete logs of many short runs in one commit, before their outcomes go to the node.
 
 internal import LogSink
 internal import Platform

@@ -83,7 +83,7 @@ extension RunManager {
         return timeLeft(for: order, atMost: limit)
     }
 
-    /// Journals that a restarted runner must not accept this run's success, if necessary.
+    /// Journals that a restarted runner must ignore a success, as it would lack results or a kill.
     ///
     /// Call it before responding: the worker then discards `output` and learns of any kill.
     private func barSuccessIfNeeded(of entry: Active, after output: [UInt8]) {

@@ -205,7 +205,7 @@ package struct OfferMachine: Sendable {
     /// The reason, if any, that the worker must send `poll` to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
-        // Keep busy 0.2.0 workers (no `capacity`): a refusal would redirect their reports too.
+        // A busy worker of 0.2.0 (no `capacity`) stays: refused, it would move its reports too.
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
         if let closedReason, !isBound { return closedReason }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)

@@ -78,10 +78,10 @@ actor PostgresLogUpkeep {
         }
     }
 
-    /// Adds the logs after the id `start` to the inventory.
+    /// Adds the logs after the id `start` to the inventory, and stores the last final id (settled).
     ///
-    /// Recent logs are read again in the next round. By then lower ids have been committed, and
-    /// each writer has recorded the tenants of its jobs.
+    /// Recent logs are read again in the next round, as a log with a lower id, or the tenant of
+    /// their job, may not have been committed yet.
     private func countNewLogs(after start: Int64, in round: Round) async throws(LogError) {
         var (last, settled) = (start, start)
         while round.hasTime {

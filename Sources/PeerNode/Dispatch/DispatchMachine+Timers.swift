@@ -1,4 +1,4 @@
-// A node's handling of timers: claiming those that are due, and closing orphaned runs.
+// Claims due timers (one-off runs that applications schedule), and closes their orphaned runs.
 
 package import JobList
 package import LockLease
@@ -10,6 +10,7 @@ package import Vocabulary
 package enum TimerEvent: Sendable {
     /// Each job's timer counts and earliest times; `nil` if the store did not respond.
     case summary(TimerSummary?)
+    /// Another member reports that a job has a timer due soon.
     case hint(TimerHint)
     /// The store has recorded this node's completions of the job's timers.
     case recorded(UID)
@@ -52,8 +53,7 @@ struct TimerDispatch: Sendable {
 }
 
 extension DispatchMachine {
-    /// The interval, in summaries, at which every node audits all timer runs, even if others do
-    /// too.
+    /// After this many reads of the timer summary, a node checks all jobs for orphaned runs.
     private static let summariesPerAudit = 15
     /// How long this node assumes that a claim without a response may still be committed.
     private static let unconfirmedClaimTimeout = Duration.seconds(30)

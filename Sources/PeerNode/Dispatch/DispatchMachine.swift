@@ -377,17 +377,17 @@ package struct DispatchMachine: Sendable {
             requests[$0]?.items.count ?? .max < Self.laneBatch ? $0 : nil
         }
         let jobs = Set(subrequest.items.map(\.job))
-        guard let aside = scheduler.moveToLane(jobs, of: tenant, from: id, joining: waiting) else {
+        guard let queued = scheduler.moveToLane(jobs, of: tenant, from: id, joining: waiting) else {
             return []
         }
         guard waiting == nil else {
-            requests[aside]?.items += subrequest.items
-            requests[aside]?.definitions?.merge(subrequest.definitions ?? [:]) { $1 }
+            requests[queued]?.items += subrequest.items
+            requests[queued]?.definitions?.merge(subrequest.definitions ?? [:]) { $1 }
             return []
         }
-        requests[aside] = subrequest
-        lanes[subrequest.lane] = queue + [aside]
-        return queue.isEmpty ? [.claim(aside, subrequest.items, subrequest.session)] : []
+        requests[queued] = subrequest
+        lanes[subrequest.lane] = queue + [queued]
+        return queue.isEmpty ? [.claim(queued, subrequest.items, subrequest.session)] : []
     }
 
     /// Sends the next claim of `lane` after its first has received a final response.
@@ -503,7 +503,7 @@ package struct DispatchMachine: Sendable {
     }
 }
 
-/// Finds the jobs with a sticky route in the events that are passed to the scheduler.
+/// Finds, in the scheduler's events, the jobs that prefer the node of their last run (sticky).
 private struct StickyJobFinder {
     /// The number of scheduling settings (outlines) loaded, and the indices of the sticky ones.
     private var count = 0

@@ -7,7 +7,7 @@ package import Runner
 package import Scheduler
 package import Vocabulary
 
-/// Races for runs on behalf of this node, and starts those it wins.
+/// Competes with the other nodes to claim due runs in the store, and starts those it is granted.
 package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
@@ -64,7 +64,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         self.notify = notify
     }
 
-    /// Races until the surrounding task is cancelled.
+    /// Claims runs until the surrounding task is cancelled.
     package func run() async {
         handle(.began)
         await withDiscardingTaskGroup { group in

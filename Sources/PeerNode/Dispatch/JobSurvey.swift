@@ -24,7 +24,7 @@ package struct JobSurvey: Sendable {
     /// The jobs that directly or indirectly wait for the queried ones, according to `definitions`.
     var downstream: Set<UID> { downstream(of: Array(revisions.keys)) }
 
-    /// Whether another job starts when a run of `job` is recorded as lost.
+    /// Whether a job that waits for `job` would start if its run were lost with this node.
     func isFollowedAfterLoss(_ job: UID) -> Bool {
         let later = downstream(of: [job])
         return later.contains { uid in

@@ -89,8 +89,8 @@ struct SuccessorForecast: Sendable {
     private var entries: [RunID: Entry] = [:]
     /// The number of waiting starts for each job; `nil` until the store has reported it.
     private var waiting: [UID: Int]?
-    /// Due starts that are the only entry in their job's `waiting` count, so that a run is not
-    /// mistaken for its own successor.
+    /// The due starts that are their job's only waiting one; the store may still count such a start
+    /// after it has begun here, and it must not be taken for its own successor.
     private var due: Set<RunKey> = []
     /// First jobs of chains that have just started, whose survey needs no read of the store.
     private var unsurveyed: Set<UID> = []

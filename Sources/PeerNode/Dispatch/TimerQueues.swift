@@ -1,4 +1,4 @@
-// When a node asks the store for the timers of each job.
+// When a node asks the store for each job's timers, the one-off runs that applications schedule.
 
 internal import LockLease
 internal import Scheduler
@@ -20,7 +20,7 @@ struct TimerQueues: Sendable {
         var next: Instant?
         /// A time before which no timer is waiting, so that the store need not scan there.
         var lowerBound: Instant?
-        /// The blocker that limited the last claim, and the time until which to hold off.
+        /// What limited the last claim, such as a full pool, and until when not to claim again.
         var hold: (blocker: TimerOutcome.Blocker?, until: Instant)?
         /// The claim size, reduced under a pool or quota, where most of a full claim would be read
         /// in vain.
@@ -72,8 +72,8 @@ struct TimerQueues: Sendable {
         at clock: Instant,
         _ assignment: TimerAssignment
     ) {
-        let isFirst = !assignment.lanes.isEmpty
-        let limit = isFirst ? clock + TimerClaim.horizon : clock - Self.lanelessStealDelay
+        let hasLanes = !assignment.lanes.isEmpty
+        let limit = hasLanes ? clock + TimerClaim.horizon : clock - Self.lanelessStealDelay
         guard oldest <= limit else { return }
         planClaim(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.

@@ -36,7 +36,7 @@ package actor RunnerConnection: EventLoopActor {
     private(set) var mismatch: RunnerMismatch?
     private var isReplacing = false
     /// Whether an older runner was asked to stop and its replacement is not yet ready.
-    private var awaitsSuccessor = false
+    private var awaitsReplacement = false
     /// The kills that arrived while no runner was ready.
     private var lateKills: [RunID: KillOrder] = [:]
     /// The runs reported but not yet recorded, which the next runner would report again.
@@ -168,7 +168,7 @@ package actor RunnerConnection: EventLoopActor {
         if version >= 4, ordered[run] != nil { send(.successor(of: run, at: time), after: [run]) }
     }
 
-    /// Has the runner hold the file that keeps the session from seeming dead during a restart.
+    /// Has the runner lock the session's file, so that this node does not seem dead in a restart.
     package func hold(_ path: String?) {
         holdPath = path
         if let path { send(.hold(path: path)) }
@@ -199,7 +199,7 @@ package actor RunnerConnection: EventLoopActor {
     /// Has the runner attempt a delivery, as only it may read secrets and start a mailer.
     func deliver(_ delivery: Delivery) async -> Attempt {
         // Wait for the new runner: the mail of the old one's last run is tried only once.
-        if awaitsSuccessor, waitsForRunner {
+        if awaitsReplacement, waitsForRunner {
             _ = await withCheckedContinuation { readyWaiters.append($0) }
         }
         let now = SystemClock.monotonic
@@ -392,10 +392,10 @@ package actor RunnerConnection: EventLoopActor {
         send(.stop(grace: .zero))
         isReady = false
         isReplacing = true
-        awaitsSuccessor = true
+        awaitsReplacement = true
         // Stop waiting for the replacement eventually, so that messages are not held up forever.
         schedule(after: .seconds(30)) {
-            if exchange(&$0.awaitsSuccessor, with: false) { $0.endWaiting() }
+            if exchange(&$0.awaitsReplacement, with: false) { $0.endWaiting() }
         }
     }
 
@@ -527,7 +527,7 @@ package actor RunnerConnection: EventLoopActor {
 
     private func becomeReady() {
         isReady = true
-        awaitsSuccessor = false
+        awaitsReplacement = false
         failures = 0
         let inherited = known.filter { ordered[$0.key] == nil }
         let orders = inherited.values.sorted { $0.grant.run < $1.grant.run }

@@ -1,4 +1,4 @@
-// A run at an XXL-JOB executor, from its start to its callback.
+// A run in an executor: an application that takes jobs by the protocol of the scheduler XXL-JOB.
 
 internal import HTTPClient
 internal import LogSink

@@ -4,8 +4,8 @@ internal import Vocabulary
 
 /// Decides when to stop waiting for an XXL-JOB executor to call back with a run's outcome.
 ///
-/// XXL-JOB's admin calls `idleBeat` only to choose an executor. So some executors lack it, some
-/// always report busy or idle, and Java's reports idle as soon as it has interrupted a handler.
+/// The query `idleBeat` is unreliable, as XXL-JOB's own scheduler (admin) uses it only for routing:
+/// some executors lack it or never vary, and Java's reports idle once it has interrupted a handler.
 struct ExecutorWatch {
     /// An executor's response to `idleBeat`, which asks whether it is running the job.
     enum Beat { case busy, idle, unsupported }

@@ -91,7 +91,7 @@ extension Sender {
             envelope.startTLS = .never
             var second = call(request)
             second.mail = envelope
-            // Skip the deadline: the attempt began in time, and a hung handshake always exceeds it.
+            // Retry without TLS even past the delivery's deadline, which a hung handshake exceeds.
             return attempt(of: await perform(second)).prefixing(
                 "unencrypted, because STARTTLS failed"
             )

@@ -4,7 +4,8 @@ internal import Vocabulary
 
 /// Strips the timestamps from a container's lines, and uses them to drop duplicates.
 ///
-/// A read ends when the kubelet rotates the file, and the next read sees only the new file.
+/// A read ends when the kubelet, Kubernetes' agent on the Pod's machine, rotates the log file. The
+/// next read overlaps it on purpose: if no known line comes again, some may have been missed.
 struct PodLog {
     enum Piece: Equatable {
         case text([UInt8])
