@@ -126,7 +126,7 @@ extension NodeContext {
     private func checkCgroups() -> CheckResult {
         let fix = reasons.useUnits()
         if CheckResult.isInImage {
-            return .ok(.cgroups, "its container's limits apply to all runs together")
+            return .ok(.cgroups, "the node is in a container, whose limits all its runs share")
         }
         guard let group = text(at: settings.path(of: .cgroup)) else {
             return .warn(.cgroups, reasons.noCgroups(), fix: fix)

@@ -176,7 +176,7 @@ package enum NodeCommand {
         }
         for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag, PodTask.nodeTag]
         where tags[own] != nil {
-            throw MemberError("--tag \(own)= is reserved; use another key")
+            throw MemberError("--tag \(own)= is set by the node itself; use another key")
         }
         guard tags.count < 32 else {
             throw MemberError("More than 31 tags were given with --tag; leave some out")

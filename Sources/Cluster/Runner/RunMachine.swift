@@ -276,7 +276,7 @@ package struct RunMachine: Equatable, Sendable {
                 """
             return [.note(note)] + kill(at: now)
         case .terminating where rules.isRemote:
-            return [.note("its handler ignores the cancellation; the run stays open")]
+            return [.note("the cancelled handler has not stopped yet; the run stays open")]
                 + kill(at: now)
         case .terminating where rules.isContainer && ending != nil:
             return kill(at: now)

@@ -49,7 +49,7 @@ extension RunManager {
             return ExecutorRun(try ExecutorCall(task, in: context), emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            addNote("waiting for approval: rota run approve \(run), or refuse", in: run)
+            addNote("waiting for approval: rota run approve \(run), or rota run refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)

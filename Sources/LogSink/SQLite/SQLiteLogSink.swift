@@ -224,7 +224,7 @@ package actor SQLiteLogSink: LogSink {
         // The bytes are written twice: to the write-ahead log, then to the database.
         let pendingSize = DiskSpace.pendingBytes(by: path) + 2 * Int64(bytes)
         guard !DiskSpace.isLow(at: path, pending: pendingSize) else {
-            throw .full("the remaining space is reserved for the job list")
+            throw .full("the remaining space is reserved for this node's copy of the job list")
         }
     }
 

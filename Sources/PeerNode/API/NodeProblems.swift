@@ -13,7 +13,11 @@ package final class NodeProblems: Catalogue {
         .badRequest,
         "The forwarded message is invalid, or encrypted with a cluster key that this node lacks."
     )
-    package let notReady = ProblemType<[String]>("not-ready", .unavailable, "Not ready: {checks}.")
+    package let notReady = ProblemType<[String]>(
+        "not-ready",
+        .unavailable,
+        "This node is not ready; these checks fail: {checks}."
+    )
     package let callbackMalformed = ProblemType<Reason>(
         "callback-malformed",
         .badRequest,
@@ -60,7 +64,7 @@ package final class NodeProblems: Catalogue {
         "report-too-large",
         .tooLarge,
         "The worker's report has {bytes} bytes; the limit is 1 MiB.",
-        hint: "Send less text at a time"
+        hint: "Send less log output in each report"
     )
     package let declaredJobsOnly = PlainProblemType(
         "node-takes-only-code",

@@ -199,7 +199,7 @@ extension HostRule {
             }
         } else if programs != nil || directories != nil, !connection.isDataSourceOnly {
             let fix = "use a data source from /etc/odbc.ini, as DSN=NAME with an optional Uid"
-            return "\(refusal("a connection that names more than a data source", fix))"
+            return "\(refusal("a connection string with more than DSN and Uid", fix))"
         }
         return nil
     }

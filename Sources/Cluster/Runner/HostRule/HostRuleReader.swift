@@ -46,14 +46,14 @@ package struct HostRuleReader {
             case .database:
                 "write names of data sources in /etc/odbc.ini, such as database warehouse"
             case .nice: "write the lowest niceness a task may have, such as nice -5"
-            case .newPrivileges: "write new-privileges no"
-            case .jobFiles: "write job-files yes"
+            case .newPrivileges: "write new-privileges no to keep tasks from gaining privileges"
+            case .jobFiles: "write job-files yes to let jobs include their own files"
             case .image:
                 "write images such as alpine:3.20, or a prefix such as registry.example/shop/"
             case .mount: "write host paths such as /srv/out, or /srv/in:ro for read-only"
             case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
             case .namespace: "write namespaces with their clusters, such as prod/shop"
-            case .hostNetwork: "write host-network no"
+            case .hostNetwork: "write host-network no to keep containers off the host's network"
             case .advice:
                 """
                 write the text to show when a run is refused, such as `advice ask the platform \

@@ -89,7 +89,7 @@ package struct SecretResolver: Equatable, Sendable {
             return
                 "\(path) has more than \(SecretFile.byteLimit) bytes, the limit for a secret file"
         case .utf16: return "\(path) is UTF-16; save it as UTF-8"
-        case .notText: return "\(path) is not UTF-8, or has a NUL in it"
+        case .notText: return "\(path) is not UTF-8 text, or contains a NUL byte"
         }
     }
 }

@@ -127,7 +127,9 @@ final class ContainerRun: RunningTask {
         // The task's user can make podman report any pid, and the runner could kill any process.
         guard let entry = ProcessTable.entry(of: process),
             members.contains(process) || ProcessMarker(of: process) == ProcessMarker(plan.run.text)
-        else { return "podman reported process \(process), which does not belong to this run" }
+        else {
+            return "podman named \(process) as the container's process, but it is not this run's"
+        }
         state.withLock { $0.firstProcess = entry }
         do throws(SystemError) {
             for member in members where member != process { try engine.cgroup?.adopt(member) }

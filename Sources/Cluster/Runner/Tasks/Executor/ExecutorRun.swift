@@ -120,6 +120,6 @@ final class ExecutorRun: ProcesslessTask {
             emit(.output(.out, Array(page.text.utf8)))
             copy.line = page.next
         }
-        copy.failure = "the log has too many pages"
+        copy.failure = "it has more pages than Rota copies at a time"
     }
 }

@@ -261,7 +261,7 @@ extension HTTPRun {
     private func cancelRemoteWork(_ plan: HTTPPlan, _ location: String?) {
         let call = location.flatMap(plan.cancelCall(at:))
         Task { [self] in
-            var message = "its server gave no Location at which to cancel the work"
+            var message = "the work cannot be cancelled: its server sent no usable Location header"
             if let call {
                 do throws(HTTPClientError) {
                     let status = try await http.send(call).status

@@ -47,7 +47,7 @@ struct Sender: Sendable {
         var attempt =
             channel.type == .sendmail
             ? await mailer?.send(request.body, of: message)
-                ?? Attempt(.later, "sendmail requires a node")
+                ?? Attempt(.later, "only a node can send mail through sendmail")
             : await Exchange(sender: self, delivery: delivery, identity: identity).send(request)
         if message.isTest { attempt.request = channel.masked.request(message, at: now).text }
         return attempt

@@ -63,7 +63,7 @@ final class PodRun: ProcesslessTask {
     func release() { state.withLock { $0.work.take() }?.cancel() }
 
     private func watch() async {
-        let rest = ", taken over; its log is read again, from the kubelet's last rotation on"
+        let rest = ", taken over from an earlier run; its current log file is copied again"
         emit(.note("pod \(plan.name)" + (plan.manifest == nil ? rest : "")))
         var copying: Task<Void, Never>?
         defer { copying?.cancel() }

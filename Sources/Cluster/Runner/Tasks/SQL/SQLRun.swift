@@ -124,7 +124,7 @@ final class SQLRun: RunningTask {
     private func cause(of exit: ChildExit) -> String {
         let limit = child.memoryLimit.map(SizeText.format)
         if let limit, child.cgroup?.memoryKills ?? 0 > 0 {
-            return "its driver was killed at the memory limit of \(limit)"
+            return "the database driver was killed at the memory limit of \(limit)"
         }
         let how =
             switch exit {

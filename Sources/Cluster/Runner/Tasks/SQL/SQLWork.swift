@@ -161,7 +161,7 @@ struct SQLWork {
                 return
             }
             hooks.addNote(
-                "the database implicitly committed part of the work: it is unknown what took effect"
+                "the database committed by itself before the error, so some changes may remain"
             )
             try guardRow.remove(on: session)
         } catch {
