@@ -103,8 +103,7 @@ package struct SessionMachine: Equatable, Sendable {
             return ours == session ? becomeLive(session, sentAt: sentAt, at: now) : []
 
         case (.resuming(let ours, nil), .resumeFailed(let session, let isLost)):
-            guard ours == session else { return [] }
-            return isLost ? abandonSession() : retryResuming(session, at: now)
+            return ours == session ? resumeFailed(session, isLost: isLost, at: now) : []
 
         case (.opening, .opened(let session, let sentAt)):
             return becomeLive(session, sentAt: sentAt, at: now)
@@ -151,9 +150,14 @@ package struct SessionMachine: Equatable, Sendable {
         }
     }
 
-    private mutating func retryResuming(_ id: SessionID, at now: MonotonicInstant) -> [Action] {
+    private mutating func resumeFailed(
+        _ session: SessionID,
+        isLost: Bool,
+        at now: MonotonicInstant
+    ) -> [Action] {
+        if isLost { return abandonSession() }
         let retry = now + settings.reopenInterval
-        phase = .resuming(id, until: retry)
+        phase = .resuming(session, until: retry)
         return wake(at: retry, now)
     }
 
