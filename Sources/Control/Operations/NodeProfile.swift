@@ -9,24 +9,9 @@ internal import Documents
 package struct NodeProfile: Document {
     package static let blank = Self()
     package static let table = FieldTable<Self>([
-        Field(
-            "tags",
-            \.tags,
-            .map(of: .anyText, count: .max),
-            help: "The node's tags, as sent in gossip."
-        ),
-        Field(
-            "draining",
-            \.isDraining,
-            .flag,
-            help: "Whether the node is draining and takes no new runs."
-        ),
-        Field(
-            "stuck",
-            \.stuckPods,
-            .map(of: .anyText, count: .max),
-            help: "The Kubernetes node of each stuck Pod, by run id."
-        ),
+        Field(stored: "tags", \.tags, .map(of: .anyText, count: .max)),
+        Field(stored: "draining", \.isDraining, .flag),
+        Field(stored: "stuck", \.stuckPods, .map(of: .anyText, count: .max)),
     ])
 
     package var tags: [String: String] = [:]

@@ -18,19 +18,9 @@ struct DeclaredSets: Equatable {
 
         static let table = FieldTable<Self>(
             [
-                Field("names", \.names, sorted, help: "The names of the declared jobs."),
-                Field(
-                    "build",
-                    \.build,
-                    .anyInteger,
-                    help: "The build number of the app's code that declared this set of jobs."
-                ),
-                Field(
-                    "seen",
-                    \.seen,
-                    .instant,
-                    help: "When a process of the app last declared this set of jobs."
-                ),
+                Field(stored: "names", \.names, sorted),
+                Field(stored: "build", \.build, .anyInteger),
+                Field(stored: "seen", \.seen, .instant),
             ].map(\.alwaysEncoded)
         )
 
@@ -44,7 +34,7 @@ struct DeclaredSets: Equatable {
     private static let entryLimit = 32
 
     private var entries: [Entry] = []
-    /// The build whose declarations are in effect.
+    /// The build number of the app's code whose declarations are in effect.
     private var build = 0
     /// When that build's unbroken series of declarations began, and when it last declared.
     private var since = Instant.epoch
@@ -149,47 +139,14 @@ extension DeclaredSets: Document {
 
     static let table = FieldTable<Self>(
         [
-            Field(
-                "sets",
-                \.entries,
-                sets,
-                help: """
-                    The job names that the app's code declares, as one set for each kind of app \
-                    process.
-                    """
-            ),
-            Field(
-                "build",
-                \.build,
-                .anyInteger,
-                help: "The build number of the app's code whose job definitions are in effect."
-            ),
-            Field(
-                "since",
-                \.since,
-                .instant,
-                help: "When the app's current build began declaring jobs."
-            ),
-            Field(
-                "heard",
-                \.lastDeclared,
-                .instant,
-                help: "When the app's current build last declared jobs."
-            ),
+            Field(stored: "sets", \.entries, sets),
+            Field(stored: "build", \.build, .anyInteger),
+            Field(stored: "since", \.since, .instant),
+            Field(stored: "heard", \.lastDeclared, .instant),
         ].map(\.alwaysEncoded),
-        [
-            Field(
-                "contests",
-                \.conflicts,
-                byJob,
-                help: "The jobs that processes of the same app build define differently."
-            )
-        ]
+        [Field(stored: "contests", \.conflicts, .map(of: conflict, count: .max))]
     )
 
-    private static let byJob = Format<[String: SpecConflict]>.map(
-        of: .document(defaults: SpecConflict.blank),
-        count: .max
-    )
+    private static let conflict = Format<SpecConflict>.document(defaults: SpecConflict.blank)
     private static let sets = Format.list(of: .document(defaults: Entry.blank), count: .max)
 }

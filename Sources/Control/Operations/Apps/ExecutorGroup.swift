@@ -23,14 +23,9 @@ extension ExecutorGroup: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("name", \.name, .anyText, help: "The app's name as it was entered."),
-        Field("title", \.title, .anyText, help: "The group's display name."),
-        Field(
-            "addresses",
-            \.addresses,
-            .anyStrings,
-            help: "The executor addresses that were entered manually."
-        ),
+        Field(stored: "name", \.name, .anyText),
+        Field(stored: "title", \.title, .anyText),
+        Field(stored: "addresses", \.addresses, .anyStrings),
     ])
 }
 

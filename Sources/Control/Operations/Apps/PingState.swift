@@ -29,6 +29,7 @@ package struct PingState: Equatable, Sendable {
         }
     }
 
+    /// When the work last reported its end, or was found overdue.
     private var ended: Instant?
     /// The time of the start ping that has no end ping yet.
     package private(set) var started: Instant?
@@ -127,49 +128,13 @@ extension PingState: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field(
-            "ended",
-            \.ended,
-            .instant,
-            help: "When the monitored work last reported its end, or was found overdue."
-        ),
-        Field(
-            "started",
-            \.started,
-            .instant,
-            help: "When the monitored work reported its start, if it has not reported its end yet."
-        ),
-        Field(
-            "measured",
-            \.measuredFrom,
-            .instant,
-            help: """
-                The start time of work that was marked as down, kept to compute its duration if it \
-                still reports its end.
-                """
-        ),
-        Field("down", \.isDown, .flag, help: "Whether the last run has failed."),
-        Field(
-            "rid",
-            \.startID,
-            .anyText,
-            help: "The run id that the monitored work sent when it last reported its start."
-        ),
-        Field(
-            "last",
-            \.lastEnd,
-            .anyText,
-            help: """
-                The run id and outcome that the monitored work last reported, kept to ignore \
-                duplicates.
-                """
-        ),
-        Field(
-            "text",
-            \.text,
-            .anyText,
-            help: "The log text that the monitored work has sent since it last reported its end."
-        ),
+        Field(stored: "ended", \.ended, .instant),
+        Field(stored: "started", \.started, .instant),
+        Field(stored: "measured", \.measuredFrom, .instant),
+        Field(stored: "down", \.isDown, .flag),
+        Field(stored: "rid", \.startID, .anyText),
+        Field(stored: "last", \.lastEnd, .anyText),
+        Field(stored: "text", \.text, .anyText),
     ])
 }
 

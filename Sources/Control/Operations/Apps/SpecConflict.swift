@@ -16,11 +16,15 @@ struct SpecConflict: Equatable {
     /// The most competing specs that count as new; more can occur if each host has its own.
     private static let rivalLimit = 8
 
+    /// The hashes of the job's spec before the conflict, and of the other specs sent since.
     private var earlier = ""
     private var rivals: [String] = []
+    /// When the workers began to disagree.
     private(set) var since = Instant.epoch
+    /// When a worker last sent the earlier spec, and when one last sent another.
     private var earlierSeen = Instant.epoch
     private var rivalSeen = Instant.epoch
+    /// When declarations resumed after the last outage.
     private var resumed = Instant.epoch
 
     private init() {}
@@ -66,44 +70,11 @@ extension SpecConflict: Document {
     static let blank = Self()
 
     static let table = FieldTable<Self>([
-        Field(
-            "earlier",
-            \.earlier,
-            .anyText,
-            help: """
-                The hash of the spec that the job had before the app's workers began to disagree \
-                about it.
-                """
-        ),
-        Field(
-            "rivals",
-            \.rivals,
-            .anyStrings,
-            help: "The hashes of the differing specs that workers have since sent for the same job."
-        ),
-        Field(
-            "since",
-            \.since,
-            .instant,
-            help: "When workers of the same app build began to send different specs for this job."
-        ),
-        Field(
-            "earlier_seen",
-            \.earlierSeen,
-            .instant,
-            help: "When a worker last sent the spec that the job had before the workers disagreed."
-        ),
-        Field(
-            "rival_seen",
-            \.rivalSeen,
-            .instant,
-            help: "When a worker last sent a spec that differs from the job's original one."
-        ),
-        Field(
-            "resumed",
-            \.resumed,
-            .instant,
-            help: "When the app's workers resumed sending their job specs after the last outage."
-        ),
+        Field(stored: "earlier", \.earlier, .anyText),
+        Field(stored: "rivals", \.rivals, .anyStrings),
+        Field(stored: "since", \.since, .instant),
+        Field(stored: "earlier_seen", \.earlierSeen, .instant),
+        Field(stored: "rival_seen", \.rivalSeen, .instant),
+        Field(stored: "resumed", \.resumed, .instant),
     ])
 }

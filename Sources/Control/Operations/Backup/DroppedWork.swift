@@ -23,41 +23,19 @@ package struct DroppedWork: Document {
 
     package static let blank = Self()
     package static let table = FieldTable<Self>([
-        Field("tenant", \.tenant, .anyText, help: "The tenant that owns the jobs.").markedRequired,
-        Field(
-            "kind",
-            \.kind,
-            .enumeration,
-            help: """
-                What the restore of a backup dropped: waiting starts, scheduled times or \
-                incidents.
-                """
-        )
-        .markedRequired,
-        Field(
-            "since",
-            \.since,
-            .instant,
-            help: "When the backup was created; runs due between then and the restore were skipped."
-        ),
-        Field(
-            "until",
-            \.until,
-            .instant,
-            help: "When the jobs were restored from the backup and could run again."
-        ),
-        Field(
-            "jobs",
-            \.jobs,
-            .anyStrings,
-            help: "The names of the first 11 affected jobs; the 11th shows that there are more."
-        ),
+        Field(stored: "tenant", \.tenant, .anyText).markedRequired,
+        Field(stored: "kind", \.kind, .enumeration).markedRequired,
+        Field(stored: "since", \.since, .instant),
+        Field(stored: "until", \.until, .instant),
+        Field(stored: "jobs", \.jobs, .anyStrings),
     ])
 
     fileprivate var tenant = ""
     private var kind = Kind.waitingStarts
+    /// When the backup was created and restored; runs due in between were skipped.
     private var since = Instant.epoch
     private var until = Instant.epoch
+    /// The first names; one beyond `nameLimit` shows that there are more.
     private var jobs: [String] = []
 
     /// The topic of the incident that lists all that `tenant` has lost.

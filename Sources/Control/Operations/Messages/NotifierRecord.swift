@@ -55,6 +55,7 @@ package struct NotifierRecord: Sendable {
     private var hostFailures: [String: [String: Instant]] = [:]
     /// Each tenant's `NotifierFailure`, left undecoded to keep the fields of other releases.
     private var tenantFailures: [String: Value] = [:]
+    /// A random value that makes each write of this record unique.
     private var nonce = ""
 
     private init() {}
@@ -167,71 +168,19 @@ extension NotifierRecord: Document {
     /// The stored fields; the etcd store reads `commit` and `epoch` before compacting.
     package static let table = FieldTable<Self>(
         [
-            Field("node", \.node, .anyText, help: "The node that runs the notifier."),
-            Field(
-                "turn",
-                \.nonce,
-                .anyText,
-                help: "A random value that makes each write of this record unique."
-            ),
-            Field(
-                "read",
-                \.checkpoint.readUntil,
-                .instant,
-                help: "The time up to which the notifier has checked run events for alerts."
-            ),
-            Field(
-                "commit",
-                \.commit,
-                .anyInteger,
-                help: """
-                    The number of the store commit with the last event that the notifier \
-                    processed.
-                    """
-            ),
-            Field(
-                "epoch",
-                \.epoch,
-                .anyInteger,
-                help: """
-                    The store's epoch, which rises with each restore, at the last event that the \
-                    notifier processed.
-                    """
-            ),
-            Field("paces", \.sendRates, entries, help: "The recent send rate of each channel."),
-            Field("worked", \.lastActive, .instant, help: "When the notifier last read the store."),
-            Field(
-                "omissions",
-                \.tenantFailures,
-                entries,
-                help: "The notifier's latest failure for each tenant."
-            ),
+            Field(stored: "node", \.node, .anyText),
+            Field(stored: "turn", \.nonce, .anyText),
+            Field(stored: "read", \.checkpoint.readUntil, .instant),
+            Field(stored: "commit", \.commit, .anyInteger),
+            Field(stored: "epoch", \.epoch, .anyInteger),
+            Field(stored: "paces", \.sendRates, entries),
+            Field(stored: "worked", \.lastActive, .instant),
+            Field(stored: "omissions", \.tenantFailures, entries),
         ].map(\.alwaysEncoded),
         [
-            Field(
-                "left",
-                \.handOvers,
-                times,
-                help: "When each node handed over the notifier role."
-            ),
-            Field(
-                "faults",
-                \.hostFailures,
-                .map(of: times, count: .max),
-                help: """
-                    For each channel, the nodes that could not send its messages because of a \
-                    problem on their own host.
-                    """
-            ),
-            Field(
-                "lost",
-                \.lostEventsAt,
-                .instant,
-                help: """
-                    When the notifier found that the store had deleted events before it could read \
-                    them.
-                    """
-            ),
+            Field(stored: "left", \.handOvers, times),
+            Field(stored: "faults", \.hostFailures, .map(of: times, count: .max)),
+            Field(stored: "lost", \.lostEventsAt, .instant),
         ]
     )
 
@@ -244,6 +193,7 @@ extension NotifierRecord: Document {
         set { checkpoint.position = newValue.map { EventPosition(epoch: 0, commit: Int64($0)) } }
     }
 
+    /// The position's epoch, which rises with each restore of the store.
     private var epoch: Int? {
         get { checkpoint.position.map { Int($0.epoch) } }
         set {
@@ -262,8 +212,8 @@ private struct NotifierFailure: Document {
     static let blank = Self()
 
     static let table = FieldTable<Self>([
-        Field("what", \.what, .anyText, help: "A description of the failure.").alwaysEncoded,
-        Field("at", \.time, .instant, help: "When the failure occurred.").alwaysEncoded,
+        Field(stored: "what", \.what, .anyText).alwaysEncoded,
+        Field(stored: "at", \.time, .instant).alwaysEncoded,
     ])
 }
 

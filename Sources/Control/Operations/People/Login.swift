@@ -51,10 +51,12 @@ package struct LoginSecret: Sendable {
 package struct Login: Sendable {
     /// A session, or a link that opens one.
     package struct Credential: Equatable, Sendable {
+        /// The hash of the session's cookie, or of the link's code.
         package private(set) var id: String
         private(set) var created: Instant
         private(set) var expires: Instant
         private(set) var issuer: Issuer
+        /// The IP address and user agent that signed in.
         var address = ""
         var browser = ""
 
@@ -74,6 +76,7 @@ package struct Login: Sendable {
 
     /// The password's hash.
     var password: String?
+    /// Who issued the link by which the password was set.
     var passwordIssuer = Issuer.unknown
     var link: Credential?
     /// Oldest first.
@@ -124,23 +127,10 @@ extension Login: Document {
     /// The format stored in the ledger.
     package static let table = FieldTable<Self>(
         [
-            Field("password", \.password, .anyText, help: "The password's hash."),
-            Field(
-                "password_issuer",
-                \.passwordIssuer,
-                Issuer.format,
-                help: """
-                    Who issued the link by which the password was set: a tenant's admin (the \
-                    tenant's name) or the cluster (*).
-                    """
-            ),
-            Field("link", \.link, .document, help: "The one-time sign-in link."),
-            Field(
-                "sessions",
-                \.sessions,
-                .list(of: .document, count: .max),
-                help: "The open sessions, oldest first."
-            ),
+            Field(stored: "password", \.password, .anyText),
+            Field(stored: "password_issuer", \.passwordIssuer, Issuer.format),
+            Field(stored: "link", \.link, .document),
+            Field(stored: "sessions", \.sessions, .list(of: .document, count: .max)),
         ].map(\.alwaysEncoded)
     )
 }
@@ -150,27 +140,12 @@ extension Login.Credential: Document {
 
     package static let table = FieldTable<Self>(
         [
-            Field(
-                "id",
-                \.id,
-                .anyText,
-                help: "The hash of the session's cookie, or of the sign-in link's secret code."
-            ),
-            Field("created", \.created, .instant, help: "When the session or link was created.")
-                .markedRequired,
-            Field("expires", \.expires, .instant, help: "When the session or link expires.")
-                .markedRequired,
-            Field(
-                "issuer",
-                \.issuer,
-                Issuer.format,
-                help: """
-                    Who granted this session or sign-in link: a tenant's admin (the tenant's name) \
-                    or the cluster (*).
-                    """
-            ),
-            Field("address", \.address, .anyText, help: "The IP address that signed in."),
-            Field("browser", \.browser, .anyText, help: "The browser's user agent string."),
+            Field(stored: "id", \.id, .anyText),
+            Field(stored: "created", \.created, .instant).markedRequired,
+            Field(stored: "expires", \.expires, .instant).markedRequired,
+            Field(stored: "issuer", \.issuer, Issuer.format),
+            Field(stored: "address", \.address, .anyText),
+            Field(stored: "browser", \.browser, .anyText),
         ].map(\.alwaysEncoded)
     )
 }

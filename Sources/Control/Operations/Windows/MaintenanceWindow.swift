@@ -27,7 +27,9 @@ package struct MaintenanceWindow: Equatable, Sendable {
     var tenant = ""
     var plan = WindowRequest()
     var author = ""
+    /// The number of starts that the window skips.
     var starts = 0
+    /// The ids of the alert silences that were created with the window.
     var silences: [String] = []
     /// The jobs whose skipped runs are still to be caught up; `nil` until the catch-up begins.
     var pendingJobs: [String]?
@@ -96,25 +98,13 @@ extension MaintenanceWindow: Document {
 
     /// The format stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("id", \.id, .anyText, help: "The window's id.").markedRequired,
-        Field("tenant", \.tenant, .anyText, help: "The tenant that owns the window.")
-            .markedRequired,
-        Field(
-            "plan",
-            \.plan,
-            .document(defaults: .blank),
-            help: "The request that created the window."
-        )
-        .markedRequired,
-        Field("by", \.author, .anyText, help: "The user who created the window.").markedRequired,
-        Field("starts", \.starts, .anyInteger, help: "The number of starts that the window skips."),
-        Field("silences", \.silences, .anyStrings, help: "The ids of the window's silences."),
-        Field("behind", \.pendingJobs, .anyStrings, help: "The jobs still to be caught up."),
-        Field(
-            "obstacle",
-            \.catchUpFailure,
-            Reason.wireFormat,
-            help: "The reason why the last catch-up failed."
-        ),
+        Field(stored: "id", \.id, .anyText).markedRequired,
+        Field(stored: "tenant", \.tenant, .anyText).markedRequired,
+        Field(stored: "plan", \.plan, .document(defaults: .blank)).markedRequired,
+        Field(stored: "by", \.author, .anyText).markedRequired,
+        Field(stored: "starts", \.starts, .anyInteger),
+        Field(stored: "silences", \.silences, .anyStrings),
+        Field(stored: "behind", \.pendingJobs, .anyStrings),
+        Field(stored: "obstacle", \.catchUpFailure, Reason.wireFormat),
     ])
 }
