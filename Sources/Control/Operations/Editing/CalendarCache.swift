@@ -69,9 +69,6 @@ package actor CalendarCache {
         }
         return users
     }
-}
-
-extension CalendarCache {
     /// Refuses time ranges in a calendar used in a job's `calendar.only`, which needs whole days.
     ///
     /// `others` names the jobs of the same request, which are checked separately.
@@ -79,13 +76,13 @@ extension CalendarCache {
         of spec: CalendarSpec,
         _ key: ObjectKey,
         besides others: Set<String> = [],
-        pointer: String
+        at pointer: String
     ) async throws(Problem) {
         guard !spec.calendar.periods.isEmpty else { return }
         let users = try await jobs(using: key)
             .filter { $0.use.only == key.name && !others.contains($0.name) }.map(\.name)
         guard let first = users.first else { return }
         let more = users.count > 1 ? users.count - 1 : nil
-        throw Problems.edits.calendarNeedsWholeDays(first, more, key.name).at(pointer)
+        throw Problems.edits.calendarNeedsWholeDays(first, more, key.name).at(pointer + "/periods")
     }
 }

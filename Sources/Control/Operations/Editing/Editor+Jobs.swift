@@ -98,8 +98,3 @@ extension Editor {
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 }
-
-extension ObjectRecord {
-    /// The readable part of the job's spec; `nil` if the record is not a job.
-    var jobSpec: JobSpec? { key.kind == .job ? JobDocument.salvage(body)?.job.spec : nil }
-}

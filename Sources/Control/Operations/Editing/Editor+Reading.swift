@@ -7,6 +7,9 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
+/// A job's record, and its decoded body.
+package typealias StoredJob = (record: ObjectRecord, job: Job)
+
 extension Editor {
     /// Reads the object from the store; `nil` if it is missing or deleted.
     package func current(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
@@ -17,16 +20,14 @@ extension Editor {
         try await convertingErrors { try await store.object(key) }
     }
 
-    /// The record at `key`, whether or not it can be decoded; throws if there is none.
+    /// The record at `key`, whether or not it can be decoded; if missing, suggests a name.
     package func record(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        guard let record = try await current(key) else { throw await notFoundError(called: key) }
-        return record
+        if let record = try await current(key) { return record }
+        let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
+        throw Problems.general.noSuchObject(key.kind.rawValue, key.name, key.tenant, near)
     }
 
-    package func job(
-        _ name: String,
-        tenant: String
-    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+    package func job(_ name: String, tenant: String) async throws(Problem) -> StoredJob {
         let record = try await record(ObjectKey(tenant: tenant, kind: .job, name: name))
         return (record, try Self.decode(record))
     }
@@ -40,23 +41,17 @@ extension Editor {
     }
 
     /// Decodes as much of a job as possible, so that it can be paused, resumed or replaced.
-    static func salvage(
-        _ record: ObjectRecord
-    ) throws(Problem) -> (job: Job, faults: [FieldError]) {
-        if let found = JobDocument.salvage(record.body) { return found }
+    static func salvage(_ record: ObjectRecord) throws(Problem) -> (job: Job, errors: [FieldError])
+    {
+        if let (job, errors) = JobDocument.salvage(record.body) { return (job, errors) }
         // Nothing could be salvaged, so let `decode` throw the reason.
         return (try decode(record), [])
     }
 
-    /// The job in `present` with a new spec, keeping whatever can be salvaged if it is unreadable.
-    static func job(
-        _ present: ObjectRecord,
-        replacedBy spec: JobSpec,
-        at moment: Instant
-    ) -> Job {
-        if let old = JobDocument.salvage(present.body)?.job {
-            return old.edited(with: spec, at: moment)
-        }
+    /// A job with `spec`, which keeps whatever else is readable of the `present` job, if any.
+    static func job(_ present: ObjectRecord?, replacedBy spec: JobSpec, at moment: Instant) -> Job {
+        guard let present else { return Job(spec: spec) }
+        if let old = present.salvagedJob { return old.edited(with: spec, at: moment) }
         // The previous schedule is unknown, so treat nothing as due until now.
         let past = Era(schedule: nil, timeZone: "UTC", isPaused: false, until: moment)
         var job = Job(spec: spec, eras: [past])
@@ -100,38 +95,8 @@ extension Editor {
         tenant: String,
         at pointer: String = "#/spec"
     ) async throws(Problem) -> JobSpec {
-        var cache = NamedCalendars()
-        return try await spec(value, replacing: present, tenant: tenant, cache: &cache, at: pointer)
-    }
-
-    /// Parses and checks one of the many job specs of a request, which share `cache`.
-    func spec(
-        _ value: Value,
-        replacing present: ObjectRecord?,
-        tenant: String,
-        cache: inout NamedCalendars,
-        at pointer: String
-    ) async throws(Problem) -> JobSpec {
-        var spec: JobSpec
-        do {
-            spec = try JobDocument.decodeSpec(
-                PingUUID.restored(in: value, from: present),
-                zones: zones
-            )
-        } catch {
-            throw Problem(error, pointer: pointer)
-        }
-        chooseAnchor(of: &spec, replacing: present)
-        guard let use = spec.rules.calendar else { return spec }
-        let found = try await cache.calendars(use, tenant: tenant, from: self)
-        // List all names only if a calendar is missing, as a request may have thousands of jobs.
-        var known: [String] = []
-        if use.names.contains(where: { found[$0] == nil }) {
-            known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
-        }
-        let errors = CalendarCheck.errors(of: spec, calendars: found, known: known, zones: zones)
-        guard errors.isEmpty else { throw Problem(FieldErrors(errors), pointer: pointer) }
-        return spec
+        var reader = JobSpecReader(self, tenant: tenant)
+        return try await reader.read(value, replacing: present, at: pointer)
     }
 
     /// Chooses the anchor, the time that intervals count from, unless a member is too old for it.
@@ -150,27 +115,24 @@ extension Editor {
         _ use: CalendarUse,
         tenant: String
     ) async throws(Problem) -> [String: DayCalendar] {
-        var cache = NamedCalendars()
-        return try await cache.calendars(use, tenant: tenant, from: self)
-    }
-
-    /// The error "There is no job etl-order", with the closest existing name.
-    private func notFoundError(called key: ObjectKey) async -> Problem {
-        let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
-        let noun = key.kind.rawValue
-        return Problems.general.noSuchObject(noun, key.name, key.tenant, near)
+        var reader = JobSpecReader(self, tenant: tenant)
+        return try await reader.calendars(use)
     }
 
     /// The first names of a kind, used to suggest the intended one.
-    private func names(of kind: ObjectKind, tenant: String) async -> [String] {
+    func names(of kind: ObjectKind, tenant: String) async -> [String] {
         let records = await ifAvailable {
-            try await replica.records(
-                kind: kind,
-                tenant: tenant,
-                after: nil,
-                limit: 1_000
-            )
+            try await replica.page(of: kind, in: tenant, after: nil, limit: 1_000)
         }
         return (records ?? []).map(\.key.name)
     }
+}
+
+extension ObjectRecord {
+    /// The decoded job; `nil` if any part of it is unreadable.
+    package var validJob: Job? { ifValid { try JobDocument.decodeBody(body) } }
+    /// The readable part of the job; `nil` if the record is not a job.
+    var salvagedJob: Job? { key.kind == .job ? JobDocument.salvage(body)?.job : nil }
+    var jobSpec: JobSpec? { salvagedJob?.spec }
+    var validCalendar: CalendarBody? { ifValid { try CalendarDocument.decodeBody(body) } }
 }

@@ -8,6 +8,18 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
+/// The object that one manifest names, and the spec that it asks for.
+struct ManifestTarget {
+    let key: ObjectKey
+    let spec: Value
+    /// The stored object, if there is one.
+    let present: ObjectRecord?
+    /// The location of the spec in the request.
+    let pointer: String
+
+    fileprivate var presentSpec: Value? { present.map { ObjectDocument.spec(of: $0) ?? [:] } }
+}
+
 /// Computes the change that each manifest causes.
 struct ManifestReader {
     let editor: Editor
@@ -17,8 +29,7 @@ struct ManifestReader {
     let marking: SetAssignment
     /// The time at which the manifests take effect.
     let moment: Instant
-    /// The request's valid calendars, and the stored ones that its jobs have named.
-    private var calendars = NamedCalendars()
+    private var specs: JobSpecReader
     /// The names of the jobs in the request.
     private var jobs: Set<String> = []
     /// The total size of the manifests so far, whether or not they change anything.
@@ -27,8 +38,6 @@ struct ManifestReader {
     private var seen: Set<ObjectKey> = []
 
     private var previewsLeft = 20
-
-    private var tenant: String { caller.tenant }
 
     init(
         _ editor: Editor,
@@ -42,6 +51,7 @@ struct ManifestReader {
         settings = SettingsChange(of: stored)
         self.marking = marking
         self.moment = moment
+        specs = JobSpecReader(editor, tenant: caller.tenant)
     }
 
     /// The planned change (step) for each manifest, in order; dependencies are read first.
@@ -66,11 +76,8 @@ struct ManifestReader {
             }
         }
         let found = items.indices.compactMap { steps[$0] }
-        var errors = items.indices.flatMap { index in
-            refusals[index].map { refusal in
-                refusal.errors.isEmpty
-                    ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.errors
-            } ?? [Problem.FieldDetail]()
+        var errors = refusals.sorted { $0.key < $1.key }.flatMap { index, refusal in
+            refusal.errors.isEmpty ? refusal.at("#/items/\(index)").errors : refusal.errors
         }
         let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys
             .sorted()
@@ -81,28 +88,22 @@ struct ManifestReader {
         // If the only errors are version conflicts, the document itself is not invalid.
         let isVersionConflict =
             duplicates.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
-        throw Problem(
-            isVersionConflict ? .changed : .fieldInvalid,
-            Problems.edits.nothingApplied(
-                errors.count > Problem.errorLimit,
-                min(errors.count, Problem.errorLimit)
-            ),
-            errors: errors
-        )
+        let count = min(errors.count, Problem.errorLimit)
+        let reason = Problems.edits.nothingApplied(errors.count > count, count)
+        throw Problem(isVersionConflict ? .changed : .fieldInvalid, reason, errors: errors)
     }
 
     private mutating func step(
         _ item: Value,
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
-        let manifest = try Manifest(item, for: tenant, from: moment, at: pointer)
+        let manifest = try Manifest(item, for: caller.tenant, from: moment, at: pointer)
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             let zones = editor.zones
             let spec = try TenantSpec(checking: manifest.spec, zones: zones, at: "\(pointer)/spec")
             return settings.apply(spec, from: manifest, by: caller)
         }
-        let version = manifest.version
-        let key = ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
+        let key = caller.key(kind.objectKind, name)
         let (present, note) = try await editor.target(of: manifest, key, at: pointer)
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
             let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
@@ -111,26 +112,28 @@ struct ManifestReader {
         let value = manifest.spec(under: settings.new, replacing: present)
         let bytes = JSON.bytes(value).count
         let isRepeated = !seen.insert(key).inserted
+        let location = "\(pointer)/spec"
+        let target = ManifestTarget(key: key, spec: value, present: present, pointer: location)
         var found: ManifestStep
         do throws(Problem) {
+            if present == nil || ![.job, .calendar].contains(kind) {
+                try ObjectName.check(name, at: "\(pointer)/name")
+            }
             switch kind {
-            case .job:
-                found = try await jobStep(
-                    key,
-                    value,
-                    present,
-                    pausing: manifest.pause,
-                    at: pointer
-                )
-            case .calendar:
-                found = try await calendarStep(key, value, present, at: pointer)
-            case .pool, .secret, .channel, .template, .policy:
-                found = try plainStep(kind, key, value, present, at: pointer)
+            case .job: found = try await jobStep(target, pausing: manifest.pause)
+            case .calendar: found = try await calendarStep(target)
+            case .pool, .secret, .channel, .template, .policy: found = try plainStep(kind, target)
             }
             try found.assignSet(manifest, by: marking, replacing: present, at: pointer)
             if let present, present.key != key { try found.rename(present, to: key) }
             if let note { found.warnings.append(note) }
-            if found.edit != nil { try Self.check(version, key, present, at: pointer) }
+            if found.edit != nil, let expected = manifest.version,
+                expected != present?.version ?? Version(0)
+            {
+                let actual = present.map { Int($0.version.rawValue) }
+                let reason = Problems.edits.versionChanged(name, actual, present?.author)
+                throw .invalid(reason, at: "\(pointer)/version", as: .changed)
+            }
         } catch {
             try budget.add(bytes, replacing: present)
             throw error
@@ -143,26 +146,17 @@ struct ManifestReader {
     // MARK: Kinds
 
     private mutating func jobStep(
-        _ key: ObjectKey,
-        _ value: Value,
-        _ present: ObjectRecord?,
-        pausing pause: Pause?,
-        at pointer: String
+        _ target: ManifestTarget,
+        pausing pause: Pause?
     ) async throws(Problem) -> ManifestStep {
-        if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        let spec = try await editor.spec(
-            value,
-            replacing: present,
-            tenant: tenant,
-            cache: &calendars,
-            at: "\(pointer)/spec"
-        )
-        let old = present.flatMap { record in ifValid { try JobDocument.decodeBody(record.body) } }
+        let (key, present) = (target.key, target.present)
+        let spec = try await specs.read(target.spec, replacing: present, at: target.pointer)
+        let old = present?.validJob
         // A pause that is already in force takes precedence over the manifest's.
         let pause = old?.pause(at: moment) == nil ? pause : nil
         let ignored = spec.ignoredFields(besides: settings.new.defaults)
         if old?.spec == spec, pause == nil {
-            return ManifestStep(.job, key.name, .unchanged, warnings: ignored, edit: nil)
+            return ManifestStep(.job, key.name, .unchanged, warnings: ignored)
         }
         var job = Job(spec: spec, pause: pause)
         if let present {
@@ -170,13 +164,9 @@ struct ManifestReader {
             if let pause { job = job.paused(by: pause.parts, at: moment) }
         }
         let edit = Editor.put(job, as: key, expecting: .unchanged(present))
-        var step = ManifestStep(
-            .job,
-            edit,
-            from: present.map(Self.spec),
-            to: JobDocument.encodeSpec(spec),
-            noting: pause.map { ["paused: \($0.summary)"] } ?? []
-        )
+        let former = target.presentSpec
+        var step = ManifestStep(.job, edit, from: former, to: JobDocument.encodeSpec(spec))
+        if let pause { step.noteUpdate("paused: \(pause.summary)") }
         let warnings = present.map { spec.warnings(ofJob: $0.uid) } ?? spec.warnings
         step.warnings = warnings + ignored + editor.notesOnTask(of: spec)
         step.preview = try await preview(of: job, uid: present?.uid ?? edit.uid)
@@ -187,7 +177,7 @@ struct ManifestReader {
     private mutating func preview(of job: Job, uid: UID) async throws(Problem) -> ScheduleView? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
-            let found = try await calendars.calendars(use, tenant: tenant, from: editor)
+            let found = try await specs.calendars(use)
             rule = use.rule(use.names.compactMap { found[$0] })
         }
         guard let schedule = job.schedule(uid: uid, under: rule, in: editor.zones) else {
@@ -199,98 +189,47 @@ struct ManifestReader {
     }
 
     private mutating func calendarStep(
-        _ key: ObjectKey,
-        _ value: Value,
-        _ present: ObjectRecord?,
-        at pointer: String
+        _ target: ManifestTarget
     ) async throws(Problem) -> ManifestStep {
-        if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        let spec = try Editor.calendarSpec(value, at: "\(pointer)/spec")
-        calendars.given[key.name] = spec
-        let old = present.flatMap { record in
-            ifValid { try CalendarDocument.decodeBody(record.body) }
-        }
-        if old?.spec == spec { return ManifestStep(.calendar, key.name, .unchanged, edit: nil) }
+        let (key, present, pointer) = (target.key, target.present, target.pointer)
+        let spec = try Editor.calendarSpec(target.spec, at: pointer)
+        specs.givenCalendars[key.name] = spec
+        let old = present?.validCalendar
+        if old?.spec == spec { return ManifestStep(.calendar, key.name, .unchanged) }
         if present != nil {
-            let periods = "\(pointer)/spec/periods"
-            try await editor.calendarCache.checkPeriods(
-                of: spec,
-                key,
-                besides: jobs,
-                pointer: periods
-            )
+            try await editor.calendarCache.checkPeriods(of: spec, key, besides: jobs, at: pointer)
         }
         let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         let bytes = CalendarDocument.encodeBody(body)
         let edit = Editor.put(bytes, as: key, expecting: .unchanged(present))
-        let former = present.map(Self.spec)
+        let former = target.presentSpec
         return ManifestStep(.calendar, edit, from: former, to: CalendarDocument.encodeSpec(spec))
-    }
-
-    private static func spec(of record: ObjectRecord) -> Value {
-        ObjectDocument.spec(of: record) ?? [:]
     }
 
     /// The step for an object that consists only of its spec.
     private func plainStep(
         _ kind: ManifestKind,
-        _ key: ObjectKey,
-        _ value: Value,
-        _ present: ObjectRecord?,
-        at pointer: String
+        _ target: ManifestTarget
     ) throws(Problem) -> ManifestStep {
-        try ObjectName.check(key.name, at: "\(pointer)/name")
-        let location = "\(pointer)/spec"
-        let checked = try kind.checked(value, zones: editor.zones, at: location)
+        let (key, present) = (target.key, target.present)
+        let checked = try kind.checked(target.spec, zones: editor.zones, at: target.pointer)
         let vault = editor.fleet.vault
         let split =
             switch kind {
-            case .channel:
-                try SpecWithEncryptedValues(
-                    channel: checked,
-                    key: key,
-                    present: present,
-                    vault: vault,
-                    at: location
-                )
-            case .secret:
-                SpecWithEncryptedValues(
-                    secret: checked,
-                    key: key,
-                    present: present,
-                    vault: vault,
-                    at: moment
-                )
+            case .channel: try SpecWithEncryptedValues(channel: checked, of: target, vault)
+            case .secret: SpecWithEncryptedValues(secret: checked, of: target, vault, at: moment)
             case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
-        let spec = split.spec
         // A caller that may not edit the object must not confirm a guessed value by "unchanged".
         let isNew = split.isChanged || split.hasPlainValue && caller.app != nil
-        let unseen = isNew ? [SpecDiff.encryptedValueChanged] : []
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
-        let warnings = split.warnings
-        if old == spec, unseen.isEmpty {
-            return ManifestStep(kind, key.name, .unchanged, warnings: warnings, edit: nil)
+        if old == split.spec, !isNew {
+            return ManifestStep(kind, key.name, .unchanged, warnings: split.warnings)
         }
         let edit = Editor.put(split.body, as: key, expecting: .unchanged(present))
-        var step = ManifestStep(kind, edit, from: old, to: spec, noting: unseen)
-        step.warnings = warnings
+        var step = ManifestStep(kind, edit, from: old, to: split.spec)
+        if isNew { step.noteUpdate(SpecDiff.encryptedValueChanged) }
+        step.warnings = split.warnings
         return step
-    }
-
-    /// Refuses a change if the object is not at the `version` that the manifest expects.
-    private static func check(
-        _ version: Version?,
-        _ key: ObjectKey,
-        _ present: ObjectRecord?,
-        at pointer: String
-    ) throws(Problem) {
-        guard let version, present?.version ?? Version(0) != version else { return }
-        let reason = Problems.edits.versionChanged(
-            key.name,
-            present.map { Int($0.version.rawValue) },
-            present?.author
-        )
-        throw .invalid(reason, at: "\(pointer)/version", as: .changed)
     }
 }

@@ -11,38 +11,25 @@ package struct ManifestStep: Equatable, Sendable {
     package let name: String
     package private(set) var action: Manifest.Action
     /// A readable diff, field by field.
-    package private(set) var diff: [String]
+    package private(set) var diff: [String] = []
     /// Warnings about settings that are valid but probably unintended.
     package internal(set) var warnings: [Reason]
     /// The schedule preview, for a job that changes and has a schedule.
     package internal(set) var preview: ScheduleView?
-    private(set) var edit: ObjectEdit?
+    var edit: ObjectEdit?
 
-    init(
-        _ kind: ManifestKind,
-        _ name: String,
-        _ action: Manifest.Action,
-        warnings: [Reason] = [],
-        edit: ObjectEdit?
-    ) {
+    init(_ kind: ManifestKind, _ name: String, _ action: Manifest.Action, warnings: [Reason] = []) {
         subject = .object(kind)
         self.name = name
         self.action = action
-        diff = []
         self.warnings = warnings
-        self.edit = edit
     }
 
     /// Creates the step that updates the spec `old`, or creates the object if that is `nil`.
-    init(
-        _ kind: ManifestKind,
-        _ edit: ObjectEdit,
-        from old: Value?,
-        to new: @autoclosure () -> Value,
-        noting notes: [String] = []
-    ) {
-        self.init(kind, edit.key.name, old == nil ? .create : .update, edit: edit)
-        if let old { diff = SpecDiff.lines(from: old, to: new()) + notes }
+    init(_ kind: ManifestKind, _ edit: ObjectEdit, from old: Value?, to: @autoclosure () -> Value) {
+        self.init(kind, edit.key.name, old == nil ? .create : .update)
+        self.edit = edit
+        if let old { diff = SpecDiff.lines(from: old, to: to()) }
     }
 
     /// Creates the step for a tenant's settings, which are not an object in the job list.
@@ -52,10 +39,12 @@ package struct ManifestStep: Equatable, Sendable {
         self.action = action
         self.diff = diff
         warnings = warning.map { [$0] } ?? []
-        edit = nil
     }
 
     var title: String { "\(subject.kindName)/\(name)" }
+
+    /// Adds a change that the specs do not show to the diff; a new object has no diff.
+    mutating func noteUpdate(_ line: String) { if action == .update { diff.append(line) } }
 
     /// Assigns the object to its apply set: the objects that one source applies and prunes.
     mutating func assignSet(
@@ -99,12 +88,7 @@ package struct ManifestStep: Equatable, Sendable {
 extension ObjectEdit {
     /// The edit that writes `record` once more.
     fileprivate init(keeping record: ObjectRecord) {
-        let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
-        self.init(
-            key: record.key,
-            expecting: .version(record.version),
-            uid: record.uid,
-            change: .put(body: record.body, gate: job.map { JobGate($0) })
-        )
+        let change = Change.put(body: record.body, gate: record.salvagedJob.map { JobGate($0) })
+        self.init(key: record.key, expecting: .unchanged(record), uid: record.uid, change: change)
     }
 }

@@ -8,17 +8,12 @@ internal import Sealing
 internal import Vocabulary
 
 extension SpecWithEncryptedValues {
-    /// Splits a channel's spec; `encrypted:` in `written` keeps the value that `present` has.
+    /// Splits a channel's spec; `encrypted:` in `written` keeps the stored value.
     ///
     /// A channel with only such placeholders is accepted without its secrets, unless it would lose
     /// a value that works or is still encrypted.
-    init(
-        channel written: Value,
-        key: ObjectKey,
-        present: ObjectRecord?,
-        vault: Vault,
-        at pointer: String
-    ) throws(Problem) {
+    init(channel written: Value, of target: ManifestTarget, _ vault: Vault) throws(Problem) {
+        let (key, present, pointer) = (target.key, target.present, target.pointer)
         self.init(spec: written)
         var missing: [String] = []
         let body = JSON.parseIfValid(present?.body ?? []) ?? .null
@@ -71,11 +66,8 @@ extension SpecWithEncryptedValues {
                 present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
             warnings = [Reasons.warnings.cannotDecrypt(missing)]
         }
-        warnings += channel.map(Self.ignoredFields) ?? []
-    }
-
-    private static func ignoredFields(of channel: Channel) -> [Reason] {
-        channel.spec.ignoredFields.map {
+        guard let channel else { return }
+        warnings += channel.spec.ignoredFields.map {
             Reasons.warnings.ignoredByChannel($0, channel.type.rawValue)
         }
     }

@@ -7,29 +7,22 @@ internal import Vocabulary
 
 extension SpecWithEncryptedValues {
     /// Encrypts the value in a secret's spec; if it has none, keeps the stored ciphertext.
-    init(
-        secret written: Value,
-        key: ObjectKey,
-        present: ObjectRecord?,
-        vault: Vault,
-        at now: Instant
-    ) {
+    init(secret written: Value, of target: ManifestTarget, _ vault: Vault, at now: Instant) {
         var secret = SecretSpec(lenient: written)
-        let given = exchange(&secret.value, with: nil)
-        let values = given.map { [SecretSpec.name(of: \.value): Value.string($0)] }
-        let stored = present.map(EncryptedValues.init)
+        let values = secret.value.take().map { [SecretSpec.name(of: \.value): Value.string($0)] }
+        let stored = target.present.map(EncryptedValues.init)
         let old = stored?.decrypted(by: vault)
         self.init(spec: secret.encoded)
         hasPlainValue = values != nil
         isChanged = hasPlainValue && values != old
         if let values, isChanged {
-            encrypted = EncryptedValues.encrypt(values, for: key, by: vault)
+            encrypted = EncryptedValues.encrypt(values, for: target.key, by: vault)
             encryptedAt = now
         } else {
             encrypted = stored?.ciphertext
             encryptedAt = stored?.writtenAt
         }
         guard values == nil, old == nil else { return }
-        warnings = [Reasons.warnings.secretWithoutValue(key.name)]
+        warnings = [Reasons.warnings.secretWithoutValue(target.key.name)]
     }
 }

@@ -84,12 +84,10 @@ package struct CalendarService: OperationService {
         _ intent: Intent
     ) async throws(Problem) -> WrittenObject {
         let spec = try Editor.calendarSpec(value, at: "#/spec")
-        try await editor.calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
-        let old = present.flatMap { record in
-            ifValid { try CalendarDocument.decodeBody(record.body) }
-        }
+        try await editor.calendarCache.checkPeriods(of: spec, key, at: "#/spec")
         let moment = await clock.timestamp()
-        let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
+        let body =
+            present?.validCalendar?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         let expecting = expecting ?? .unchanged(present)
         let edit = Editor.put(CalendarDocument.encodeBody(body), as: key, expecting: expecting)
         let record = try await editor.change(edit, as: caller, intent)

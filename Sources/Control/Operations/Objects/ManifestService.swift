@@ -124,12 +124,11 @@ package struct ManifestService: OperationService {
                 guard names[.object(kind)]?.contains(record.key.name) != true,
                     marking.prunes(objectIn: ObjectDocument.applySet(of: record.body))
                 else { return }
-                let edit = Editor.delete(record)
+                var step = ManifestStep(kind, record.key.name, .delete)
+                step.edit = Editor.delete(record)
                 let open = timers[record.uid]?.unsettled ?? 0
-                let warnings = open > 0 ? [Reasons.warnings.timersAlsoDeleted(open)] : []
-                steps.append(
-                    ManifestStep(kind, record.key.name, .delete, warnings: warnings, edit: edit)
-                )
+                if open > 0 { step.warnings = [Reasons.warnings.timersAlsoDeleted(open)] }
+                steps.append(step)
             }
         }
         return steps

@@ -41,7 +41,7 @@ package struct RenameService: OperationService {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             try expectation.check(record)
             guard other == nil else { throw Problems.renames.nameTaken(newName) }
-            var step = ManifestStep(.job, newName, .update, edit: nil)
+            var step = ManifestStep(.job, newName, .update)
             try step.rename(record, to: key)
             if let set = job.applySet { step.warnings = [Problems.renames.inSet(set, name)] }
             var steps = [step]
