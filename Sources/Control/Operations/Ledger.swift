@@ -23,6 +23,11 @@ package struct Ledger: Sendable {
 
     func value(_ key: String) async throws(Problem) -> Value? { try await values([key])[key] }
 
+    /// The entry at `key`, undecoded.
+    package func bytes(_ key: String) async throws(Problem) -> [UInt8]? {
+        try await convertingErrors { try await store.ledger(key) }
+    }
+
     /// All documents under `prefix` in order, each with the rest of its key.
     func values(under prefix: String) async throws(Problem) -> [(name: String, value: Value)] {
         try await convertingErrors {
@@ -48,15 +53,15 @@ package struct Ledger: Sendable {
 
     /// Runs the read-modify-write `change`, and retries it while concurrent writes conflict.
     package static func retrying<Answer>(
-        _ change: () async throws(Problem) -> Answer
+        _ change: () async throws -> Answer
     ) async throws(Problem) -> Answer {
         for attempt in 1..<20 {
-            do throws(Problem) { return try await change() } catch {
+            do throws(Problem) { return try await convertingErrors(change) } catch {
                 guard error == .concurrentChange else { throw error }
                 await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))
             }
         }
-        return try await change()
+        return try await convertingErrors(change)
     }
 }
 
@@ -64,6 +69,11 @@ extension LedgerWrite {
     /// The compare-and-set writes that replace the document `old` with `new`; `nil` means absent.
     package static func replace(_ key: String, _ old: Value?, by new: Value?) -> [Self] {
         [.expect(key, old.map { JSON.bytes($0) }), .setting(key, to: new)]
+    }
+
+    /// The writes that change a guard entry, so that other commits that read it as `old` fail.
+    static func renew(_ key: String, _ old: Value?) -> [Self] {
+        replace(key, old, by: .string(RequestID.random.text))
     }
 
     /// The write that stores `document`, or removes the entry if that is `nil`.

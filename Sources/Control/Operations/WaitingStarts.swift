@@ -25,17 +25,13 @@ extension RunService {
     func requireQueueCapacity(
         of job: ObjectRecord,
         for requested: Int = 1,
-        count: () async throws(Problem) -> Int = { 1 }
+        count: () async throws -> Int = { 1 }
     ) async throws(Problem) {
-        let waiting = try await convertingErrors { try await store.waitingTriggers(of: job.uid) }
-        guard waiting.count + requested > WaitingStarts.limit else { return }
-        let more = try await count()
-        guard more > 0, waiting.count + more > WaitingStarts.limit else { return }
-        throw Problems.starts.tooManyStartsWait(
-            waiting.count,
-            job.key.name,
-            more,
-            WaitingStarts.limit
-        )
+        let limit = WaitingStarts.limit
+        let waiting = try await withStore { try await $0.waitingTriggers(of: job.uid) }.count
+        guard waiting + requested > limit else { return }
+        let more = try await convertingErrors(count)
+        guard more > 0, waiting + more > limit else { return }
+        throw Problems.starts.tooManyStartsWait(waiting, job.key.name, more, limit)
     }
 }

@@ -50,9 +50,9 @@ struct CompatCall: Sendable {
 ///
 /// A query parameter that is never read counts as ignored.
 final class IgnoredFieldTracker: Sendable {
-    private let names = Mutex<(obeyed: Set<String>, leftOut: [String])>(([], []))
+    private let names = Mutex<(used: Set<String>, leftOut: [String])>(([], []))
 
-    func markUsed(_ parameters: [String]) { names.withLock { $0.obeyed.formUnion(parameters) } }
+    func markUsed(_ parameters: [String]) { names.withLock { $0.used.formUnion(parameters) } }
 
     func markIgnored(_ fields: [String]) { names.withLock { $0.leftOut += fields } }
 
@@ -60,8 +60,7 @@ final class IgnoredFieldTracker: Sendable {
     func ignoredFields(of request: HTTPRequest) -> [String] {
         let (used, fields) = names.withLock { $0 }
         let unread = Set(request.query.map(\.name)).subtracting(used).sorted()
-        var seen: Set<String> = []
-        return (fields + unread).filter { seen.insert($0).inserted }
+        return (fields + unread).withoutDuplicates
     }
 }
 
@@ -82,8 +81,10 @@ struct CompatMember: Sendable {
     let authorizer: Authorizer
     let admit: @Sendable (Call) throws(Problem) -> Void
 
-    var schedules: JobSchedules {
-        JobSchedules(calendars: operations.calendarCache, zones: operations.editor.zones)
+    /// The job's first scheduled time after `now` that no pause covers.
+    func nextStart(of stored: StoredJob, after now: Instant) async throws(Problem) -> Instant? {
+        let schedule = try await operations.editor.schedules.schedule(of: stored.record, stored.job)
+        return stored.job.next(after: now, by: schedule)
     }
 
     /// Authenticates `call` by its key or bearer token; the caller acts in the token's tenant.
@@ -93,26 +94,16 @@ struct CompatMember: Sendable {
             throw Problems.compat.addressWithoutKey()
         }
         let peer = call.request.peer
-        let authRequest = HTTPRequest(
-            method: "GET",
-            path: "/",
-            headers: [("authorization", header)],
-            peer: peer
-        )
+        let headers = [(name: "authorization", value: header)]
+        let authRequest = HTTPRequest(method: "GET", path: "/", headers: headers, peer: peer)
         let principal = try await authorizer.principal(of: authRequest)
         call.open.bind(to: principal, credential: header) { [authorizer] () async throws(Problem) in
             try await authorizer.principal(of: authRequest)
         }
-        try call.open.slot.acquire(for: .caller(principal, tenant: principal.defaultTenant))
-        try admit(
-            Call(
-                request: call.request,
-                principal: principal,
-                tenant: principal.defaultTenant,
-                captures: [:]
-            )
-        )
-        return principal.caller(in: principal.defaultTenant, from: peer, at: name)
+        let tenant = principal.defaultTenant
+        try call.open.slot.acquire(for: .caller(principal, tenant: tenant))
+        try admit(Call(request: call.request, principal: principal, tenant: tenant, captures: [:]))
+        return principal.caller(in: tenant, from: peer, at: name)
     }
 
     /// Authenticates a call that needs read access to every job of the tenant.
@@ -130,14 +121,12 @@ struct CompatMember: Sendable {
     }
 
     func runs(of job: UID, limit: Int) async throws(Problem) -> [RunRecord] {
-        var filter = RunFilter()
-        (filter.job, filter.limit) = (job, limit)
-        return try await runs(filter)
+        try await runs(.matching(job: job, limit: limit))
     }
 
     func openRuns(in tenant: String) async throws(Problem) -> [RunRecord] {
-        var (filter, found) = (RunFilter(), [RunRecord]())
-        (filter.tenant, filter.states, filter.limit) = (tenant, [.open], 1_000)
+        var filter = RunFilter.matching(tenant: tenant, states: [.open], limit: 1_000)
+        var found: [RunRecord] = []
         repeat {
             let page = try await runs(filter)
             found += page
@@ -164,16 +153,11 @@ extension HTTPResponse {
         let names = fields.prefix(20).map {
             PercentCoding.encode(String(decoding: $0.utf8.prefix(60), as: UTF8.self))
         }
-        var response = self
-        response.headers.append(
-            ("Rota-Left-Out", names.joined(separator: ", ") + (fields.count > 20 ? ", ..." : ""))
-        )
-        return response
+        let list = names.joined(separator: ", ") + (fields.count > 20 ? ", ..." : "")
+        return modified(self) { $0.headers.append(("Rota-Left-Out", list)) }
     }
 
     static func text(_ text: String, status: Int) -> Self {
-        var response = Self.text(text)
-        response.status = status
-        return response
+        modified(Self.text(text)) { $0.status = status }
     }
 }

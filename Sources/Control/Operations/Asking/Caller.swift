@@ -28,6 +28,12 @@ package struct Caller: Equatable, Sendable {
         creator = name
     }
 
+    /// An operator for the background work that an earlier request of `author` has caused.
+    init(onBehalfOf author: String, in tenant: String, via cause: String) {
+        self.init(name: author, tenant: tenant, role: .operator)
+        source = AuditSource(name: author, via: cause)
+    }
+
     /// The name recorded as the author of the caller's changes.
     package var name: String { source.name }
 
@@ -56,17 +62,12 @@ package struct Caller: Equatable, Sendable {
     /// Refuses a caller who does not have `permission`.
     package func require(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
-        throw .roleRequired(
-            permission.role,
-            ofCluster: permission.isClusterWide,
-            name,
-            is: role,
-            in: tenant
-        )
+        let ofCluster = permission.isClusterWide
+        throw .roleRequired(permission.role, ofCluster: ofCluster, name, is: role, in: tenant)
     }
 
     /// The key of the job `name` in the caller's tenant.
-    func job(_ name: String) -> ObjectKey { key(.job, name) }
+    package func job(_ name: String) -> ObjectKey { key(.job, name) }
 
     /// The key of the object `name` in the caller's tenant.
     func key(_ kind: ObjectKind, _ name: String) -> ObjectKey {

@@ -25,3 +25,8 @@ extension RequestID {
 func shortID(of text: String) -> String {
     String(Hashing.digest(Array(text.utf8)).description.prefix(10))
 }
+
+extension String {
+    /// An id that a caller has sent, shortened and safe to repeat in an error.
+    var shownAsID: String { truncated(to: 40).sanitized }
+}

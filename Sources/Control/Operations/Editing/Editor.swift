@@ -19,6 +19,7 @@ package struct Editor: Sendable {
     let calendarCache: CalendarCache
 
     var ledger: Ledger { Ledger(store) }
+    package var schedules: JobSchedules { JobSchedules(calendars: calendarCache, zones: zones) }
 
     /// Looks up tenants and the objects they own.
     package var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
@@ -246,17 +247,18 @@ extension Editor {
     /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
     func retryingConflicts<Answer: Sendable>(
         _ expectation: ObjectExpectation,
-        _ change: () async throws(Problem) -> Answer
+        _ change: () async throws -> Answer
     ) async throws(Problem) -> Answer {
         for _ in 1..<Self.maximumAttempts {
-            do throws(Problem) { return try await change() } catch {
-                // Without a precondition, the conflict may also be a concurrent creation.
-                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)
-                else {
-                    throw error
-                }
+            do throws(Problem) { return try await convertingErrors(change) } catch {
+                guard !expectation.requiresExactState, error.isEditConflict else { throw error }
             }
         }
-        return try await change()
+        return try await convertingErrors(change)
     }
+}
+
+extension Problem {
+    /// Whether another edit has changed or created the object first.
+    var isEditConflict: Bool { kind == .changed || kind == .nameTaken }
 }

@@ -51,19 +51,15 @@ package struct PauseService: OperationService {
         let ofWindows =
             end == nil ? [] : try await editor.windows(in: caller.tenant).flatMap(\.pause.parts)
         do throws(Problem) {
-            return try await editPause(of: name, expectation, caller, intent) {
-                (job, moment) throws(Problem) in
-                let ofApp = job.spec.task.app.map {
-                    [Pause.Part.ofApp($0), .undeclared(by: $0)]
-                }
+            return try await editPause(of: name, expectation, caller, intent) { job, moment in
+                let ofApp = job.spec.task.app.map { [Pause.Part.ofApp($0), .undeclared(by: $0)] }
                 let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
                 var part = owned ?? Pause.Part(reason: reason)
                 part.until = end
                 guard let start, start > moment else {
                     return job.paused(by: [part], at: moment)
                 }
-                let pause = Pause([part], since: start)
-                return try job.admitting(pause, as: name, at: moment)
+                return try job.admitting(Pause([part], since: start), as: name, at: moment)
             }
         } catch {
             throw error.rebased(from: "#/pause", to: "#")
@@ -103,7 +99,7 @@ package struct PauseService: OperationService {
             let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
             return changed == job ? nil : changed
         }
-        return try Editor.salvage(record).0.pause(at: clock.now)
+        return try Editor.salvage(record).job.pause(at: clock.now)
     }
 
     /// Cancels a job's pauses that have not begun, optionally filtered by `reason` and `start`.
@@ -129,9 +125,7 @@ package struct PauseService: OperationService {
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
     package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
-        guard let job = ifValid({ try Editor.decode(record) }), job.spec.isFollower else {
-            return []
-        }
+        guard let job = record.validJob, job.spec.isFollower else { return [] }
         let now = clock.now
         let periods = job.periods
         let starts = [.startOfTime] + periods.map(\.through)
@@ -139,23 +133,19 @@ package struct PauseService: OperationService {
         let paused = spans.last { $1.isPaused && $0 < now }
         // One pause may span several periods.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
-        return try await scheduledTimes(
-            of: record.uid,
-            interruptedIn: (since ?? .startOfTime)..<Instant.endOfTime
-        )
+        return try await times(of: record, cutIn: (since ?? .startOfTime)..<Instant.endOfTime)
     }
 
     /// The scheduled times whose chain a pause of `job` stopped during `span`, oldest first.
-    func scheduledTimes(
-        of job: UID,
-        interruptedIn span: Range<Instant>,
-        butNotIn others: [Range<Instant>] = []
+    func times(
+        of job: ObjectRecord,
+        cutIn span: Range<Instant>,
+        notIn others: [Range<Instant>] = []
     ) async throws(Problem) -> [Instant] {
         try await convertingErrors {
-            let scheduledTimes = try await store.stepInstants(of: job)
-            let steps = try await store.steps(
-                of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) }
-            )
+            let scheduledTimes = try await store.stepInstants(of: job.uid)
+            let keys = scheduledTimes.map { RunKey(job: job.uid, scheduledTime: $0) }
+            let steps = try await store.steps(of: keys)
             return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
                 guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
@@ -175,7 +165,7 @@ package struct PauseService: OperationService {
         _ expectation: ObjectExpectation,
         _ caller: Caller,
         _ intent: Intent,
-        _ change: (Job, _ moment: Instant) throws(Problem) -> Job?
+        _ change: (Job, _ moment: Instant) throws -> Job?
     ) async throws(Problem) -> ObjectRecord {
         try await editor.retryingConflicts(expectation) { () async throws(Problem) in
             let moment = await clock.timestamp()
@@ -190,11 +180,8 @@ package struct PauseService: OperationService {
             let edit = Editor.put(changed, over: record, expecting: expecting)
                 .mappingBody { body ?? $0 }
             // Pauses and past schedules are rewritten, so only errors elsewhere are tolerated.
-            let known = errors.filter { fieldError in
-                !["#/pause", "#/planned_pauses", "#/eras"].contains {
-                    fieldError.pointer.hasPrefix($0)
-                }
-            }
+            let rewritten = ["#/pause", "#/planned_pauses", "#/eras"]
+            let known = errors.filter { !rewritten.contains(where: $0.pointer.hasPrefix) }
             return try await editor.change(edit, as: caller, intent, tolerating: known)
         }
     }

@@ -43,6 +43,21 @@ package struct BackfillOptions: Equatable, Sendable {
         continued = request.continued
     }
 
+    /// The job's scheduled times in the range, up to the limit, and the first one beyond it.
+    func scheduledTimes(
+        of job: String,
+        along timeline: JobTimeline
+    ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
+        guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
+            throw Problems.starts.noScheduleToBackfill(job)
+        }
+        let count = limit ?? Self.defaultLimit
+        var found = timeline.scheduledTimes(from: from, through: to, limit: count + 1)
+        guard found.count > count, let next = found.popLast() else { return (found, nil) }
+        guard limit == nil else { return (found, next) }
+        throw Problems.starts.backfillTooLong(count, count + 1, next, Self.maximumLimit)
+    }
+
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {

@@ -35,10 +35,12 @@ package struct BackfillService: OperationService {
 
     var runs: RunService { RunService(editor: editor) }
 
-    private struct BackfillTarget {
-        let record: ObjectRecord
-        let keep: Retention
+    /// A validated request, with the scheduled times that it selects.
+    private struct Plan {
+        let job: StoredJob
         let timeline: JobTimeline
+        let times: [Instant]
+        var options: BackfillOptions
     }
 
     /// Starts a job for past scheduled times that definitely never ran.
@@ -72,32 +74,27 @@ package struct BackfillService: OperationService {
             throw .field("parallel", Problems.starts.parallelOfSerial(name))
         }
         let timeline = try await timeline(of: record, job)
-        let (scheduledTimes, next) = try scheduledTimes(of: record, timeline, options)
-        let subject = BackfillTarget(record: record, keep: job.spec.keep, timeline: timeline)
-        var options = options
+        let (times, next) = try options.scheduledTimes(of: record.key.name, along: timeline)
+        var plan = Plan(job: (record, job), timeline: timeline, times: times, options: options)
         // A node of an earlier release would start the next scheduled time anyway.
-        options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
+        plan.options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
-        try await runs.requireQueueCapacity(of: record, for: scheduledTimes.count) {
-            () throws(Problem) in
-            try await write(scheduledTimes, of: subject, options, nil, caller, .dryRun).count(
-                where: \.isStart
-            )
+        try await runs.requireQueueCapacity(of: record, for: times.count) {
+            try await write(plan, id: nil, caller, .dryRun).count(where: \.isStart)
         }
-        let verdicts = try await write(scheduledTimes, of: subject, options, id, caller, intent)
+        let verdicts = try await write(plan, id: id, caller, intent)
         let hasStarts = intent != .dryRun && verdicts.contains(where: \.isStart)
         if hasStarts { await fleet.announceStarts() }
         let followers = try await chain(of: record).dropFirst()
+        let paused = followers.filter { $0.job?.isPaused(at: clock.now) == true }
         return Backfill(
             job: record.key,
-            items: zip(scheduledTimes, verdicts).map { .init(scheduledTime: $0, verdict: $1) },
+            items: zip(times, verdicts).map { .init(scheduledTime: $0, verdict: $1) },
             next: next,
             pause: job.pause(at: clock.now),
             id: hasStarts ? id : options.continued,
-            isSerial: followers.isEmpty ? nil : !options.isParallel,
-            pausedFollowers: followers.filter { $0.job?.isPaused(at: clock.now) == true }.map(
-                \.name
-            ),
+            isSerial: followers.isEmpty ? nil : !plan.options.isParallel,
+            pausedFollowers: paused.map(\.name),
             preconditions: job.spec.flow.after.keys.sorted()
         )
     }
@@ -127,9 +124,8 @@ package struct BackfillService: OperationService {
         let least = try await editor.leastRetention(of: job, since: since, keeping: keep)
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
         let acceptance = try await acceptedAt()
-        let claims: [Instant] = try await convertingErrors {
-            try await store.runs(.matching(job: job.uid, limit: max(1, count))).map(\.claimedAt)
-        }
+        let newest = RunFilter.matching(job: job.uid, limit: max(1, count))
+        let claims = try await withStore { try await $0.runs(newest) }.map(\.claimedAt)
         // Runs between a backup and its restore have left no records.
         let lost = near.filter {
             $0.requestedAt <= acceptance
@@ -140,9 +136,7 @@ package struct BackfillService: OperationService {
 
     /// When an admin last accepted a restored store; the start of time if never.
     func acceptedAt() async throws(Problem) -> Instant {
-        try await convertingErrors {
-            HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
-        }
+        HistoryAcceptance(try await ledger.bytes(HistoryAcceptance.key)).at
     }
 
     /// The backfill's id, which stays the same when the request is retried.
@@ -154,10 +148,7 @@ package struct BackfillService: OperationService {
         if let id = options.continued {
             let record = try await backfillRecord(id, in: job.key.tenant)
             guard record?.job == job.uid, record?.cancelledBy == nil else {
-                throw .field(
-                    "continues",
-                    Problems.starts.backfillNotContinued(id.truncated(to: 40).sanitized)
-                )
+                throw .field("continues", Problems.starts.backfillNotContinued(id.shownAsID))
             }
             return id
         }
@@ -165,46 +156,25 @@ package struct BackfillService: OperationService {
         return shortID(of: request.text)
     }
 
-    /// The scheduled times in the range, up to the limit, and the first one beyond it.
-    private func scheduledTimes(
-        of record: ObjectRecord,
-        _ timeline: JobTimeline,
-        _ options: BackfillOptions
-    ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
-        guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
-            throw Problems.starts.noScheduleToBackfill(record.key.name)
-        }
-        let limit = options.limit ?? BackfillOptions.defaultLimit
-        var found = timeline.scheduledTimes(
-            from: options.from,
-            through: options.to,
-            limit: limit + 1
-        )
-        guard found.count > limit, let next = found.popLast() else { return (found, nil) }
-        guard options.limit == nil else { return (found, next) }
-        throw Problems.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
-    }
-
-    /// Submits `scheduledTimes` to the store in batches, and returns its decision for each.
+    /// Submits the plan's times to the store in batches, and returns its decision for each.
     private func write(
-        _ scheduledTimes: [Instant],
-        of job: BackfillTarget,
-        _ options: BackfillOptions,
-        _ backfill: String?,
+        _ plan: Plan,
+        id backfill: String?,
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> [BackfillVerdict] {
+        let (record, keep, options) = (plan.job.record, plan.job.job.spec.keep, plan.options)
         let uncertainRanges = try await prunedBackfillRanges(
-            of: job.record,
+            of: record,
             in: options.from...options.to,
-            keeping: job.keep,
-            along: job.timeline
+            keeping: keep,
+            along: plan.timeline
         )
         var verdicts: [BackfillVerdict] = []
-        for times in scheduledTimes.slices(ofAtMost: BackfillOrder.limit) {
+        for times in plan.times.slices(ofAtMost: BackfillOrder.limit) {
             let start = times.startIndex
             var order = BackfillOrder(
-                job: job.record.key,
+                job: record.key,
                 scheduledTimes: Array(times),
                 isRerun: options.isAgain,
                 isDryRun: intent == .dryRun
@@ -215,18 +185,15 @@ package struct BackfillService: OperationService {
             let period = BackfilledRange(
                 scheduledTimes: times[start]...times[times.endIndex - 1],
                 requestedAt: clock.now,
-                keep: job.keep,
-                delay: job.timeline.delay(at: scheduledTimes[start])
+                keep: keep,
+                delay: plan.timeline.delay(at: times[start])
             )
             // Each batch needs its own request id, or the store would drop it as a duplicate.
-            let id =
-                switch intent {
-                case .change(let request): RequestID("\(request.text)+\(start)")
-                case .dryRun: RequestID.random
-                }
+            var id = RequestID.random
+            if case .change(let request) = intent { id = RequestID("\(request.text)+\(start)") }
             let span = "instants: \(times[start]) … \(period.scheduledTimes.upperBound)"
             let entry = audit("job.backfill", order.job.name, by: caller, diff: [span])
-            let writes = entry + period.writes(for: job.record)
+            let writes = entry + period.writes(for: record)
             verdicts += try await retryingUnknownOutcome {
                 try await store.backfill(order, id: id, author: caller.name, posting: writes)
             }

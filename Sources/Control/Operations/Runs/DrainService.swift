@@ -78,8 +78,8 @@ package struct DrainService: OperationService {
             let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
             // A node hands over its Pods itself.
             try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
-                var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
-                caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
+                let cause = "drain of \(node)"
+                let caller = Caller(onBehalfOf: drain.author, in: run.name.tenant, via: cause)
                 if case .approval? = try await editor.replica.jobSpec(of: run.key.job)?.task {
                     try await runService.move(approval: run, as: caller)
                 } else if isOverdue {

@@ -42,6 +42,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
     /// The range in which scheduled times are skipped.
     package var span: Range<Instant> { min(plan.from ?? plan.until, plan.until)..<plan.until }
 
+    /// The caller to whom the window's catch-up is attributed.
+    var caller: Caller { Caller(onBehalfOf: author, in: tenant, via: "window \(id)") }
     var owner: Pause.Owner { Pause.Owner(.window, name: id) }
 
     /// The pause applied to each of the window's jobs.
@@ -71,11 +73,6 @@ package struct MaintenanceWindow: Equatable, Sendable {
             guard !part.period.isPaused, start < end else { return sum }
             return sum + (part.schedule?.count(in: start..<end) ?? 0)
         }
-    }
-
-    /// Returns `job` without the window's pause, or `nil` if it does not have that pause.
-    func releasing(_ job: Job, at moment: Instant) -> Job? {
-        job.isHeld(by: owner) ? job.released(by: owner, at: moment) : nil
     }
 
     /// The window's API representation.

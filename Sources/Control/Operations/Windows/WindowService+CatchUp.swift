@@ -15,21 +15,18 @@ extension WindowService {
     ///
     /// - Complexity: One read of the store while no window has ended.
     package func catchUpWindows() async throws(Problem) {
-        try await ledger.values(under: LedgerKind.window.prefix).attemptEach {
-            name,
-            stored async throws(Problem) in
-            let window = MaintenanceWindow(lenient: stored)
+        let stored = try await ledger.values(under: LedgerKind.window.prefix)
+        try await stored.attemptEach { entry throws(Problem) in
+            let window = MaintenanceWindow(lenient: entry.value)
             guard window.plan.until <= clock.now else { return }
             // A restore writes windows before their jobs.
             guard try await editor.unfinishedRestore() == nil else { return }
             let rest = window.plan.catchesUp ? try await catchUp(window) : nil
             guard rest != window else { return }
             do throws(Problem) {
-                let key = LedgerKind.window.key(name)
-                try await ledger.post(LedgerWrite.replace(key, stored, by: rest?.encoded))
-            } catch {
-                guard error == .concurrentChange else { throw error }
-            }
+                let key = LedgerKind.window.key(entry.name)
+                try await ledger.post(LedgerWrite.replace(key, entry.value, by: rest?.encoded))
+            } catch  where error == .concurrentChange {}
         }
     }
 
@@ -72,7 +69,7 @@ extension WindowService {
         return nil
     }
 
-    private func history(
+    fileprivate func history(
         of job: ObjectRecord,
         in window: MaintenanceWindow
     ) async throws(Problem) -> PauseHistory {
@@ -84,18 +81,10 @@ extension WindowService {
         return history
     }
 
-    /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
-    private func requireExists(_ window: MaintenanceWindow) async throws(Problem) {
-        let kept = try await convertingErrors { try await store.ledger(window.key) }
-        if kept == nil { throw .concurrentChange }
-    }
-
     /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
         let names =
             if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
-        var caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
-        caller.source = AuditSource(name: window.author, via: "window \(window.id)")
         let all = Set(names)
         var behind = all
         var rest = window
@@ -104,18 +93,13 @@ extension WindowService {
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
                 do throws(Problem) {
-                    if let record = try await editor.current(caller.job(name)) {
+                    if let record = try await editor.current(window.caller.job(name)) {
                         let job = try Editor.decode(record)
                         guard job.spec.isFollower == wantsFollowers else { continue }
+                        let work = JobCatchUp(windows: self, window: window, stored: (record, job))
                         if wantsFollowers {
-                            try await resumeInterruptedChains(of: record, job, in: window, caller)
-                        } else if try await !backfill(
-                            record,
-                            job,
-                            after: window,
-                            behind: all,
-                            caller
-                        ) {
+                            try await work.resumeInterruptedChains()
+                        } else if try await !work.backfill(behind: all) {
                             continue
                         }
                     }
@@ -131,74 +115,69 @@ extension WindowService {
         rest.pendingJobs = behind.sorted()
         return behind.isEmpty ? nil : rest
     }
+}
+
+/// Catches up one job after a window, on behalf of the window's author.
+private struct JobCatchUp: OperationService {
+    let windows: WindowService
+    let window: MaintenanceWindow
+    let stored: StoredJob
+
+    var editor: Editor { windows.editor }
+    private var record: ObjectRecord { stored.record }
+    private var job: Job { stored.job }
+    private var name: String { record.key.name }
+    private var caller: Caller { window.caller }
+
+    /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
+    private func requireWindow() async throws(Problem) {
+        if try await ledger.bytes(window.key) == nil { throw .concurrentChange }
+    }
 
     /// Continues the chains that stopped at this downstream job because `window` had paused it.
-    private func resumeInterruptedChains(
-        of record: ObjectRecord,
-        _ job: Job,
-        in window: MaintenanceWindow,
-        _ caller: Caller
-    ) async throws(Problem) {
+    func resumeInterruptedChains() async throws(Problem) {
         var overtaken: Instant?
-        let history = try await history(of: record, in: window)
+        let history = try await windows.history(of: record, in: window)
         for span in history.spans(owedBy: window) {
-            let skipped = history.skippedSpans
-            for scheduledTime in try await pauses.scheduledTimes(
-                of: record.uid,
-                interruptedIn: span,
-                butNotIn: skipped
-            ) {
-                try await requireUnpaused(record, job)
-                try await requireExists(window)
+            let others = history.skippedSpans
+            for time in try await windows.pauses.times(of: record, cutIn: span, notIn: others) {
+                try await requireUnpaused()
+                try await requireWindow()
                 do throws(Problem) {
-                    _ = try await runs.retryChain(
-                        from: record.key.name,
-                        at: scheduledTime,
-                        as: caller
-                    )
-                } catch {
+                    _ = try await windows.runs.retryChain(from: name, at: time, as: caller)
+                } catch  where error.reason.code == SteeredView.overtakenCode {
                     // This needs manual action, but a later scheduled time may still have its data.
-                    guard error.reason.code == SteeredView.overtakenCode else { throw error }
-                    overtaken = overtaken ?? scheduledTime
+                    overtaken = overtaken ?? time
                 }
             }
         }
-        if let overtaken { throw Problems.windows.overtaken(record.key.name, overtaken) }
+        if let overtaken { throw Problems.windows.overtaken(name, overtaken) }
         let gap = history.gap(in: window)
-        if !gap.isEmpty,
-            let first = try await pauses.scheduledTimes(of: record.uid, interruptedIn: gap)
-                .first
-        {
-            throw Problems.windows.interruptionUnexplained(record.key.name, first)
+        if !gap.isEmpty, let first = try await windows.pauses.times(of: record, cutIn: gap).first {
+            throw Problems.windows.interruptionUnexplained(name, first)
         }
         let timeline = try await editor.timeline(of: record, job)
         if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
-            throw Problems.windows.unscheduled(record.key.name, own.from, own.to)
+            throw Problems.windows.unscheduled(name, own.from, own.to)
         }
     }
 
     /// Throws while the job is paused, or a temporary pause would stop its chain.
-    private func requireUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
-        if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(record.key.name) }
+    private func requireUnpaused() async throws(Problem) {
+        if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(name) }
         guard !job.links.followers.isEmpty else { return }
-        for member in try await backfills.chain(of: record)
+        for member in try await windows.backfills.chain(of: record)
         where member.job?.pause(at: clock.now)?.until != nil {
             throw Problems.windows.awaitsPause(member.name)
         }
     }
 
-    /// Whether all upstream jobs have finished the window's scheduled times, on which the job
-    /// depends.
-    private func isUpstreamDone(
-        _ record: ObjectRecord,
-        _ job: Job,
-        pendingJobs behind: Set<String>,
-        in window: MaintenanceWindow
-    ) async throws(Problem) -> Bool {
+    /// Whether all upstream jobs have finished the scheduled times that lie in the window.
+    private func isUpstreamDone(behind: Set<String>) async throws(Problem) -> Bool {
         guard !job.spec.flow.after.isEmpty else { return true }
-        let graph = try await editor.graph(around: record.key.name, tenant: window.tenant)
-        for name in graph.order where graph.followers(of: name).contains(record.key.name) {
-            guard !behind.contains(name), let uid = graph.members[name]?.uid,
+        let graph = try await editor.graph(around: name, tenant: window.tenant)
+        for upstream in graph.order where graph.followers(of: upstream).contains(name) {
+            guard !behind.contains(upstream), let uid = graph.members[upstream]?.uid,
                 try await !hasWork(uid, dueBefore: window.plan.until)
             else { return false }
         }
@@ -208,8 +187,7 @@ extension WindowService {
     private func hasWork(_ job: UID, dueBefore end: Instant) async throws(Problem) -> Bool {
         try await convertingErrors {
             let filter = RunFilter.matching(job: job, states: [.open], through: end)
-            // Read triggers twice: between reads a trigger can become a run, and a run a retry
-            // trigger.
+            // Read pending starts twice: meanwhile one can become a run, or a run queue a retry.
             var keys = try await store.waitingTriggers(of: job).map(\.key)
             keys += try await store.runs(filter).map(\.key)
             keys += try await store.waitingTriggers(of: job).map(\.key)
@@ -221,26 +199,17 @@ extension WindowService {
     ///
     /// Returns `false` while upstream jobs are in `behind`, the jobs not yet caught up, or no node
     /// has recorded the skips yet.
-    private func backfill(
-        _ record: ObjectRecord,
-        _ job: Job,
-        after window: MaintenanceWindow,
-        behind: Set<String>,
-        _ caller: Caller
-    ) async throws(Problem) -> Bool {
-        let name = record.key.name
+    func backfill(behind: Set<String>) async throws(Problem) -> Bool {
         let timeline = try await editor.timeline(of: record, job)
-        let history = try await history(of: record, in: window)
+        let history = try await windows.history(of: record, in: window)
         let owed = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
         guard !job.isPing, !owed.isEmpty || unexplained != nil else { return true }
-        try await requireUnpaused(record, job)
-        guard try await isUpstreamDone(record, job, pendingJobs: behind, in: window) else {
-            return false
-        }
+        try await requireUnpaused()
+        guard try await isUpstreamDone(behind: behind) else { return false }
         var deferredProblem: Problem?
         for options in owed + [unexplained].compactMap(\.self) {
-            let dryRun = try await backfills.backfill(name, options, as: caller, .dryRun)
+            let dryRun = try await windows.backfills.backfill(name, options, as: caller, .dryRun)
             let verdicts = dryRun.items.map(\.verdict)
             guard !verdicts.contains(.isUpcoming) else { return false }
             guard dryRun.next == nil else {
@@ -248,7 +217,7 @@ extension WindowService {
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
-                try await backfills.acceptedAt() >= window.plan.until
+                try await windows.backfills.acceptedAt() >= window.plan.until
                 && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Problems.windows.historyUnknown(name, options.from, options.to)
@@ -259,8 +228,8 @@ extension WindowService {
         }
         for (number, options) in owed.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
-            try await requireExists(window)
-            _ = try await backfills.backfill(name, options, as: caller, .change(id))
+            try await requireWindow()
+            _ = try await windows.backfills.backfill(name, options, as: caller, .change(id))
         }
         if let deferredProblem { throw deferredProblem }
         return true
@@ -269,5 +238,5 @@ extension WindowService {
 
 extension Job {
     /// Whether the job's schedule only says when pings are due, and starts nothing.
-    var isPing: Bool { if case .ping = spec.task { true } else { false } }
+    var isPing: Bool { spec.task.kind == .ping }
 }

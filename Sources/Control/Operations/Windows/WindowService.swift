@@ -46,9 +46,7 @@ package struct WindowService: OperationService {
         try TenantLimit.windows.requireCapacity(beside: present.count, in: caller.tenant)
         do throws(Problem) {
             return try await editor.retryingConflicts(.anything) { () async throws(Problem) in
-                try await Ledger.retrying { () async throws(Problem) in
-                    try await commit(window, as: caller, intent)
-                }
+                try await Ledger.retrying { try await commit(window, as: caller, intent) }
             }
         } catch {
             throw error.kind == .tooLarge ? Problems.windows.tooLarge() : error
@@ -194,16 +192,15 @@ package struct WindowService: OperationService {
                 var edits: [ObjectEdit] = []
                 for name in names {
                     guard let record = try await editor.current(caller.job(name)),
-                        let job = ifValid({ try Editor.decode(record) }),
-                        let free = window.releasing(job, at: moment)
+                        let job = record.validJob, job.isHeld(by: window.owner)
                     else { continue }
                     try budget.add(record.body.count, replacing: record)
-                    edits.append(Editor.put(free, over: record))
+                    let released = job.released(by: window.owner, at: moment)
+                    edits.append(Editor.put(released, over: record))
                 }
                 if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
             }
-        } catch {
-            guard error.kind == .tooLarge, names.count > 1 else { throw error }
+        } catch  where error.kind == .tooLarge && names.count > 1 {
             try await release(names.prefix(names.count / 2), from: window, as: caller)
             try await release(names.dropFirst(names.count / 2), from: window, as: caller)
         }

@@ -1,7 +1,6 @@
 // Renders jobs, runs and members in Dkron's format.
 
 internal import API
-internal import CronEval
 internal import Gossip
 internal import HTTPService
 internal import Imports
@@ -13,7 +12,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-extension DkronEndpoint {
+extension DkronRequest {
     /// Whether Dkron's format can express the job's task.
     static func isShown(_ spec: JobSpec) -> Bool {
         switch spec.task {
@@ -31,13 +30,10 @@ extension DkronEndpoint {
     ///
     /// `isWanted` filters on a job's settings, before its runs are read.
     func views(
-        _ entries: [Entry],
+        _ entries: [StoredJob],
         where isWanted: (Value) -> Bool = { _ in true }
     ) async throws(Problem) -> [Value] {
-        let originals = try await member.operations.foreignJobs.originals(
-            of: entries.map(\.record.key)
-        )
-        let schedules = member.schedules
+        let originals = try await operations.foreignJobs.originals(of: entries.map(\.record.key))
         var views: [Value] = []
         for ((record, job), original) in zip(entries, originals) {
             let name = record.key.name
@@ -55,14 +51,11 @@ extension DkronEndpoint {
             }
             let good = ended.filter(\.state.isSuccessful)
             let bad = ended.filter { !$0.state.isSuccessful }
-            let next = job.next(
-                after: SystemClock.wall,
-                by: try await schedules.schedule(of: record, job)
-            )
+            let next = try await member.nextStart(of: (record, job), after: SystemClock.wall)
             views.append(
                 view.with([
                     "id": .string(view.text("name")),
-                    "dependent_jobs": try await children(of: job, in: record.key.tenant),
+                    "dependent_jobs": try await children(of: job),
                     "disabled": .bool(job.isDisabledForDkron),
                     "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
                     "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" }
@@ -76,23 +69,17 @@ extension DkronEndpoint {
     }
 
     /// The job's downstream jobs, under the names that the client sent.
-    private func children(of job: Job, in tenant: String) async throws(Problem) -> Value {
-        let keys = job.links.followers.keys.sorted().map {
-            ObjectKey(tenant: tenant, kind: .job, name: $0)
-        }
+    private func children(of job: Job) async throws(Problem) -> Value {
+        let keys = job.links.followers.keys.sorted().map(caller.job)
         guard !keys.isEmpty else { return .null }
-        let originals = try await member.operations.foreignJobs.originals(of: keys)
+        let originals = try await operations.foreignJobs.originals(of: keys)
         return .array(zip(keys, originals).map { $1?.document["name"] ?? .string($0.name) })
     }
 
     /// Renders runs, each with the last `limit` bytes of its output, at most 64 KiB.
     func executions(_ runs: [RunRecord], of name: String, limit: Int) async -> [Value] {
-        let gossip = member.services.gossip
-        let logs = LogProxy(
-            store: member.services.store,
-            members: { gossip.members },
-            client: member.client
-        )
+        let (store, gossip) = (member.services.store, member.services.gossip)
+        let logs = LogProxy(store: store, members: { gossip.members }, client: member.client)
         var views: [Value] = []
         for run in runs {
             let output = run.state.isOpen ? "" : await logs.output(of: run, limit: Self.outputBytes)

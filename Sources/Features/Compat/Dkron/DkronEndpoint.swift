@@ -11,20 +11,35 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
+/// Authenticates requests to the Dkron API, and renders its errors.
+struct DkronEndpoint: Endpoint {
+    let member: CompatMember
+
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+        try await DkronRequest(member: member, call: call, caller: member.reader(of: call))
+            .respond()
+    }
+
+    func errorResponse(_ problem: Problem) -> HTTPResponse {
+        .text(problem.sentence, status: problem.kind.status == 422 ? 400 : problem.kind.status)
+    }
+}
+
 /// Presents the tenant's shell and HTTP jobs as Dkron jobs, and accepts jobs in Dkron's format.
 ///
 /// - SeeAlso: Dkron 4.0, "REST API".
-struct DkronEndpoint: Endpoint {
-    typealias Entry = (record: ObjectRecord, job: Job)
-
+struct DkronRequest {
     /// The number of executions per job that Dkron retains.
     static let keptRuns = 100
     static let outputBytes = 65_536
 
     let member: CompatMember
+    let call: CompatCall
+    let caller: Caller
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
-        let caller = try await member.reader(of: call)
+    var operations: Operations { member.operations }
+
+    func respond() async throws(Problem) -> HTTPResponse {
         // `pretty` only affects whitespace, so do not report it as ignored.
         call.tracker.markUsed(["pretty"])
         if call.path == ["health"] { return .json(["status": "healthy"]) }
@@ -43,36 +58,27 @@ struct DkronEndpoint: Endpoint {
         case ("GET", ["isleader"]): return .json("I am a leader")
         case ("GET", ["pause"]), ("POST", ["unpause"]): return .json(["paused": false])
         case ("POST", ["pause"]): throw Problems.compat.dkronPauseUnsupported()
-        case ("POST", ["restore"]): return try await restore(call, caller)
+        case ("POST", ["restore"]): return try await restore()
         case ("GET", ["busy"]):
             return Self.list(try await member.openRuns(in: caller.tenant).map { Self.view($0) })
-        case ("GET", ["jobs"]): return try await list(call, caller)
-        case ("POST", ["jobs"]), ("PATCH", ["jobs"]): return try await put(call, named: nil, caller)
+        case ("GET", ["jobs"]): return try await list()
+        case ("POST", ["jobs"]), ("PATCH", ["jobs"]): return try await put(named: nil)
         case ("PUT", _) where path.count == 2 && path[0] == "jobs":
-            return try await put(call, named: path[1], caller)
+            return try await put(named: path[1])
         case ("GET", _) where path.count == 2 && path[0] == "executions":
-            return try await respond(call, ["executions"], about: path[1], caller)
+            return try await respond(["executions"], job: path[1])
         case _ where path.count >= 2 && path[0] == "jobs":
-            return try await respond(call, Array(path[2...]), about: path[1], caller)
+            return try await respond(Array(path[2...]), job: path[1])
         default: throw call.unknownCall
         }
     }
 
-    func errorResponse(_ problem: Problem) -> HTTPResponse {
-        .text(problem.sentence, status: problem.kind.status == 422 ? 400 : problem.kind.status)
-    }
-
-    private func respond(
-        _ call: CompatCall,
-        _ path: [String],
-        about title: String,
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
+    private func respond(_ path: [String], job title: String) async throws(Problem) -> HTTPResponse
+    {
         // None of these calls uses a body.
         call.tracker.markIgnored(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
-        let operations = member.operations
         let name = ForeignName.uniqueSlug(for: title)
-        var entry: Entry = try await operations.editor.job(name, tenant: caller.tenant)
+        var entry = try await operations.editor.job(name, tenant: caller.tenant)
         guard Self.isShown(entry.job.spec) else {
             throw Problems.compat.notShellOrHTTP(name)
         }
@@ -90,9 +96,9 @@ struct DkronEndpoint: Endpoint {
         case ("GET", _) where path.first == "executions" && path.count <= 2:
             let all = try await member.runs(of: entry.record.uid, limit: Self.keptRuns).reversed()
                 .filter { path.count == 1 || Self.view($0).text("id") == path[1] }
-            let page = Self.page(of: all, call, order: "DESC") { Self.view($0) }
+            let runs = page(of: all, order: "DESC") { Self.view($0) }
             let limit = call.parameter("output_size_limit").flatMap { UInt32($0) } ?? .max
-            let views = await executions(page, of: title, limit: Int(limit))
+            let views = await executions(runs, of: title, limit: Int(limit))
             guard path.count == 2 else {
                 return Self.list(views, of: all.count)
             }
@@ -103,35 +109,27 @@ struct DkronEndpoint: Endpoint {
         return .json(try await views([entry])[0])
     }
 
-    private func put(
-        _ call: CompatCall,
-        named given: String?,
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
+    private func put(named given: String?) async throws(Problem) -> HTTPResponse {
         var document = try call.document().withLowercaseNames
         if let given { document = document.with(["name": .string(given)]) }
-        let (entry, leftOut) = try await saveJob(document, caller)
+        let (entry, leftOut) = try await save(document)
         call.tracker.markIgnored(leftOut)
         if call.parameter("runoncreate") != nil {
-            _ = try await member.operations.runs.start(entry.record.key.name, as: caller)
+            _ = try await operations.runs.start(entry.record.key.name, as: caller)
         }
         let location = "/v1/jobs/" + PercentCoding.encode(document.text("name"))
         return .json(try await views([entry])[0], status: 201, headers: [("Location", location)])
     }
 
-    private func saveJob(
-        _ document: Value,
-        _ caller: Caller
-    ) async throws(Problem) -> (Entry, leftOut: [String]) {
+    private func save(_ document: Value) async throws(Problem) -> (StoredJob, leftOut: [String]) {
         let title = document.text("name")
         let isDkronName = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
         guard isDkronName || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
         else {
             throw Problems.compat.dkronNameInvalid(String(title.prefix(60)).escapingInvisibles)
         }
-        let password = URLPassword(
-            in: document["executor"] == "http" ? document.text(at: "executor_config.url") : nil
-        )
+        let url = document["executor"] == "http" ? document.text(at: "executor_config.url") : nil
+        let password = URLPassword(in: url)
         func with(url: String?) -> Value {
             url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
         }
@@ -140,15 +138,12 @@ struct DkronEndpoint: Endpoint {
         job.accepted = [.nodes, .alerts]
         if let objection = job.apiRefusal { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
-            _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
+            _ = try await operations.editor.job(parent, tenant: caller.tenant)
         }
-        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: job.name)
-        if let record = try await member.operations.editor.current(key),
-            let present = ifValid({ try Editor.decode(record) })
-        {
+        if let present = try await operations.editor.current(caller.job(job.name))?.validJob {
             job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.spec))
         }
-        let entry = try await member.operations.foreignJobs.putForeignJob(
+        let entry = try await operations.foreignJobs.putForeignJob(
             job.name,
             password?.completing(job.spec) ?? job.spec,
             replacing: DkronJob.specFields,
@@ -163,10 +158,7 @@ struct DkronEndpoint: Endpoint {
     }
 
     /// Imports each job independently and returns a JSON list inside a string, as Dkron does.
-    private func restore(
-        _ call: CompatCall,
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
+    private func restore() async throws(Problem) -> HTTPResponse {
         try caller.require(.editJob)
         let fields = call.request.formFields
         call.tracker.markUsed(["file"])
@@ -182,19 +174,17 @@ struct DkronEndpoint: Endpoint {
 
         for location in order + Set(jobs.indices).subtracting(order).sorted() {
             do throws(Problem) {
-                let leftOut = try await saveJob(documents[location].withLowercaseNames, caller)
-                    .leftOut
+                let leftOut = try await save(documents[location].withLowercaseNames).leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
                 lines.append("success create \(jobs[location].title)" + note)
-            } catch {
-                guard error.kind.status < 500 else { throw error }
+            } catch  where error.kind.status < 500 {
                 lines.append("fail create \(jobs[location].title): \(error.sentence)")
             }
         }
         return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))
     }
 
-    private func list(_ call: CompatCall, _ caller: Caller) async throws(Problem) -> HTTPResponse {
+    private func list() async throws(Problem) -> HTTPResponse {
         let metadata = call.request.query.filter { $0.name.hasPrefix("metadata[") }
         call.tracker.markUsed(metadata.map(\.name))
         let wanted = metadata.map {
@@ -204,7 +194,7 @@ struct DkronEndpoint: Endpoint {
         let labels = wanted.map { "\($0)=\($1)" }.filter { $0.utf8.count <= Limits.labelBytes }
         let text = call.parameter("q") ?? ""
         let (wantedStatus, disabled) = (call.parameter("status"), call.parameter("disabled"))
-        let entries = try await member.operations.apps.jobs(in: caller.tenant) { spec in
+        let entries = try await operations.apps.jobs(in: caller.tenant) { spec in
             Self.isShown(spec) && labels.allSatisfy(spec.labels.contains)
         }.filter { record, _ in !record.key.name.contains("/") }
         let named = try await views(entries) { view in
@@ -217,16 +207,11 @@ struct DkronEndpoint: Endpoint {
             return [nil, "", status].contains(wantedStatus)
                 && [nil, "", view["disabled"]?.scalar].contains(disabled)
         }.sorted { $0.text("name") < $1.text("name") }
-        return Self.list(Self.page(of: all, call, order: "ASC") { $0 }, of: all.count)
+        return Self.list(page(of: all, order: "ASC") { $0 }, of: all.count)
     }
 
     /// Applies `_sort`, `_order`, `_start` and `_end` to `items`, which are in ascending order.
-    private static func page<Item>(
-        of items: [Item],
-        _ call: CompatCall,
-        order: String,
-        view: (Item) -> Value
-    ) -> [Item] {
+    private func page<Item>(of items: [Item], order: String, view: (Item) -> Value) -> [Item] {
         let field = call.parameter("_sort") ?? ""
         func key(_ item: Item) -> (Int64, String) {
             let value = view(item)[field]

@@ -15,6 +15,8 @@ extension XXLJobForms {
     /// The number of most recent runs that are searched.
     private static let runLimit = 1_000
 
+    private var zones: ZoneCatalog { member.operations.editor.zones }
+
     func listJobs() async throws(Problem) -> HTTPResponse {
         let groups = try await groups()
         let now = SystemClock.wall
@@ -33,18 +35,14 @@ extension XXLJobForms {
             !matchesNumber("jobGroup", row.count("jobGroup")) || !matchesText(row, texts)
                 || status >= 0 && row.count("triggerStatus") != status
         }
-        let schedules = member.schedules
         for index in pageRange(of: found.indices) {
-            let (entry, row) = found[index]
-            let schedule =
-                entry.job.isPaused(at: now)
-                ? nil : try await schedules.schedule(of: entry.record, entry.job)
-            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key
-                .scheduledTime
+            let ((record, job, _, _), row) = found[index]
+            let next =
+                job.isPaused(at: now)
+                ? nil : try await member.nextStart(of: (record, job), after: now)
+            let last = try await member.runs(of: record.uid, limit: 1).first?.key.scheduledTime
             found[index].row = row.with([
-                "triggerNextTime": .integer(
-                    entry.job.next(after: now, by: schedule)?.unixMilliseconds ?? 0
-                ),
+                "triggerNextTime": .integer(next?.unixMilliseconds ?? 0),
                 "triggerLastTime": .integer(last?.unixMilliseconds ?? 0),
             ])
         }
@@ -59,14 +57,9 @@ extension XXLJobForms {
                 : matchesNumber("jobGroup", groups[entry.task.app])
         }
         let entries = Dictionary(wanted.map { ($0.record.uid, $0) }) { $1 }
-        var filter = RunFilter()
-        filter.tenant = caller.tenant
+        var filter = RunFilter.matching(tenant: caller.tenant, limit: Self.runLimit)
         filter.job = wanted.count == 1 ? wanted[0].record.uid : nil
-        filter.limit = Self.runLimit
-        if let span = try await span(form.text("filterTime")) {
-            filter.from = span.from
-            filter.through = span.through
-        }
+        (filter.from, filter.through) = try await span(form.text("filterTime"))
         let rows = try await member.runs(filter).compactMap { run -> Value? in
             let (status, code) =
                 run.state.isOpen ? (3, 0) : run.state.isSuccessful ? (1, 200) : (2, 500)
@@ -87,19 +80,12 @@ extension XXLJobForms {
 
     /// The next five times of a schedule, in the tenant's time zone.
     func nextTimes() async throws(Problem) -> HTTPResponse {
-        let zones = member.operations.editor.zones
         var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
         job.check(zones)
         if let refusal = job.refusal { throw Problem(.badRequest, .relaying(refusal)) }
         let zone = try await tenantZone()
-        let schedule = ifValid {
-            try Schedule(
-                parsing: job.spec.text("schedule"),
-                zone: zone,
-                in: zones,
-                seed: ""
-            )
-        }
+        let text = job.spec.text("schedule")
+        let schedule = ifValid { try Schedule(parsing: text, zone: zone, in: zones, seed: "") }
         let times = sequence(first: SystemClock.wall) { schedule?.next(after: $0) }.dropFirst()
             .prefix(5).map { time in
                 let wall = time + .seconds(zones.offset(at: time, in: zone) ?? 0)
@@ -138,22 +124,18 @@ extension XXLJobForms {
     }
 
     private func tenantZone() async throws(Problem) -> String {
-        let spec = try await member.operations.editor.tenant(caller.tenant).completing(
-            ["schedule": "@daily"],
-            replacing: nil
-        )
+        let tenant = try await member.operations.editor.tenant(caller.tenant)
+        let spec = tenant.completing(["schedule": "@daily"], replacing: nil)
         return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
     }
 
-    private func span(_ text: String) async throws(Problem) -> (from: Instant, through: Instant)? {
-        guard !text.isEmpty else { return nil }
+    private func span(_ text: String) async throws(Problem) -> (from: Instant?, through: Instant?) {
+        guard !text.isEmpty else { return (nil, nil) }
         let zone = try await tenantZone()
         let ends = text.prefix(100).split(separator: " - ").compactMap { wall in
             let text = "@at " + wall.replacing(" ", with: "T")
-            return ifValid {
-                try Schedule(parsing: text, zone: zone, in: member.operations.editor.zones)
-            }?
-            .previous(before: .endOfTime)
+            let schedule = ifValid { try Schedule(parsing: text, zone: zone, in: zones) }
+            return schedule?.previous(before: .endOfTime)
         }
         guard ends.count == 2 else {
             throw .field("filterTime", Problems.compat.filterTimeInvalid())
