@@ -182,7 +182,7 @@ package actor UpcomingJobs {
             tables[tenant]?.invalidateCalendarJobs()
             return true
         }
-        guard let job = ifValid({ try Editor.decode(record) }) else {
+        guard let job = record.validJob else {
             unreadable[tenant, default: []].insert(name)
             summaries[tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
             tables[tenant, default: UpcomingTable()].put(name, due: nil, hasCalendar: false)

@@ -28,22 +28,34 @@ package struct JobSchedules: Sendable {
     }
 }
 
+extension ZoneCatalog {
+    /// Compiles `text` without a job's rules; `nil` if it is missing or invalid.
+    func schedule(_ text: String?, zone: String, seed: String) -> Schedule? {
+        guard let text else { return nil }
+        return ifValid { try Schedule(parsing: text, zone: zone, in: self, seed: seed) }
+    }
+
+    /// Compiles `text` under the rules and calendars of `job`; `nil` if it is missing or invalid.
+    func schedule(
+        _ text: String?,
+        zone: String,
+        of job: UID,
+        _ rules: ScheduleRules,
+        _ days: CalendarRule?
+    ) -> Schedule? {
+        guard let text else { return nil }
+        let id = job.text
+        return ifValid { () throws -> Schedule in
+            try .init(parsing: text, zone: zone, in: self, seed: id, rules: rules, calendar: days)
+        }
+    }
+}
+
 extension Job {
     /// The job's compiled schedule, if it has one; `rule` combines its calendars.
     func schedule(uid: UID, under rule: CalendarRule?, in zones: ZoneCatalog) -> Schedule? {
-        spec.schedule.flatMap { text in
-            ifValid {
-                try Schedule(
-                    parsing: text,
-                    zone: spec.timeZone,
-                    in: zones,
-                    seed: uid.text,
-                    rules: spec.rules,
-                    calendar: rule
-                )
-                .following(jitterChanges, seed: uid.text, in: zones)
-            }
-        }
+        zones.schedule(spec.schedule, zone: spec.timeZone, of: uid, spec.rules, rule)?
+            .following(jitterChanges, seed: uid.text, in: zones)
     }
 
     /// The first time of `schedule` after `instant` that no pause covers.

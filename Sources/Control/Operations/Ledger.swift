@@ -51,6 +51,11 @@ package struct Ledger: Sendable {
         try await convertingErrors { try await store.post(writes) }
     }
 
+    /// Commits `new` at `key` if the entry still holds `old`; `nil` means absent.
+    func replace(_ key: String, _ old: Value?, by new: Value?) async throws(Problem) {
+        try await post(LedgerWrite.replace(key, old, by: new))
+    }
+
     /// Runs the read-modify-write `change`, and retries it while concurrent writes conflict.
     package static func retrying<Answer>(
         _ change: () async throws -> Answer

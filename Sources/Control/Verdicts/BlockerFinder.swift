@@ -81,7 +81,7 @@ package struct BlockerFinder {
     package mutating func job(_ key: ObjectKey) async throws(Problem) -> (uid: UID, job: Job)? {
         if let known = jobs[key] { return known }
         guard let record = try await replica.object(key), !record.isDeleted,
-            let job = ifValid({ try Editor.decode(record) })
+            let job = record.validJob
         else { return nil }
         jobs[key] = (record.uid, job)
         return (record.uid, job)

@@ -128,7 +128,7 @@ struct PingEndpoint: Endpoint {
             } catch { if error.kind != .nameTaken { throw error } }
         }
         guard let job = try await member.operations.editor.current(key),
-            case .ping? = ifValid({ try JobDocument.decodeBody(job.body) })?.spec.task
+            case .ping? = job.validJob?.spec.task
         else { throw Self.notFound }
         return (job, caller, false)
     }

@@ -13,8 +13,8 @@ package struct AppRegistry: OperationService {
         package let address: String
         /// When the executor last registered; `nil` if it has not.
         package let seen: Instant?
-        package let isDrained: Bool
         let token: String
+        package fileprivate(set) var isDrained = false
     }
 
     private static let registrationLifetime = Duration.seconds(90)
@@ -75,46 +75,34 @@ package struct AppRegistry: OperationService {
         in tenant: String
     ) async throws(Problem) -> [Executor] {
         let drained = try await drained(in: tenant)
-        func executor(_ address: String, of app: String, seen: Instant?, token: String) -> Executor
-        {
-            let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
-            let isDrained = !drained.isDisjoint(with: [address, String(host)])
-            return Executor(
-                app: app,
-                address: address,
-                seen: seen,
-                isDrained: isDrained,
-                token: token
-            )
-        }
-        let registered = try await ledger.values(
-            under: LedgerKind.executor.key(in: tenant) + (app.map { $0 + " " } ?? "")
-        ).compactMap { _, entry -> Executor? in
+        let prefix = LedgerKind.executor.key(app.map { $0 + " " } ?? "", in: tenant)
+        var all = try await ledger.values(under: prefix).compactMap { _, entry -> Executor? in
             guard let seen = entry["seen"]?.instant,
                 seen.duration(to: clock.now) < Self.registrationLifetime
             else { return nil }
             let address = entry.text("address")
-            let token = fleet.vault.open(entry.text("token"), for: address) ?? []
-            return executor(
-                address,
-                of: entry.text("app"),
-                seen: seen,
-                token: String(decoding: token, as: UTF8.self)
-            )
+            let bytes = fleet.vault.open(entry.text("token"), for: address) ?? []
+            let token = String(decoding: bytes, as: UTF8.self)
+            return Executor(app: entry.text("app"), address: address, seen: seen, token: token)
         }
         let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
-        guard !manualGroups.isEmpty else { return registered }
-        try await editor.catchUp()
-        let token = try await editor.secret(ExecutorGroup.tokenSecret, of: tenant)
-        let entered = manualGroups.flatMap { app, group in
-            group.addresses.map { address in
-                registered.first { $0.app == app && [address, address + "/"].contains($0.address) }
-                    ?? executor(address, of: app, seen: nil, token: token ?? "")
+        if !manualGroups.isEmpty {
+            try await editor.catchUp()
+            let token = try await editor.secret(ExecutorGroup.tokenSecret, of: tenant)
+            let entered = manualGroups.flatMap { app, group in
+                group.addresses.map { address in
+                    all.first { $0.app == app && [address, address + "/"].contains($0.address) }
+                        ?? Executor(app: app, address: address, seen: nil, token: token ?? "")
+                }
             }
+            all = all.filter { manualGroups[$0.app] == nil } + entered
+            all.sort { ($0.app, $0.address) < ($1.app, $1.address) }
         }
-        return (registered.filter { manualGroups[$0.app] == nil } + entered).sorted {
-            ($0.app, $0.address) < ($1.app, $1.address)
+        for (index, address) in all.map(\.address).enumerated() {
+            let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
+            all[index].isDrained = !drained.isDisjoint(with: [address, String(host)])
         }
+        return all
     }
 
     /// The stable numbers by which XXL-JOB's scripts refer to the apps of `tenant`.
@@ -126,7 +114,7 @@ package struct AppRegistry: OperationService {
         in tenant: String
     ) async throws(Problem) -> [String: Int] {
         let key = LedgerKind.executorGroups.key(tenant)
-        return try await Ledger.retrying { () async throws(Problem) in
+        return try await Ledger.retrying {
             let former = try await ledger.value(key)
             var numbers = (former?.object ?? [:]).compactMapValues { $0.integer.map { Int($0) } }
             let new = wanted.filter { numbers[$0.key] == nil }.sorted {
@@ -142,9 +130,7 @@ package struct AppRegistry: OperationService {
             if numbers.count > TenantLimit.apps.count {
                 numbers = numbers.filter { wanted.keys.contains($0.key) }
             }
-            try await ledger.post(
-                LedgerWrite.replace(key, former, by: .object(numbers.mapValues { .of($0) }))
-            )
+            try await ledger.replace(key, former, by: .object(numbers.mapValues { .of($0) }))
             return numbers
         }
     }

@@ -52,14 +52,13 @@ struct AppScope {
     /// Returns `nil` if the caller is not restricted to an app.
     init?(_ caller: Caller) {
         guard let app = caller.app else { return nil }
-        self.app = app
-        isCode = caller.role == .worker
+        self.init(app: app, isCode: caller.role == .worker)
     }
 
-    /// The scope of the code of `app`.
-    init(codeOf app: String) {
+    /// The scope of the code of `app`, or of a token with a user's role in it.
+    init(app: String, isCode: Bool = true) {
         self.app = app
-        isCode = true
+        self.isCode = isCode
     }
 
     private var rules: [String: Rule] { isCode ? Self.codeRules : Self.userRules }
@@ -116,11 +115,9 @@ struct AppScope {
                 if let pool = foreignPool(of: old), pool != new.flow.pool {
                     throw refusal(job, Problems.apps.mayNotLeavePool(pool))
                 }
-                guard let pool = foreignPool(of: new) else { break }
-                throw refusal(
-                    job,
-                    Problems.apps.mayNotJoinPool(field, pool)
-                )
+                if let pool = foreignPool(of: new) {
+                    throw refusal(job, Problems.apps.mayNotJoinPool(field, pool))
+                }
             case .ownSecrets?:
                 let granted = old?.secrets.storedNames ?? []
                 // A secret with just the app's name is probably a credential for calling the app.

@@ -1,9 +1,7 @@
 // Pausing an app, and draining its hosts.
 
-internal import Documents
 internal import JobList
 internal import LockLease
-internal import Manifests
 package import Vocabulary
 
 extension AppService {
@@ -23,19 +21,15 @@ extension AppService {
     ) async throws(Problem) -> [String] {
         try caller.require(isPaused ? .pauseJob : .resumeJob)
         var names: [String] = []
-        var isDone = false
-        while !isDone {
-            let done = Set(names)
-            let batch = try await editor.retryingConflicts(.anything) { () async throws(Problem) in
-                try await setPaused(isPaused, app: app, besides: done, as: caller)
+        while true {
+            let batch = try await editor.retryingConflicts(.anything) {
+                try await setPaused(isPaused, app: app, besides: Set(names), as: caller)
             }
             names += batch.names
-            isDone = batch.isLast
+            guard batch.isLast else { continue }
+            if names.isEmpty { throw Problems.apps.noSuchApp(app.sanitized) }
+            return names
         }
-        guard !names.isEmpty else {
-            throw Problems.apps.noSuchApp(app.sanitized)
-        }
-        return names
     }
 
     /// Pauses or resumes the next batch of the app's jobs, in as few commits as possible.
@@ -88,10 +82,8 @@ extension AppService {
             try TenantLimit.drains.requireCapacity(beside: drained.count, in: caller.tenant)
         }
         let key = LedgerKind.workerDrain.key(host, in: caller.tenant)
-        try await ledger.post(
-            [isDrained ? .put(key, JSON.bytes(true)) : .remove(key)]
-                + audit(isDrained ? "worker.drain" : "worker.undrain", host, by: caller)
-        )
+        let entry = audit(isDrained ? "worker.drain" : "worker.undrain", host, by: caller)
+        try await ledger.post([.setting(key, to: isDrained ? .bool(true) : nil)] + entry)
     }
 
     /// The matching jobs of `tenant` in name order, reflecting every acknowledged edit.
@@ -100,7 +92,7 @@ extension AppService {
     package func jobs(
         in tenant: String,
         where isWanted: (JobSpec) -> Bool
-    ) async throws(Problem) -> [(record: ObjectRecord, job: Job)] {
+    ) async throws(Problem) -> [StoredJob] {
         let found = try await editor.firstJobs(in: tenant) { _, spec in isWanted(spec) }
         guard found.fits else {
             throw Problems.apps.jobsTooLarge(SizeText.format(Limits.unpagedJobsBytes))
@@ -117,15 +109,15 @@ extension Editor {
     package func firstJobs(
         in tenant: String,
         where isWanted: (String, JobSpec) -> Bool
-    ) async throws(Problem) -> (jobs: [(record: ObjectRecord, job: Job)], fits: Bool) {
+    ) async throws(Problem) -> (jobs: [StoredJob], fits: Bool) {
         try await catchUp()
-        var found: [(record: ObjectRecord, job: Job)] = []
+        var found: [StoredJob] = []
         var budget = ByteBudget(Limits.unpagedJobsBytes)
         var fits = true
         try await replica.forEach(.job, in: tenant) { record in
-            guard fits, let job = ifValid({ try JobDocument.decodeBody(record.body) }),
-                isWanted(record.key.name, job.spec)
-            else { return }
+            guard fits, let job = record.validJob, isWanted(record.key.name, job.spec) else {
+                return
+            }
             fits = budget.spend(record.body.count)
             found.append((record, job))
         }

@@ -36,13 +36,8 @@ package struct AppService: OperationService {
         let worker = caller.asWorker(of: app)
         do throws(Problem) {
             let (specs, warnings) = try await specs(of: items, app, as: worker)
-            let code = CodeDeclaration(
-                app: app,
-                build: build,
-                specs: specs,
-                isOnlyWorker: isOnlyWorker
-            )
-            var view = try await Ledger.retrying { () async throws(Problem) in
+            let code = Code(app: app, build: build, specs: specs, isOnlyWorker: isOnlyWorker)
+            var view = try await Ledger.retrying {
                 try await commit(code, beside: newestLiveBuild, timings, as: worker)
             }
             for (index, result) in view.results.enumerated() {
@@ -58,19 +53,15 @@ package struct AppService: OperationService {
     }
 
     /// What one process has declared.
-    private struct CodeDeclaration {
+    private struct Code {
         let app: String
         let build: Int
         let specs: [String: Value]
         let isOnlyWorker: Bool
-
-        var unchangedResults: [DeclarationView.Outcome] {
-            specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
-        }
     }
 
     private func commit(
-        _ code: CodeDeclaration,
+        _ code: Code,
         beside newestLiveBuild: Int,
         _ timings: Timings,
         as caller: Caller
@@ -93,7 +84,8 @@ package struct AppService: OperationService {
         guard build >= greatest else {
             sets.recordSuperseded(Set(specs.keys), at: now)
             try await post(sets, over: found[setsKey], at: setsKey)
-            return DeclarationView(code.unchangedResults, supersededBy: greatest)
+            let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
+            return DeclarationView(results, supersededBy: greatest)
         }
         let cutoff = now - timings.contestedJob
         let wasContested = !sets.contested(since: cutoff).isEmpty
@@ -114,9 +106,7 @@ package struct AppService: OperationService {
         if !plan.edits.isEmpty {
             do throws(Problem) {
                 _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
-            } catch {
-                throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error
-            }
+            } catch  where error.isEditConflict { throw .concurrentChange }
         } else if isChanged || wasContested && contested.isEmpty {
             try await ledger.post(writes)
         } else {
@@ -130,23 +120,15 @@ package struct AppService: OperationService {
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
 
-    private func post(
-        _ sets: DeclaredSets,
-        over former: Value?,
-        at key: String
-    ) async throws(Problem) {
-        guard sets != DeclaredSets(former) else { return }
-        try await ledger.post(LedgerWrite.replace(key, former, by: sets.value))
+    private func post(_ sets: DeclaredSets, over old: Value?, at key: String) async throws(Problem)
+    {
+        if sets != DeclaredSets(old) { try await ledger.replace(key, old, by: sets.value) }
     }
 
     private func notesOnSchedule(of declared: JobSpec) -> [Reason] {
-        var spec = declared
-        spec.chooseAnchor(replacing: nil)
-        guard let text = spec.schedule else { return [] }
+        let spec = modified(declared) { $0.chooseAnchor(replacing: nil) }
         // The warnings are the same whichever seed hashes the `H` fields.
-        let schedule = ifValid {
-            try Schedule(parsing: text, zone: spec.timeZone, in: editor.zones, seed: "0")
-        }
+        let schedule = editor.zones.schedule(spec.schedule, zone: spec.timeZone, seed: "0")
         return schedule?.within(spec.rules.bounds).notes ?? []
     }
 
@@ -179,11 +161,8 @@ package struct AppService: OperationService {
             // The commit is checked anyway; this avoids "shell and worker: write one of the two".
             let fields = JobSpec.table.names.filter { value[$0] != nil }
             try AppScope(caller)?.requireListed(fields, of: name)
-            var spec = try await editor.spec(
-                defaults.completing(value, replacing: nil),
-                tenant: tenant,
-                at: pointer + "/spec"
-            )
+            let completed = defaults.completing(value, replacing: nil)
+            var spec = try await editor.spec(completed, tenant: tenant, at: pointer + "/spec")
             // Unless the code sets it, the time that intervals count from is chosen later.
             if written[CodePlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
             if case .worker(var task) = spec.task {

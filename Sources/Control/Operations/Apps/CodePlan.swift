@@ -27,10 +27,8 @@ struct CodePlan {
             guard let old = kept[result.name], let new = declared[result.name] else {
                 return result
             }
-            var result = result
             let fields = JobSpec.table.names.filter { old[$0] != new[$0] }
-            result.kept = Set(result.kept + fields).sorted()
-            return result
+            return modified(result) { $0.kept = Set($0.kept + fields).sorted() }
         }
     }
 
@@ -40,7 +38,7 @@ struct CodePlan {
         sparing named: Set<String>
     ) async throws(Problem) {
         let names = Set(specs.keys).union(jobs.keys).sorted()
-        var present: [String: (record: ObjectRecord, job: Job)] = [:]
+        var present: [String: StoredJob] = [:]
         for name in names {
             if let record = try await editor.current(caller.job(name)) {
                 present[name] = (record, try Editor.decode(record))
@@ -48,8 +46,8 @@ struct CodePlan {
         }
         let appPause = Pause.Part.ofApp(app)
         for name in names where specs[name] != nil || !named.contains(name) {
-            if let (record, job) = present[name] {
-                try await planChange(job, record, to: specs[name])
+            if let stored = present[name] {
+                try await planChange(of: stored, to: specs[name])
             } else if let spec = specs[name] {
                 guard jobs.updateValue(["spec": spec], forKey: name) != ["spec": spec]
                 else {
@@ -68,11 +66,8 @@ struct CodePlan {
         }
     }
 
-    private mutating func planChange(
-        _ job: Job,
-        _ record: ObjectRecord,
-        to spec: Value?
-    ) async throws(Problem) {
+    private mutating func planChange(of stored: StoredJob, to spec: Value?) async throws(Problem) {
+        let (record, job) = stored
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
             if spec == nil { jobs[name] = jobs[name]?.with(["dropped": true]) }
@@ -106,11 +101,7 @@ struct CodePlan {
                 pool: scope?.foreignPool(of: job.spec),
                 priority: flow.priority
             )
-            let merged = try await editor.spec(
-                merge.spec,
-                replacing: record,
-                tenant: record.key.tenant
-            )
+            let merged = try await editor.spec(merge.spec, replacing: record, tenant: caller.tenant)
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.setting(.undeclared(by: app), to: false, at: moment)
             jobs[name] = ["spec": spec]

@@ -37,9 +37,8 @@ extension AppRegistry {
     ) async throws(Problem) -> [String: ExecutorGroup] {
         let prefix = LedgerKind.savedGroup.key(in: tenant)
         guard let app else {
-            return Dictionary(
-                try await ledger.values(under: prefix).map { ($0, ExecutorGroup(lenient: $1)) }
-            ) { $1 }
+            let saved = try await ledger.values(under: prefix)
+            return Dictionary(saved.map { ($0, ExecutorGroup(lenient: $1)) }) { $1 }
         }
         return try await ledger.value(prefix + app).map { [app: ExecutorGroup(lenient: $0)] } ?? [:]
     }
@@ -54,15 +53,14 @@ extension AppRegistry {
         let key = LedgerKind.savedGroup.key(app, in: caller.tenant)
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
-            let outdated = fleet.lacking(.manualExecutors)
-            guard outdated.isEmpty || group.addresses.isEmpty else {
-                throw Problems.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
+            if !group.addresses.isEmpty {
+                try editor.requireSupport(for: .manualExecutors, "an addressList", of: app)
             }
             try TenantLimit.apps.requireCapacity(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
             try TenantLimit.executors.requireCapacity(beside: count - 1, in: caller.tenant)
         }
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             var writes = [LedgerWrite.setting(key, to: group?.encoded)]
             let numbersKey = LedgerKind.executorGroups.key(caller.tenant)
             if group == nil, let numbers = try await ledger.value(numbersKey) {

@@ -39,32 +39,26 @@ package struct ForeignJobService: OperationService {
         leftOut: [String] = [],
         password: String? = nil,
         as caller: Caller
-    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+    ) async throws(Problem) -> StoredJob {
         try caller.require(.editJob)
         try ObjectName.check(name)
         if let original { try Self.checkSize(of: original, beside: value) }
         let key = caller.job(name)
-        return try await Ledger.retrying { () async throws(Problem) in
+        return try await Ledger.retrying {
             try await editor.retryingConflicts(fields == nil ? .absent : .anything) {
-                () async throws(Problem) in
                 let present = fields == nil ? nil : try await editor.current(key)
-                let former = try present.map(Editor.decode).flatMap {
-                    JobDocument.encodeSpec($0.spec).object
-                }
+                let old = try present.map(Editor.decode)
+                let former = old.flatMap { JobDocument.encodeSpec($0.spec).object }
                 // Omit the anchor (where intervals count from); the editor keeps it if needed.
                 let anchor = ScheduleRules.name(of: \.bounds.anchor)
                 var merged = Value.object(
                     (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
                 ).with(value.object ?? [:])
                 let secret = try await applyPassword(password, of: name, in: &merged, as: caller)
-                let spec = try await editor.spec(
-                    try await editor.tenant(key.tenant).completing(merged, replacing: present),
-                    replacing: present,
-                    tenant: key.tenant
-                )
+                merged = try await editor.tenant(key.tenant).completing(merged, replacing: present)
+                let spec = try await editor.spec(merged, replacing: present, tenant: key.tenant)
                 let moment = await clock.timestamp()
-                var job =
-                    present.map { Editor.job($0, replacedBy: spec, at: moment) } ?? Job(spec: spec)
+                var job = Editor.job(present, replacedBy: spec, at: moment)
                 if let isPaused { job = job.setting(.disabledByClient, to: isPaused, at: moment) }
                 var origin: [String: Value] =
                     original.map { ["document": $0, "spec": JobDocument.encodeSpec(spec)] } ?? [:]
@@ -92,22 +86,17 @@ package struct ForeignJobService: OperationService {
 
     /// Warns of the ignored fields that another scheduler's client last sent for `job`.
     package func clientWarnings(of job: ObjectKey) async throws(Problem) -> [Reason] {
-        let fields = try await editor.originals(of: [job]).values.flatMap {
-            $0.texts(Self.leftOutKey)
-        }
+        let fields = try await ledger.value(Editor.originKey(job))?.texts(Self.leftOutKey) ?? []
         return fields.isEmpty ? [] : [Reasons.warnings.clientFieldsLeftOut(fields)]
     }
 
     /// Deletes a job, with its original document and its ``URLSecret``.
     package func removeForeignJob(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
         try caller.require(.editJob)
-        _ = try await Ledger.retrying { () async throws(Problem) in
+        _ = try await Ledger.retrying {
             let secret = try await removalOfPassword(of: job.key.name, as: caller)
-            return try await editor.change(
-                [Editor.delete(job, expecting: .any)] + secret,
-                as: caller,
-                .once
-            )
+            let deletion = Editor.delete(job, expecting: .any)
+            return try await editor.change([deletion] + secret, as: caller, .once)
         }
     }
 
@@ -144,14 +133,11 @@ package struct ForeignJobService: OperationService {
     }
 
     private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
-        guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else {
-            return
-        }
+        let excess = JSON.bytes(original).count - JSON.bytes(spec).count
+        guard excess > ignoredBytesLimit else { return }
         let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
         let largest = sizes.max { $0.value < $1.value }?.key ?? ""
-        throw Problems.apps.unreadFieldsTooLarge(
-            SizeText.format(ignoredBytesLimit),
-            String(largest.prefix(60)).escapingInvisibles
-        )
+        let shown = String(largest.prefix(60)).escapingInvisibles
+        throw Problems.apps.unreadFieldsTooLarge(SizeText.format(ignoredBytesLimit), shown)
     }
 }

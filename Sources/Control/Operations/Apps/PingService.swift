@@ -38,7 +38,7 @@ package struct PingService: OperationService {
         as caller: Caller
     ) async throws(Problem) {
         try caller.require(.startJob)
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             let former = try await ledger.value(PingState.prefix + job.uid.text)
             try await record(signal, id: id, body: body, of: job, after: former)
         }
@@ -48,17 +48,11 @@ package struct PingService: OperationService {
     package func recordMissedPings() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
             let state = JSON.parseIfValid(entry.value)
-            guard
-                let found = try await editor.replica.record(
-                    uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
-                ), let job = ifValid({ try JobDocument.decodeBody(found.body) }),
+            let uid = UID(String(entry.key.dropFirst(PingState.prefix.count)))
+            let pings = PingState(state)
+            guard let found = try await editor.replica.record(uid: uid), let job = found.validJob,
                 case .ping(let task) = job.spec.task,
-                let why = PingState(state).downReason(
-                    task,
-                    of: job,
-                    zones: editor.zones,
-                    at: clock.now
-                )
+                let why = pings.downReason(task, of: job, zones: editor.zones, at: clock.now)
             else { return }
             do throws(Problem) {
                 try await record(.silence(why), of: found, after: state)
@@ -80,14 +74,9 @@ package struct PingService: OperationService {
         let inputs = state.record(signal, id: id, body: body, at: clock.now)
         let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
         guard let inputs else { return try await ledger.post(writes) }
-        _ = try await convertingErrors {
-            try await store.trigger(
-                job.key,
-                id: .random,
-                author: "ping",
-                inputs: inputs,
-                posting: writes
-            )
+        let key = job.key
+        _ = try await withStore {
+            try await $0.trigger(key, id: .random, author: "ping", inputs: inputs, posting: writes)
         }
         await fleet.announceStarts()
     }
@@ -135,21 +124,17 @@ extension Editor {
     private static let uuids = LedgerKind.pingUUID.prefix
 
     fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
-        guard let entry = try await ledger.value(Self.uuids + digits),
-            let record = try await current(
-                ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
-            )
-        else { return nil }
-        return PingTask(record.body)?.digits == digits ? record : nil
+        guard let entry = try await ledger.value(Self.uuids + digits) else { return nil }
+        let key = ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
+        return try await current(key).flatMap { PingTask($0.body)?.digits == digits ? $0 : nil }
     }
 
     /// The writes that update the UUID index, and delete the state of jobs that take no more pings.
     func pingWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
         var (writes, named) = ([LedgerWrite](), Set<String>())
         for (edit, former) in steps where edit.key.kind == .job {
-            let (old, new) = (
-                former.flatMap { PingTask($0.body) }, edit.body.flatMap { PingTask($0) }
-            )
+            let old = former.flatMap { PingTask($0.body) }
+            let new = edit.body.flatMap { PingTask($0) }
             if let former, old != nil, new == nil {
                 writes.append(.remove(PingState.prefix + former.uid.text))
             }

@@ -95,9 +95,7 @@ package struct PingState: Equatable, Sendable {
     /// When the next end is expected; time in a pause does not count.
     func due(_ task: PingTask, of job: Job, zones: ZoneCatalog) -> Instant? {
         guard !isDown, var last = ended.map({ max($0, job.resumedAt) }) else { return nil }
-        let schedule = task.schedule.map { text in
-            ifValid { try Schedule(parsing: text, zone: job.spec.timeZone, in: zones, seed: "0") }
-        }
+        let schedule = task.schedule.map { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
         func next(after last: Instant) -> Instant? {
             schedule.map { $0?.next(after: last) } ?? last + task.period
         }

@@ -16,12 +16,7 @@ package enum ObjectExpectation: Equatable, Sendable {
     case versions([Version])
 
     /// Whether the precondition requires a specific state of the object.
-    var requiresExactState: Bool {
-        switch self {
-        case .anything, .present: false
-        case .absent, .versions: true
-        }
-    }
+    var requiresExactState: Bool { self != .anything && self != .present }
 
     /// The precondition for a commit, given the `present` record; `nil` if the caller set none.
     ///
@@ -56,11 +51,8 @@ package enum ObjectExpectation: Equatable, Sendable {
         guard case .versions(let versions) = self, !versions.contains(present.version),
             let version = versions.first
         else { return }
-        let conflict = EditConflict(
-            key: present.key,
-            expected: .version(version),
-            current: present
-        )
+        let expected = EditExpectation.version(version)
+        let conflict = EditConflict(key: present.key, expected: expected, current: present)
         throw Problem(StoreError.conflict(conflict))
     }
 }

@@ -52,23 +52,17 @@ package struct Backup: OperationService {
         after key: ObjectKey?,
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        let all = try await convertingErrors {
-            try await store.snapshot(after: key, limit: Self.objectLimit).records
-        }
-        var (page, size) = ([ObjectRecord](), 0)
-        for record in all {
-            size += record.body.count
-            guard page.isEmpty || size <= Self.pageBytes else { break }
-            page.append(record)
-        }
+        let all = try await withStore { try await $0.snapshot(after: key, limit: Self.objectLimit) }
+        var budget = ByteBudget(Self.pageBytes)
+        let fitting = all.records.prefix { budget.spend($0.body.count) }
+        let page = all.records.prefix(max(1, fitting.count))
         // A deleted job still has its runs.
         let records = page.filter { $0.isDeleted ? $0.key.kind == .job : $0.key.kind.isBackedUp }
         let jobs = records.filter { $0.key.kind == .job }
-        let cursors = try await convertingErrors { try await store.cursors(of: jobs.map(\.uid)) }
-        let named = try await newReferents(of: records, since: start).filter { referent in
-            !records.contains { $0.key == referent.key }
-        }
-        let objects = (named + records).map {
+        let cursors = try await withStore { try await $0.cursors(of: jobs.map(\.uid)) }
+        let keys = Set(records.map(\.key))
+        let named = try await newReferents(of: records, since: start)
+        let objects = (named.filter { !keys.contains($0.key) } + records).map {
             SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
         }
         if page.isEmpty { try await requireNoRename(since: start) }
@@ -80,9 +74,7 @@ package struct Backup: OperationService {
         let head = try await editor.storeRevision()
         var last: Revision? = start
         while let revision = last, revision < head {
-            let batches = try await convertingErrors {
-                try await store.changes(after: revision, limit: 20)
-            }
+            let batches = try await withStore { try await $0.changes(after: revision, limit: 20) }
             if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
                 throw Problems.renames.duringBackup(left.key.name)
             }
@@ -171,7 +163,7 @@ package struct Backup: OperationService {
     /// At most `limit` runs of all tenants that are older than `run`, newest first.
     package func runs(before run: RunID?, limit: Int) async throws(Problem) -> [RunRecord] {
         let filter = RunFilter.matching(before: run, limit: limit)
-        return try await convertingErrors { try await store.runs(filter) }
+        return try await withStore { try await $0.runs(filter) }
     }
 
     /// A page of timers after `last`, in any state; an empty page is the end.
@@ -182,7 +174,7 @@ package struct Backup: OperationService {
         var budget = ByteBudget(Self.pageBytes)
         while true {
             let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
-            let more = try await convertingErrors { try await store.timers(query) }
+            let more = try await withStore { try await $0.timers(query) }
             for timer in more {
                 guard budget.spend(timer.bytes.count + TimerKey.byteLimit) || page.isEmpty else {
                     return page
@@ -197,9 +189,9 @@ package struct Backup: OperationService {
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
         var page: [LedgerEntry] = []
         var budget = ByteBudget(Self.pageBytes)
-        for (part, count) in Self.ledgerRanges {
-            var range = part
-            range.after = max(key, part.after)
+        for (after, before, count) in Self.ledgerRanges {
+            var range = LedgerRange(under: max(key, after))
+            range.before = before
             while range.after < range.before, page.count < Self.entryLimit {
                 let entries = try await ledger.entries(in: range, limit: count)
                 for entry in entries {
@@ -219,15 +211,9 @@ package struct Backup: OperationService {
     ///
     /// A store limits a read only by the number of entries. Messages, under `local/`, are never
     /// backed up, and old job versions may have megabytes each.
-    private static var ledgerRanges: [(range: LedgerRange, count: Int)] {
-        let local = LedgerRange(under: "local/")
-        var first = LedgerRange(under: "")
-        first.before = local.after
-        var middle = LedgerRange(under: "")
-        middle.after = local.before
-        middle.before = EditTrail.versionsPrefix
-        var last = LedgerRange(under: "")
-        last.after = EditTrail.versionsPrefix
-        return [(first, entryLimit), (middle, entryLimit), (last, EditTrail.versionsAtOnce)]
-    }
+    private static let ledgerRanges: [(after: String, before: String, count: Int)] = [
+        ("", "local/", entryLimit),
+        (LedgerRange(under: "local/").before, EditTrail.versionsPrefix, entryLimit),
+        (EditTrail.versionsPrefix, LedgerRange(under: "").before, EditTrail.versionsAtOnce),
+    ]
 }

@@ -53,8 +53,7 @@ package struct DroppedWork: Document {
     static func entries(
         _ kind: Kind,
         of jobs: [ObjectKey],
-        since: Instant = .epoch,
-        until: Instant = .epoch,
+        during gap: (since: Instant, until: Instant) = (.epoch, .epoch),
         addedTo ledger: Ledger
     ) async throws(Problem) -> [LedgerEntry] {
         var entries: [LedgerEntry] = []
@@ -64,9 +63,9 @@ package struct DroppedWork: Document {
             var work = Self()
             work.tenant = tenant
             work.kind = kind
-            work.since = since
+            work.since = gap.since
             // The jobs of earlier pages have been running since their page was restored.
-            work.until = former.since == since ? former.until : until
+            work.until = former.since == gap.since ? former.until : gap.until
             work.jobs = Array(Set(former.jobs + own.map(\.name)).sorted().prefix(nameLimit + 1))
             entries.append(LedgerEntry(key: key, value: JSON.bytes(work.encoded)))
         }

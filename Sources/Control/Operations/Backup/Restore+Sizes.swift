@@ -44,9 +44,8 @@ extension Restore {
         var refused: [Piece] = []
         for item in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
         where item.bytes > Backup.pageBytes {
-            if try await !ledger.acceptsRequest(ofBytes: item.requestBytes) {
-                refused.append(item)
-            }
+            let fits = try await ledger.acceptsRequest(ofBytes: item.requestBytes)
+            if !fits { refused.append(item) }
         }
         return refused
     }
@@ -58,8 +57,7 @@ extension Ledger {
         let key = LedgerKind.sizeProbe.prefix
         do throws(Problem) {
             try await post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
-        } catch {
-            guard error.kind == .tooLarge else { throw error }
+        } catch  where error.kind == .tooLarge {
             return false
         }
         try await post([.remove(key)])

@@ -41,16 +41,12 @@ package struct Restore: OperationService {
     func requireEmptyCluster() async throws(Problem) {
         var last: ObjectKey?
         repeat {
-            let page = try await convertingErrors {
-                try await store.snapshot(after: last, limit: 200).records
+            let page = try await withStore {
+                try await $0.snapshot(after: last, limit: 200).records
             }
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
-                throw Problems.restores.clusterNotEmpty(
-                    used.isDeleted,
-                    used.key.kind.rawValue,
-                    used.key.name,
-                    used.key.tenant
-                )
+                let (key, kind) = (used.key, used.key.kind.rawValue)
+                throw Problems.restores.clusterNotEmpty(used.isDeleted, kind, key.name, key.tenant)
             }
             last = page.last?.key
         } while last != nil
@@ -69,15 +65,14 @@ package struct Restore: OperationService {
 
     /// Records runs and skips; see ``LeaseStore/restore(past:)``.
     package func add(_ past: [RunEvent]) async throws(Problem) {
-        try await convertingErrors { try await store.restore(past: past) }
+        try await withStore { try await $0.restore(past: past) }
     }
 
     /// Adds timers to their jobs, which must be restored first; ignores those of deleted jobs.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
-            _ = try await convertingErrors {
-                try await store.timers(TimerOrder(.restore(own), of: job), posting: [])
-            }
+            let order = TimerOrder(.restore(own), of: job)
+            _ = try await withStore { try await $0.timers(order, posting: []) }
         }
     }
 
@@ -115,8 +110,7 @@ package struct Restore: OperationService {
                 if uid != record.uid, !record.isDeleted { taken.append(record.key) }
                 continue
             }
-            let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
-            edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
+            edits.append(object.edit(from: backup, gate: record.salvagedJob.map { JobGate($0) }))
         }
         let earlier = objects.first {
             $0.record.key.kind == .job && !$0.record.isDeleted
@@ -133,15 +127,15 @@ package struct Restore: OperationService {
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
-        try await recordMissedTimes(of: objects, since: backup.createdAt, until: until)
+        try await recordMissedTimes(of: objects, during: (backup.createdAt, until))
         return taken
     }
 
     /// When `job` was restored: the end of the skip that its commit has recorded.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
         let first = job.cursor + .milliseconds(1)
-        let skips = try await convertingErrors {
-            try await store.skips(of: job.record.uid, from: first, through: first, limit: 10)
+        let skips = try await withStore {
+            try await $0.skips(of: job.record.uid, from: first, through: first, limit: 10)
         }
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
     }
@@ -149,30 +143,20 @@ package struct Restore: OperationService {
     /// Records the jobs that came due since the backup; their calendars must be restored first.
     private func recordMissedTimes(
         of objects: [SavedObject],
-        since: Instant,
-        until: Instant
+        during gap: (since: Instant, until: Instant)
     ) async throws(Problem) {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
         _ = await editor.tailer.catchUp()
-        let schedules = JobSchedules(calendars: editor.calendarCache, zones: editor.zones)
         var missed: [ObjectKey] = []
         for saved in objects where saved.record.key.kind == .job && !saved.record.isDeleted {
-            guard let job = JobDocument.salvage(saved.record.body)?.job, !job.isPing else {
-                continue
-            }
-            let schedule = try await schedules.schedule(of: saved.record, job)
+            guard let job = saved.record.salvagedJob, !job.isPing else { continue }
+            let schedule = try await editor.schedules.schedule(of: saved.record, job)
             let next = job.next(after: max(saved.cursor, saved.record.updatedAt), by: schedule)
             if next ?? .endOfTime <= clock.now { missed.append(saved.record.key) }
         }
         guard !missed.isEmpty else { return }
         try await add(
-            DroppedWork.entries(
-                .scheduledTimes,
-                of: missed,
-                since: since,
-                until: until,
-                addedTo: ledger
-            )
+            DroppedWork.entries(.scheduledTimes, of: missed, during: gap, addedTo: ledger)
         )
     }
 
@@ -209,8 +193,7 @@ package struct Restore: OperationService {
     package func finish(_ id: String) async throws(Problem) -> Revision {
         if let (marker, record) = try await editor.unfinishedRestore() {
             guard marker.id == id else { throw .unfinished(marker) }
-            let edit = Editor.delete(record)
-            try await commit(edit, auditing: "restore.finish", id)
+            try await commit(Editor.delete(record), auditing: "restore.finish", id)
         }
         _ = await editor.tailer.catchUp()
         return try await editor.storeRevision()
@@ -228,11 +211,8 @@ extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
     {
-        let record = try await recordOrTombstone(Restore.key)
-        guard let record, let body = JSON.parseIfValid(record.body),
-            let marker = BackupIdentity(body)
-        else { return nil }
-        return (marker, record)
+        guard let record = try await recordOrTombstone(Restore.key) else { return nil }
+        return JSON.parseIfValid(record.body).flatMap { BackupIdentity($0) }.map { ($0, record) }
     }
 
     /// The error caused by an unfinished restore, according to this member's replica.

@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Compares the scripts and attached files of two specs, byte for byte.
 struct AttachedDiff {
-    private typealias Line = ArraySlice<UInt8>
+    private typealias Lines = ArraySlice<ArraySlice<UInt8>>
 
     /// The most changed lines shown for one job, and how far ahead a matching line is sought.
     private static let shownLines = 40
@@ -51,13 +51,12 @@ struct AttachedDiff {
         text.map { $0.count == 1 ? "1 byte" : "\($0.count) bytes" } ?? "(none)"
     }
 
-    private static func split(_ text: [UInt8]) -> ArraySlice<Line> {
+    private static func split(_ text: [UInt8]) -> Lines {
         text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
     }
 
     /// Appends the differing lines, in linear time since it stops when no more can be shown.
-    private mutating func compare(_ old: ArraySlice<Line>, _ new: ArraySlice<Line>, at path: String)
-    {
+    private mutating func compare(_ old: Lines, _ new: Lines, at path: String) {
         var old = old
         var new = new
         while !old.isEmpty || !new.isEmpty {
@@ -67,16 +66,14 @@ struct AttachedDiff {
                 continue
             }
             let change = Self.shortestChange(from: old, to: new)
-            for (sign, part) in [
-                ("-", old.prefix(change.removed)), ("+", new.prefix(change.added)),
-            ] {
+            let parts = [("-", old.prefix(change.removed)), ("+", new.prefix(change.added))]
+            for (sign, part) in parts {
                 for index in part.indices {
                     guard linesLeft > 0 else { return lines.append("\(path): and more") }
                     linesLeft -= 1
-                    let text = String(decoding: part[index], as: UTF8.self).truncated(
-                        to: Self.lineBytes
-                    )
-                    lines.append("\(path):\(index + 1): \(sign) \(text)")
+                    let text = String(decoding: part[index], as: UTF8.self)
+                    let shown = text.truncated(to: Self.lineBytes)
+                    lines.append("\(path):\(index + 1): \(sign) \(shown)")
                 }
             }
             old = old.dropFirst(change.removed)
@@ -86,8 +83,8 @@ struct AttachedDiff {
 
     /// The fewest lines to remove and add before both sides match again, or end.
     private static func shortestChange(
-        from old: ArraySlice<Line>,
-        to new: ArraySlice<Line>
+        from old: Lines,
+        to new: Lines
     ) -> (removed: Int, added: Int) {
         for total in 1...shownLines {
             for removed in 0...total

@@ -47,26 +47,19 @@ package struct EditTrail {
             if edit.formerKey != nil { verb = "rename" }
             if let old { writes = archiveWrites(old, isDeleted: edit.body == nil) }
         case .token:
-            (subject, tenant) = (
-                TokenScope.id(of: key.name), (old == nil ? after : before).text("tenant")
-            )
-            writes = [TokenScope.useKey(of: key.name), Account.token(key.name).loginKey].map {
-                .remove($0)
-            }
+            subject = TokenScope.id(of: key.name)
+            tenant = (old == nil ? after : before).text("tenant")
+            writes.append(.remove(TokenScope.useKey(of: key.name)))
+            writes.append(.remove(Account.token(key.name).loginKey))
         case .node:
             verb = NodeDocument.isDraining(edit.body ?? []) ? "drain" : "undrain"
             tenant = AuditEntry.cluster
         case .calendar, .channel, .template, .policy, .pool, .secret, .member, .keyring: break
         }
-        let entry = AuditEntry(
-            "\(key.kind.rawValue).\(verb)",
-            subject,
-            in: tenant,
-            by: source,
-            at: now,
-            diff: SpecDiff.lines(fromName: old?.key.name, to: key.name)
-                + Self.diff(from: before, to: after)
-        )
+        let action = "\(key.kind.rawValue).\(verb)"
+        let renaming = SpecDiff.lines(fromName: old?.key.name, to: key.name)
+        let diff = renaming + Self.diff(from: before, to: after)
+        let entry = AuditEntry(action, subject, in: tenant, by: source, at: now, diff: diff)
         return writes + [.audit(entry)]
     }
 
@@ -86,13 +79,11 @@ package struct EditTrail {
             // A pause's reason already describes all of its parts in readable form.
             let object = JobDocument.removingNewerFields(from: stored)
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
-            return (object["spec"] ?? object).with(
-                [
-                    "pause": object[.pause], planned: object[planned], "set": object[.set],
-                    "followers": followers,
-                ]
-                .compactMapValues(\.self)
-            )
+            let others: [String: Value?] = [
+                "pause": object[.pause], planned: object[planned], "set": object[.set],
+                "followers": followers,
+            ]
+            return (object["spec"] ?? object).with(others.compactMapValues(\.self))
         }
         let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
         return SpecDiff.lines(from: fields(old), to: fields(new))
@@ -102,9 +93,7 @@ package struct EditTrail {
 
     private func archiveWrites(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {
         let (prefix, version) = (Self.versions(of: old.uid), old.version.rawValue)
-        var writes = [
-            LedgerWrite.put(prefix + version.ledgerKey, JSON.bytes(Self.version(of: old)))
-        ]
+        var writes = [LedgerWrite.setting(prefix + version.ledgerKey, to: Self.version(of: old))]
         if version > Self.keptVersions {
             writes.append(.remove(prefix + (version - Self.keptVersions).ledgerKey))
         }

@@ -7,16 +7,14 @@ internal import Vocabulary
 extension Editor {
     /// Refuses an edit that puts a job's credentials into a header in plain text.
     ///
-    /// A header that `former` already has may stay, so that such jobs from older releases can be
+    /// A header that the job already has may stay, so that such jobs from older releases can be
     /// paused, edited and applied again.
-    static func checkCredentials(
-        of edit: ObjectEdit,
-        replacing former: ObjectRecord?
-    ) throws(Problem) {
-        guard edit.key.kind == .job else { return }
-        for header in credentialsInClear(edit.body)
-        where !credentialsInClear(former?.body).contains(where: { $0 == header }) {
-            throw Problems.edits.headerExposed(edit.key.name, header.name)
+    static func checkCredentials(_ steps: [Replacement]) throws(Problem) {
+        for (edit, former) in steps where edit.key.kind == .job {
+            for header in credentialsInClear(edit.body)
+            where !credentialsInClear(former?.body).contains(where: { $0 == header }) {
+                throw Problems.edits.headerExposed(edit.key.name, header.name)
+            }
         }
     }
 

@@ -14,7 +14,7 @@ extension Editor {
     static func touchesFlows(_ edit: ObjectEdit, _ former: ObjectRecord?) -> Bool {
         if case .put(_, let gate) = edit.change, gate?.flow != nil { return true }
         guard edit.key.kind == .job else { return edit.key.kind == .pool }
-        return former.flatMap { JobDocument.salvage($0.body) }.flatMap { JobFlow($0.job) } != nil
+        return former?.salvagedJob.flatMap { JobFlow($0) } != nil
     }
 
     /// All jobs that `after` connects with the job `name`, without their tasks and parameters.
@@ -35,29 +35,19 @@ extension Editor {
     ) async throws(Problem) -> ChangeBatch {
         if edits.contains(where: { $0.body != nil }) { try requireSupport(for: .flows) }
         let key = LedgerKind.graphTurn.key(tenant)
-        return try await Ledger.retrying { () async throws(Problem) in
+        return try await Ledger.retrying {
             let guardValue = try await ledger.value(key)
             // Read `guardValue` first, so that a job joining a pool meanwhile fails the commit.
             try await requireUnused(after: edits)
             let linked = try await link(edits, in: tenant)
-            let writes =
-                try await poolWrites(for: edits, in: tenant)
-                + linked.compactMap { edit, former in
-                    edit.body == nil
-                        ? former.map { .expire(FlowStep.prefix(of: $0.uid), at: clock.now) } : nil
-                }
+            var writes = try await poolWrites(for: edits, in: tenant)
+            for case (let edit, let former?) in linked where edit.body == nil {
+                writes.append(.expire(FlowStep.prefix(of: former.uid), at: clock.now))
+            }
             do throws(Problem) {
-                return try await commit(
-                    linked,
-                    writes
-                        + LedgerWrite.replace(key, guardValue, by: .string(RequestID.random.text))
-                )
-            } catch {
-                guard error.kind == .changed, try await ledger.value(key) != guardValue
-                else {
-                    throw error
-                }
-                throw .concurrentChange
+                return try await commit(linked, writes + LedgerWrite.renew(key, guardValue))
+            } catch  where error.kind == .changed {
+                throw try await ledger.value(key) == guardValue ? error : Problem.concurrentChange
             }
         }
     }
@@ -66,6 +56,16 @@ extension Editor {
     func requireSupport(for feature: ClusterFeature) throws(Problem) {
         let outdated = fleet.lacking(feature)
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
+    }
+
+    /// Refuses `what` in the object `name` while a member lacks `feature`.
+    func requireSupport(
+        for feature: ClusterFeature,
+        _ what: String,
+        of name: String
+    ) throws(Problem) {
+        let old = fleet.lacking(feature)
+        guard old.isEmpty else { throw Problems.edits.releaseLacksFeature(name, what, old, "read") }
     }
 
     private func link(
@@ -147,15 +147,15 @@ extension Editor {
         let named = own.flatMap {
             [$0.edit.key.name] + ($0.job?.spec.flow.after.keys.sorted() ?? [])
         }
-        guard own.contains(where: \.grows) else {
-            return try await linkedJobs(to: named, in: tenant, knowing: known)
+        let isLimited = own.contains(where: \.grows)
+        // A job costs a read of the store, however short it is.
+        var budget = ByteBudget(Limits.graphBytes, minimumPart: 1_024)
+        func count(_ body: [UInt8]) throws(Problem) {
+            guard isLimited, !budget.spend(body.count) else { return }
+            throw Problems.edits.graphTooLarge(SizeText.format(budget.limit))
         }
-        var budget = GraphBudget()
-        for body in own.compactMap(\.edit.body) { try budget.add(body.count) }
-        return try await linkedJobs(to: named, in: tenant, knowing: known) {
-            record throws(Problem) in
-            try budget.add(record.body.count)
-        }
+        for body in own.compactMap(\.edit.body) { try count(body) }
+        return try await linkedJobs(to: named, in: tenant, knowing: known, count: count)
     }
 
     /// The ledger writes of pool limits, which claims read; throws if a job's pool would not exist.
@@ -164,24 +164,18 @@ extension Editor {
         in tenant: String
     ) async throws(Problem) -> [LedgerWrite] {
         let pools = edits.filter { $0.key.kind == .pool }
-        for name in Set(edits.compactMap { $0.job?.spec.flow.pool }).subtracting(
-            pools.map(\.key.name)
-        ).sorted()
+        let used = Set(edits.compactMap { $0.job?.spec.flow.pool })
+        for name in used.subtracting(pools.map(\.key.name)).sorted()
         where try await current(ObjectKey(tenant: tenant, kind: .pool, name: name)) == nil {
-            throw Problems.edits.poolMissing(name.sanitized).at(
-                "#/spec/pool",
-                Problems.edits.noSuchPool()
-            )
+            let problem = Problems.edits.poolMissing(name.sanitized)
+            throw problem.at("#/spec/pool", Problems.edits.noSuchPool())
         }
         return pools.flatMap { pool in
             let spec = PoolSpec(body: pool.body)
-            return [
-                PoolLimit.write(spec?.limit, for: pool.key),
-                PoolLimit.write(rate: spec?.rate, for: pool.key),
-            ]
-                + (pool.expecting == .absent
-                    ? []
-                    : [PoolLimit.write(editedAt: spec == nil ? nil : clock.now, for: pool.key)])
+            let limit = PoolLimit.write(spec?.limit, for: pool.key)
+            let rate = PoolLimit.write(rate: spec?.rate, for: pool.key)
+            let edited = PoolLimit.write(editedAt: spec == nil ? nil : clock.now, for: pool.key)
+            return pool.expecting == .absent ? [limit, rate] : [limit, rate, edited]
         }
     }
 }

@@ -18,21 +18,13 @@ extension Editor {
                 former.jobSpec?.rules.jitter != job.spec.rules.jitter
             else { continue }
             let longest = pending.map { max($0.former.rules.jitter, $0.newJitter) }.max() ?? .zero
-            let times = job.spec.schedule.flatMap { text in
-                ifValid {
-                    try Schedule(
-                        parsing: text,
-                        zone: job.spec.timeZone,
-                        in: zones,
-                        seed: former.uid.text
-                    ).anchored(by: job.spec.rules.bounds)
-                }
-            }
+            let spec = job.spec
+            let times = zones.schedule(spec.schedule, zone: spec.timeZone, seed: former.uid.text)?
+                .anchored(by: spec.rules.bounds)
             guard let time = times?.next(after: now - longest),
                 time <= now + JitterChange.activationDelay
             else { continue }
-            let end = pending[0].through + longest
-            throw Problems.edits.jitterEditedTooOften(edit.key.name, end)
+            throw Problems.edits.jitterEditedTooOften(edit.key.name, pending[0].through + longest)
         }
     }
 }

@@ -24,12 +24,7 @@ extension Editor {
             for name in named where specs[name] == nil {
                 specs[name] = try await current(caller.job(name))?.jobSpec
             }
-            try scope.requireAllowed(
-                from: old,
-                to: spec,
-                of: edit.key.name,
-                after: specs
-            )
+            try scope.requireAllowed(from: old, to: spec, of: edit.key.name, after: specs)
         }
     }
 
@@ -41,9 +36,9 @@ extension Editor {
     func checkHandovers(_ steps: [Replacement]) async throws(Problem) {
         for (edit, former) in steps {
             let key = edit.key
-            guard let spec = edit.job?.spec, let former,
-                let old = JobDocument.salvage(former.body)?.job, let app = old.spec.task.app,
-                !old.links.followers.isEmpty, !AppScope(codeOf: app).owns(key.name, spec)
+            guard let spec = edit.job?.spec, let old = former?.salvagedJob,
+                let app = old.spec.task.app,
+                !old.links.followers.isEmpty, !AppScope(app: app).owns(key.name, spec)
             else { continue }
             let code = try await ledger.value(LedgerKind.workerCode.key(app, in: key.tenant))
             var followers: [String] = []
@@ -62,7 +57,12 @@ extension Editor {
     /// Refuses edits that use a feature which some member's release does not support.
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
         for feature in GatedFeature.all { try feature.check(steps, in: fleet) }
-        try await requireSecretSupport(in: steps)
+        guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
+        var outdated: [NodeName] = []
+        for member in fleet.lacking(.storedSecrets) where await !fleet.hasRemoved(member) {
+            outdated.append(member)
+        }
+        guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 
     /// The notes on a saved job's task, including which members would ignore its `#!` line.
@@ -87,14 +87,5 @@ extension Editor {
             else { return edit }
             return edit.mappingBody { _ in JSON.bytes(JobDocument.removingNewerFields(from: job)) }
         }
-    }
-
-    private func requireSecretSupport(in steps: [Replacement]) async throws(Problem) {
-        guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
-        var outdated: [NodeName] = []
-        for member in fleet.lacking(.storedSecrets) where await !fleet.hasRemoved(member) {
-            outdated.append(member)
-        }
-        guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 }

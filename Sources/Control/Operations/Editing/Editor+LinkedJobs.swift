@@ -18,10 +18,9 @@ struct LinkedJob {
         spec.flow.scheduleParameters = []
         var outline = Job(spec: spec)
         outline.links = job.links
-        outline.pause = job.pause.map { Pause(reason: "", since: $0.since, until: $0.until) }
-        outline.plannedPauses = job.plannedPauses.map {
-            Pause(reason: "", since: $0.since, until: $0.until)
-        }
+        let bare = { (pause: Pause) in Pause(reason: "", since: pause.since, until: pause.until) }
+        outline.pause = job.pause.map(bare)
+        outline.plannedPauses = job.plannedPauses.map(bare)
         version = record.version
         scheduleParameterBytes = job.spec.scheduleParameterBytes
         member = (record.uid, outline)
@@ -32,44 +31,30 @@ extension Editor {
     /// The stored jobs called `names`, and all jobs connected to them by `after`, by name.
     ///
     /// `known` has the records already read, with `nil` for a missing job. `count` is called with
-    /// each further record before the next is read, and may end the search by throwing.
+    /// each further body before the next is read, and may end the search by throwing.
     ///
     /// - Complexity: One read of the store for each job.
     func linkedJobs(
         to names: [String],
         in tenant: String,
         knowing known: [String: ObjectRecord?] = [:],
-        count: (ObjectRecord) throws(Problem) -> Void = { _ in }
+        count: ([UInt8]) throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> [String: LinkedJob] {
         var found: [String: LinkedJob] = [:]
         var seen = Set(names)
         var rest = Array(seen)
         while let name = rest.popLast() {
-            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             var record = known[name] ?? nil
             if !known.keys.contains(name) {
-                record = try await current(key)
-                if let record { try count(record) }
+                record = try await current(ObjectKey(tenant: tenant, kind: .job, name: name))
+                if let record { try count(record.body) }
             }
-            guard let record, let job = JobDocument.salvage(record.body)?.job else { continue }
+            guard let record, let job = record.salvagedJob else { continue }
             found[name] = LinkedJob(record, job)
-            rest += [job.links.after.keys, job.links.followers.keys].joined().filter {
-                seen.insert($0).inserted
-            }
+            let neighbours = [job.links.after.keys, job.links.followers.keys].joined()
+            rest += neighbours.filter { seen.insert($0).inserted }
         }
         return found
-    }
-}
-
-/// Limits the total size of the connected jobs that an edit has to read.
-struct GraphBudget {
-    /// A job costs a read of the store, however short it is.
-    private var budget = ByteBudget(Limits.graphBytes, minimumPart: 1_024)
-
-    mutating func add(_ bytes: Int) throws(Problem) {
-        guard budget.spend(bytes) else {
-            throw Problems.edits.graphTooLarge(SizeText.format(budget.limit))
-        }
     }
 }
 

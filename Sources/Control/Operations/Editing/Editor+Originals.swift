@@ -1,6 +1,5 @@
 // The original documents of jobs from other schedulers, each kept as long as its job.
 
-internal import Documents
 internal import LockLease
 internal import Vocabulary
 
@@ -26,7 +25,7 @@ extension Editor {
     /// Releases up to 0.2.0 left the originals of deleted jobs behind, so a new job may find one.
     /// An original that `writes` stores belongs to the new job, and is kept.
     func originalWrites(
-        for steps: [(ObjectEdit, ObjectRecord?)],
+        for steps: [Replacement],
         besides writes: [LedgerWrite]
     ) async throws(Problem) -> [LedgerWrite] {
         let jobs = steps.filter { edit, former in
@@ -34,10 +33,8 @@ extension Editor {
         }
         let found = try await originals(of: jobs.flatMap(\.0.keys))
         let moves = jobs.compactMap { edit, _ -> LedgerWrite? in
-            guard let old = edit.formerKey, let origin = found[Self.originKey(old)] else {
-                return nil
-            }
-            return .put(Self.originKey(edit.key), JSON.bytes(origin))
+            let origin = edit.formerKey.flatMap { found[Self.originKey($0)] }
+            return origin.map { .setting(Self.originKey(edit.key), to: $0) }
         }
         var stale = Set(found.keys)
         for case .put(let key, _) in writes + moves { stale.remove(key) }

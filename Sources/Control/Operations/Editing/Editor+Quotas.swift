@@ -32,18 +32,16 @@ extension Editor {
         guard !quotas.isEmpty else { return [] }
         try await catchUp()
         for quota in quotas {
-            let kind = quota.kind
             var more = 0
-            for edit in edits where edit.key.kind == kind {
-                more +=
-                    quota.use(by: edit.body)
-                    - quota.use(by: try await replica.object(edit.sourceKey)?.body)
+            for edit in edits where edit.key.kind == quota.kind {
+                let former = try await replica.object(edit.sourceKey)
+                more += quota.use(by: edit.body) - quota.use(by: former?.body)
             }
             guard more > 0, let limit = limits[quota] else { continue }
             let used = try await use(of: quota, in: name)
             try quota.requireCapacity(for: more, used: used, limit: limit, in: name)
         }
-        return LedgerWrite.replace(guardKey, found[guardKey], by: .string(RequestID.random.text))
+        return LedgerWrite.renew(guardKey, found[guardKey])
     }
 
     /// Waits until this member's replica has everything that the store had at the call.
@@ -83,9 +81,8 @@ extension Editor {
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
         case .messages: sum = try await MessageLog(store).posted(by: tenant, at: clock.now)
         case .timers:
-            sum = try await timerSummary().jobs.values.filter { $0.name?.tenant == tenant }.map(
-                \.total
-            ).reduce(0, +)
+            let jobs = try await timerSummary().jobs.values
+            sum = jobs.filter { $0.name?.tenant == tenant }.map(\.total).reduce(0, +)
         case .logBytes:
             try await replica.forEach(.job, in: tenant) {
                 sum = min(1 << 60, sum + quota.use(by: $0.body))
@@ -110,17 +107,13 @@ extension Quota {
     /// Throws if adding `more` to `used` would take `tenant` over `limit`.
     func requireCapacity(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
         guard used + more > limit else { return }
-        throw Problems.edits.overQuota(
-            tenant,
-            rawValue,
-            formatted(limit),
-            formatted(used),
-            formatted(more),
-            formatted(used + more)
-        ).with(extra: [
-            "quota": .string(rawValue), "limit": .of(limit), "used": .of(used),
-            "tenant": .string(tenant),
-        ])
+        let (allowed, present, added) = (formatted(limit), formatted(used), formatted(more))
+        let wanted = formatted(used + more)
+        throw Problems.edits.overQuota(tenant, rawValue, allowed, present, added, wanted).with(
+            extra: [
+                "quota": .string(rawValue), "limit": .of(limit), "used": .of(used),
+                "tenant": .string(tenant),
+            ])
     }
 
     /// How much of this quota the object with `body` uses.

@@ -62,13 +62,8 @@ extension Editor {
         // An object that lost its secret or channel in a race can still be paused and fixed.
         let known = Reference.all(in: former?.body ?? [], of: user).map(\.title)
         guard let first = missing.first(where: { !known.contains($0.title) }) else { return }
-        let kind = first.kind.rawValue
-        throw Problems.edits.referenceMissing(
-            title,
-            kind,
-            first.name.sanitized,
-            first.kind == .secret
-        )
+        let (kind, name) = (first.kind, first.name.sanitized)
+        throw Problems.edits.referenceMissing(title, kind.rawValue, name, kind == .secret)
     }
 
     /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
@@ -84,9 +79,8 @@ extension Editor {
         func search(_ body: [UInt8], of user: ObjectKey) {
             // Looking for one name in the bytes is much cheaper than reading the spec.
             if deleted.count == 1, let key = deleted.first, !body.contains(key.name.utf8) { return }
-            let used = Reference.all(in: body, of: user).first {
-                deleted.contains($0.key(in: tenant))
-            }
+            let references = Reference.all(in: body, of: user)
+            let used = references.first { deleted.contains($0.key(in: tenant)) }
             if let used { found = (user, used) }
         }
         try await catchUp()
@@ -100,13 +94,8 @@ extension Editor {
             if let body = edits[key]?.body { search(body, of: key) }
         }
         guard let (user, used) = found else { return }
-        throw Problems.edits.objectInUse(
-            user.kind.rawValue,
-            user.name,
-            used.kind.rawValue,
-            used.name,
-            user.kind == .policy
-        )
+        let (userKind, kind) = (user.kind.rawValue, used.kind.rawValue)
+        throw Problems.edits.objectInUse(userKind, user.name, kind, used.name, user.kind == .policy)
     }
 }
 

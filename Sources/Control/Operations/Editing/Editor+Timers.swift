@@ -27,9 +27,7 @@ extension Editor {
     func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
         try GatedFeature.poolRate.check(steps, in: fleet)
         // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
-        for (edit, former) in steps where caller.role != .worker {
-            try await checkWaitingTimers(of: former, against: edit)
-        }
+        for step in steps where caller.role != .worker { try await checkWaitingTimers(step) }
         let losing = steps.compactMap { edit, former in
             former?.jobSpec?.timers != nil && edit.job.map { $0.spec.timers == nil } == true
                 ? former : nil
@@ -43,10 +41,8 @@ extension Editor {
     }
 
     /// Refuses an edit that would make one of the job's next timers fail.
-    private func checkWaitingTimers(
-        of record: ObjectRecord?,
-        against edit: ObjectEdit
-    ) async throws(Problem) {
+    private func checkWaitingTimers(_ step: Replacement) async throws(Problem) {
+        let (edit, record) = step
         guard let new = edit.job?.spec, new.timers != nil, let record, let old = record.jobSpec,
             old.timers != nil,
             old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload

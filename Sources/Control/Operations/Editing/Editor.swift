@@ -45,13 +45,13 @@ package struct Editor: Sendable {
             try budget.add(edit.body?.count ?? 0, replacing: record)
             steps.append((edit, record))
         }
-        try Self.check(edits, tolerating: known)
+        for edit in edits { try Self.checkBody(edit, tolerating: known) }
         try await checkApp(steps, of: caller)
         try await checkReleases(steps)
         try checkJitter(steps)
         try await checkTimers(steps, by: caller)
         try await checkReferences(steps)
-        for (edit, old) in steps { try Self.checkCredentials(of: edit, replacing: old) }
+        try Self.checkCredentials(steps)
         guard steps.contains(where: Self.touchesFlows) else {
             try await requireUnused(after: edits)
             return try await change(steps, guarded: writes, as: caller, intent)
@@ -59,12 +59,8 @@ package struct Editor: Sendable {
         try await checkHandovers(steps)
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
             try Self.checkFollowersOfTimers(linked)
-            return try await change(
-                linked,
-                guarded: guards + writes + pingWrites(for: linked) + stepWrites(for: linked),
-                as: caller,
-                intent
-            )
+            let all = try await guards + writes + pingWrites(for: linked) + stepWrites(for: linked)
+            return try await change(linked, guarded: all, as: caller, intent)
         }
     }
 
@@ -88,9 +84,8 @@ package struct Editor: Sendable {
             let guards = try await admit(edits) + ownGuards + additions + origins
             do throws(Problem) {
                 return try await commit(edits, id: id, as: caller, posting: guards + writes)
-            } catch {
+            } catch  where error.kind == .tooLarge {
                 // etcd allows 1.5 MiB per request, so retry with a single short audit entry.
-                guard error.kind == .tooLarge else { throw error }
                 let summary = trail.summary(of: edits)
                 return try await commit(edits, id: id, as: caller, posting: guards + summary)
             }
@@ -142,7 +137,9 @@ package struct Editor: Sendable {
         let batch = try await retryingUnknownOutcome {
             try await store.commit(edits, id: id, author: caller.name, posting: writes)
         }
-        await publish(batch)
+        // A failure here costs speed only: the nodes also read all changes from the store's log.
+        await bestEffort { try await replica.apply([batch]) }
+        fleet.announce(batch)
         return batch
     }
 
@@ -164,25 +161,12 @@ package struct Editor: Sendable {
         return ChangeBatch(previous: position, position: position, records: records)
     }
 
-    private static func check(
-        _ edits: [ObjectEdit],
-        tolerating known: [FieldError]
-    ) throws(Problem) {
-        for edit in edits {
-            let errors = StoredBodyCheck.errors(of: edit).filter { !known.contains($0) }
-            guard let first = errors.first else { continue }
-            throw Problems.edits.wouldBeUnreadable(edit.key.name, first.reason).with(
-                errors: errors.map { .init(pointer: $0.pointer, $0.reason) }
-            )
-        }
-    }
-
-    /// Applies the batch to this member's replica and notifies the nodes.
-    ///
-    /// A failure here costs speed only: the nodes also read all changes from the store's log.
-    private func publish(_ batch: ChangeBatch) async {
-        await bestEffort { try await replica.apply([batch]) }
-        fleet.announce(batch)
+    /// Refuses an edit whose result could not be read back.
+    private static func checkBody(_ edit: ObjectEdit, tolerating: [FieldError]) throws(Problem) {
+        let errors = StoredBodyCheck.errors(of: edit).filter { !tolerating.contains($0) }
+        guard let first = errors.first else { return }
+        let problem = Problems.edits.wouldBeUnreadable(edit.key.name, first.reason)
+        throw problem.with(errors: errors.map { .init(pointer: $0.pointer, $0.reason) })
     }
 }
 
@@ -200,13 +184,13 @@ extension Editor {
         ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: .storing(job))
     }
 
-    /// The edit that replaces `record` by `job`, by default only if it has not changed.
+    /// The edit that replaces `old` by `job`, by default only if it has not changed.
     static func put(
         _ job: Job,
-        over record: ObjectRecord,
+        over old: ObjectRecord,
         expecting: EditExpectation? = nil
     ) -> ObjectEdit {
-        put(job, as: record.key, expecting: expecting ?? .unchanged(record))
+        put(job, as: old.key, expecting: expecting ?? .unchanged(old))
     }
 
     /// The edit that deletes `record`, by default only if it has not changed.

@@ -33,8 +33,7 @@ struct SettingsChange {
         }
         guard wanted != stored.spec else { return step(.unchanged) }
         guard manifest.name != nil || caller.maySetTenant else {
-            let warning = Reasons.warnings.tenantSettingsKept()
-            return step(.unchanged, warning: warning)
+            return step(.unchanged, warning: Reasons.warnings.tenantSettingsKept())
         }
         new = wanted
         return step(stored.exists ? .update : .create)

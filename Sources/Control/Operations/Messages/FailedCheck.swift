@@ -3,7 +3,6 @@
 package import API
 package import LockLease
 package import Vocabulary
-internal import Documents
 
 /// A check that fails for one member.
 package struct FailedCheck: Equatable, Sendable {
@@ -49,7 +48,7 @@ extension LeaseStore {
             ]
         }
         let report: Value = ["at": .integer(now.unixMilliseconds), "items": .array(items)]
-        try await post([items.isEmpty ? .remove(key) : .put(key, JSON.bytes(report))])
+        try await post([.setting(key, to: items.isEmpty ? Value?.none : report)])
     }
 
     /// The failures reported by `present` members, and by other members in the last minute.
@@ -67,11 +66,8 @@ extension LeaseStore {
             .sorted { $0.isOwn && !$1.isOwn }.map(\.item)
             .map { item in
                 let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
-                return FailedCheck(
-                    of: NodeName(item.text("member")),
-                    check: .init(rawValue: item.text("check")) ?? .background,
-                    reason: reason
-                )
+                let check = FindingView.Check(rawValue: item.text("check")) ?? .background
+                return FailedCheck(of: NodeName(item.text("member")), check: check, reason: reason)
             }
     }
 }

@@ -54,10 +54,8 @@ package enum MessageKeys {
 
     /// Queues a message for the notifier, with its tenant and size for fair scheduling.
     static func write(posting message: Message) -> LedgerWrite {
-        .put(
-            inbox + message.id,
-            JSON.bytes(["tenant": .string(message.tenant), "size": .of(message.size)])
-        )
+        let entry: Value = ["tenant": .string(message.tenant), "size": .of(message.size)]
+        return .setting(inbox + message.id, to: entry)
     }
 
     /// Asks the notifier to cancel a message; a notifier of 0.2.0 reads only the key.
@@ -91,10 +89,8 @@ package enum MessageKeys {
         by node: NodeName,
         at now: Instant
     ) -> LedgerWrite {
-        .put(
-            tries(message.id)
-                + (message.tries > keptTries ? "last" : now.unixMilliseconds.ledgerKey),
-            JSON.bytes(MessageView.Try(attempt, on: node, at: now).value)
-        )
+        let suffix = message.tries > keptTries ? "last" : now.unixMilliseconds.ledgerKey
+        let entry = MessageView.Try(attempt, on: node, at: now)
+        return .setting(tries(message.id) + suffix, to: entry.value)
     }
 }

@@ -23,21 +23,17 @@ extension MessageLog {
         let stored = try await self.messages(messages.map(\.id))
         let more = messages.count - stored.count { !$0.needsResend(in: first.run) }
         guard more > 0 else { return nil }
-        let key = MessageKeys.posted + first.tenant
+        let tenant = first.tenant
+        let key = MessageKeys.posted + tenant
         let mailing = Message.id(of: [first.run] + messages.map(\.id))
-        let receipt = LedgerKind.quotaReceipt.key(mailing, in: first.tenant)
-        try await Ledger.retrying { () async throws(Problem) in
+        let receipt = LedgerKind.quotaReceipt.key(mailing, in: tenant)
+        try await Ledger.retrying {
             let found = try await ledger.values([key, receipt])
             guard found[receipt] == nil else { return }
             let former = found[key]
             var counts = Self.counts(former, at: first.created)
             let used = counts.values.reduce(0, +)
-            try Quota.messages.requireCapacity(
-                for: more,
-                used: used,
-                limit: limit,
-                in: first.tenant
-            )
+            try Quota.messages.requireCapacity(for: more, used: used, limit: limit, in: tenant)
             counts["\(Self.minute(of: first.created))", default: 0] += more
             var writes = LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
             writes += LedgerWrite.replace(receipt, nil, by: ["count": .of(more)])

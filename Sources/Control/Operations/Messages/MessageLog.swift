@@ -32,23 +32,17 @@ package struct MessageLog: Sendable {
         // A commit has at most ten conditions, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
         for part in messages.slices(ofAtMost: step) where !Task.isCancelled {
-            try await Ledger.retrying { () async throws(Problem) in
+            try await Ledger.retrying {
                 let stored = try await ledger.values(part.map { MessageKeys.state($0.id) })
                 var writes: [LedgerWrite] = []
                 for message in part {
-                    let old = stored[MessageKeys.state(message.id)]
-                    if let old = old.map({ Message($0, document: .null) }),
-                        !old.needsResend(in: message.run)
-                    {
-                        continue
-                    }
-                    writes.append(
-                        .expect(MessageKeys.state(message.id), old.map { JSON.bytes($0) })
-                    )
-                    writes +=
-                        MessageKeys.writes(adding: message, keep: keep).prefix(
-                            old == nil ? .max : 2
-                        ) + [MessageKeys.write(posting: message)]
+                    let key = MessageKeys.state(message.id)
+                    let old = stored[key].map { Message($0, document: .null) }
+                    guard old?.needsResend(in: message.run) != false else { continue }
+                    writes.append(.expect(key, stored[key].map { JSON.bytes($0) }))
+                    let additions = MessageKeys.writes(adding: message, keep: keep)
+                    writes += additions.prefix(old == nil ? .max : 2)
+                    writes.append(MessageKeys.write(posting: message))
                 }
                 if part.startIndex == 0, !writes.isEmpty { writes += audit }
                 if let receipt, part.endIndex == messages.count { writes.append(.remove(receipt)) }
@@ -135,10 +129,8 @@ package struct MessageLog: Sendable {
         let lines = try await ledger.entries(in: range, limit: PageLimits.items + 1)
         let cursorOf = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
         let scanned = lines.prefix(PageLimits.items)
-        var page = ListPage<Encoded<MessageView>>(
-            limit: limit,
-            next: lines.count > scanned.count ? scanned.last.map(cursorOf) : nil
-        )
+        let next = lines.count > scanned.count ? scanned.last.map(cursorOf) : nil
+        var page = ListPage<Encoded<MessageView>>(limit: limit, next: next)
         let ids = scanned.map { String(decoding: $0.value, as: UTF8.self) }
         var fitting = Set(ids)
         if let fit { fitting = Set(try await messages(ids).filter(fit).map(\.id)) }
@@ -159,20 +151,17 @@ package struct MessageLog: Sendable {
         of id: String,
         at now: Instant
     ) async throws(Problem) {
-        guard
-            !["queued", "sending", "sent", "initiated", "ringing", "in-progress"].contains(status),
-            let message = try await messages([id]).first
+        let intermediate = ["queued", "sending", "sent", "initiated", "ringing", "in-progress"]
+        guard !intermediate.contains(status), let message = try await messages([id]).first
         else { return }
         var receipt = MessageView.Receipt()
         receipt.status = status.truncated(to: 60).sanitized
         receipt.received = now
-        let isUnanswered =
-            message.isFiringAlert
-            && ["no-answer", "busy", "failed", "undelivered"].contains(status)
-        try await ledger.post(
-            [.put(MessageKeys.receipt(id), JSON.bytes(receipt.value))]
-                + (isUnanswered ? [MessageKeys.write(unanswered: message)] : [])
-        )
+        var writes = [LedgerWrite.setting(MessageKeys.receipt(id), to: receipt.value)]
+        if message.isFiringAlert, ["no-answer", "busy", "failed", "undelivered"].contains(status) {
+            writes.append(MessageKeys.write(unanswered: message))
+        }
+        try await ledger.post(writes)
     }
 
     /// The stored incidents of `tenant`, or of all tenants if it is `nil`.

@@ -28,26 +28,22 @@ package struct MessageService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> [String] {
         try caller.require(.sendMessage)
-        let task = request.task
-        let values = request.values
         let rules = try await messageRules(caller)
         let mailing: Mailing
         var made: [Message]
         do throws(ValidationError) {
-            mailing = try Mailing(task, in: caller.tenant, rules: rules)
+            mailing = try Mailing(request.task, in: caller.tenant, rules: rules)
             made = try mailing.messages(
                 from: caller.name,
                 on: key ?? RequestID.random.text,
-                values: values.merging(["tenant": caller.tenant]) { $1 },
+                values: request.values.merging(["tenant": caller.tenant]) { $1 },
                 table: [],
                 limit: Mailing.requestBytes,
                 at: clock.now
             )
         } catch { throw Problems.messages.nothingSent(error.detail) }
-        for index in made.indices {
-            if let validationError = mailing.channel.validationError(
-                ofRecipient: made[index].address.recipient
-            ) {
+        for (index, recipient) in made.map(\.address.recipient).enumerated() {
+            if let validationError = mailing.channel.validationError(ofRecipient: recipient) {
                 throw .field("to", .relaying(validationError))
             }
             made[index].isTest = isTest
@@ -70,7 +66,7 @@ package struct MessageService: OperationService {
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messageLog.messages([id], withDocuments: true).first,
             former.tenant == caller.tenant
-        else { throw .noSuch("message", id.truncated(to: 40).sanitized) }
+        else { throw .noSuch("message", id.shownAsID) }
         guard former.state.isFinal else { throw Problems.messages.messageStillSending(id) }
         let isAbridged = former.alert != nil && former.document == former.abridged.document
         guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
@@ -86,11 +82,8 @@ package struct MessageService: OperationService {
         if let validationError = channel.validationError(ofRecipient: former.address.recipient) {
             throw Problems.messages.nothingSent(validationError)
         }
-        let copy = former.repeated(
-            by: caller.name,
-            key: key ?? RequestID.random.text,
-            at: clock.now
-        )
+        let key = key ?? RequestID.random.text
+        let copy = former.repeated(by: caller.name, key: key, at: clock.now)
         let entry = audit("message.resend", id, by: caller, diff: ["message: \(copy.id)"])
         try await messageLog.post([copy], keep: channel.keep, auditing: entry)
         await fleet.announceMessage()
@@ -118,14 +111,9 @@ package struct MessageService: OperationService {
     ) async throws(Problem) -> MessageDocument {
         _ = try await editor.record(caller.key(.template, name))
         let incident = try await incident(about: id, caller)
-        return AlertRenderer(language: language).document(
-            of: incident,
-            by: try await messageRules(caller).template(
-                .string(name),
-                in: caller.tenant,
-                language: language
-            )
-        )
+        let rules = try await messageRules(caller)
+        let template = rules.template(.string(name), in: caller.tenant, language: language)
+        return AlertRenderer(language: language).document(of: incident, by: template)
     }
 
     /// Stops the reminders and the escalation of one incident for `time`.
@@ -142,16 +130,11 @@ package struct MessageService: OperationService {
         try await editor.tenancy.requireTenant(of: caller)
         let open = try await seen + messageLog.incidents(in: caller.tenant)
         guard let topic = open.first(where: { $0.id == id })?.topic else {
-            throw Problems.messages.noOpenIncident(id.truncated(to: 40).sanitized)
+            throw Problems.messages.noOpenIncident(id.shownAsID)
         }
-        return try await addSilence(
-            Silence(incident: id),
-            time,
-            reason,
-            audit("incident.ack", id, by: caller) + topic.refusalRemovals
-                + DroppedWork.removals(for: topic),
-            caller
-        )
+        let removals = topic.refusalRemovals + DroppedWork.removals(for: topic)
+        let writes = audit("incident.ack", id, by: caller) + removals
+        return try await addSilence(Silence(incident: id), time, reason, writes, caller)
     }
 
     /// Suppresses new alerts about the jobs or members that match `subject` for `time`.
@@ -206,7 +189,7 @@ package struct MessageService: OperationService {
         try caller.require(.silenceIncidents)
         let all = try await messageLog.silences(at: clock.now)
         guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
-            throw .noSuch("silence", id.truncated(to: 40).sanitized)
+            throw .noSuch("silence", id.shownAsID)
         }
         try await ledger.post(audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))])
         return silence
@@ -229,13 +212,8 @@ package struct MessageService: OperationService {
         for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)
         }
-        return PolicySimulation(
-            rules,
-            runs: runs,
-            jobs: jobs,
-            until: clock.now,
-            offset: editor.zones.offset
-        )
+        let zones = editor.zones
+        return .init(rules, runs: runs, jobs: jobs, until: clock.now, offset: zones.offset)
     }
 }
 

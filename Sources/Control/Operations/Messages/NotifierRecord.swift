@@ -67,9 +67,7 @@ package struct NotifierRecord: Sendable {
 
     /// Encodes the record for storing; `nonce` makes each commit unique.
     package func bytes(nonce: String) -> [UInt8] {
-        var record = self
-        record.nonce = nonce
-        return JSON.bytes(record.encoded)
+        JSON.bytes(modified(self) { $0.nonce = nonce }.encoded)
     }
 
     /// Records a failure for `tenant`, evicting the oldest one if there are too many.
@@ -148,17 +146,12 @@ package struct NotifierRecord: Sendable {
                 hint: "rota message list --tenant \(tenant)"
             )
         }
-        guard let last = lastActive ?? (node.isEmpty ? since : nil),
-            max(last, since).duration(to: now) > Self.stallTimeout
+        let lastSign = max(lastActive ?? since, since)
+        guard lastActive != nil || node.isEmpty, lastSign.duration(to: now) > Self.stallTimeout
         else { return ofTenants }
-        let stall = NotifierIncident(
-            tenant: nil,
-            what: Reasons.notifier.notifierStalled(
-                Instant(unixSeconds: max(last, since).unixSeconds)
-            ),
-            hint: "journalctl -u rota-node -g courier" + (node.isEmpty ? "" : ", on \(node)")
-        )
-        return [stall] + ofTenants
+        let stall = Reasons.notifier.notifierStalled(Instant(unixSeconds: lastSign.unixSeconds))
+        let hint = "journalctl -u rota-node -g courier" + (node.isEmpty ? "" : ", on \(node)")
+        return [NotifierIncident(tenant: nil, what: stall, hint: hint)] + ofTenants
     }
 }
 
@@ -242,9 +235,7 @@ extension MessageService {
         nodesSince: Instant? = nil
     ) async throws(Problem) -> [NotifierIncident] {
         let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
-        let record = NotifierRecord(
-            try await convertingErrors { try await store.ledger(MessageKeys.notifier) }
-        )
+        let record = NotifierRecord(try await ledger.bytes(MessageKeys.notifier))
         // Nodes of 0.2.0 have a notifier only where there is a channel.
         let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()
         guard let needed, channels.first != nil || record.lastActive != nil else { return [] }

@@ -112,10 +112,8 @@ final class RejectionTally: Sendable {
             let former = entries[refused.group]?[refused.subject]
             let count = entries[refused.group]?.count ?? 0
             guard former != nil || count < refused.source.subjectLimit ?? .max else { return }
-            entries[refused.group, default: [:]][refused.subject] = Entry(
-                sent: former?.sent,
-                unsent: refused.adding(former?.unsent)
-            )
+            let entry = Entry(sent: former?.sent, unsent: refused.adding(former?.unsent))
+            entries[refused.group, default: [:]][refused.subject] = entry
         }
     }
 

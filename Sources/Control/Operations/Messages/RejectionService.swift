@@ -24,21 +24,12 @@ package struct RejectionService: OperationService {
         let isTransient = problem.kind.status >= 500 || problem == .concurrentChange
         if isTransient, source == .ping || source == .declaration { return }
         // A webhook's content must not be shown to every reader and channel.
-        let reason = problem.errors.first.map {
-            Reasons.overdue.valueRefused(
-                $0.pointer.truncated(to: 100),
-                source == .webhook ? nil : $0.reason
-            )
+        let fieldError = problem.errors.first.map { error in
+            let detail = source == .webhook ? nil : error.reason
+            return Reasons.overdue.valueRefused(error.pointer.truncated(to: 100), detail)
         }
-        rejectionTally.add(
-            RefusedRequests(
-                source,
-                for: subject,
-                in: tenant,
-                (reason ?? problem.reason).truncated(to: 400),
-                at: clock.now
-            )
-        )
+        let reason = (fieldError ?? problem.reason).truncated(to: 400)
+        rejectionTally.add(RefusedRequests(source, for: subject, in: tenant, reason, at: clock.now))
     }
 
     /// Writes the counts to the store every few seconds, and once more when it is cancelled.
@@ -73,7 +64,7 @@ package struct RejectionService: OperationService {
         let due = rejectionTally.pendingBatches()
         // Use batches small enough that every store accepts their conditions in one commit.
         try await due.slices(ofAtMost: 12).map(Array.init).attemptEach { portion throws(Problem) in
-            try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
+            try await Ledger.retrying { try await save(portion) }
             rejectionTally.markSaved(portion)
         }
     }
@@ -82,7 +73,7 @@ package struct RejectionService: OperationService {
     func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
         let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
-        let bytes = try await convertingErrors { try await store.ledger(keys: keys) }
+        let bytes = try await withStore { try await $0.ledger(keys: keys) }
         let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
         var writes: [LedgerWrite] = []
         var counts: [String: Int] = [:]
@@ -118,14 +109,12 @@ package struct RejectionService: OperationService {
         app: String?
     ) async throws(Problem) -> [RefusedRequests] {
         let keys = RefusedRequests.Source.allCases.compactMap { source in
-            (source == .declaration ? app : job.key.name).map {
-                source.key(of: $0, in: job.key.tenant)
-            }
+            let subject = source == .declaration ? app : job.key.name
+            return subject.map { source.key(of: $0, in: job.key.tenant) }
         }
         let stored = try await ledger.values(keys)
-        return keys.compactMap { stored[$0].flatMap { RefusedRequests($0) } }.filter {
-            $0.at >= job.createdAt
-        }
+        let all = keys.compactMap { stored[$0].flatMap { RefusedRequests($0) } }
+        return all.filter { $0.at >= job.createdAt }
     }
 
     /// Deletes the refusal counts of deleted jobs, and those of unverified requests after a week.

@@ -12,25 +12,19 @@ extension Replica {
     package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
     {
         var rules = MessageRules()
-        for kind in ManifestKind.allCases where kind.isMessageRule {
-            do throws(ReplicaError) {
-                var last: ObjectKey?
-                while case let page = try await records(
-                    kind: kind.objectKind,
-                    tenant: tenant,
-                    after: last,
-                    limit: 500
-                ), !page.isEmpty {
-                    for record in page {
-                        rules.add(
-                            record.key,
-                            body: JSON.parseIfValid(record.body) ?? .null,
-                            created: record.createdAt
-                        )
-                    }
-                    last = page.last?.key
+        for kind in ManifestKind.allCases.filter(\.isMessageRule).map(\.objectKind) {
+            var last: ObjectKey?
+            repeat {
+                let page: [ObjectRecord]
+                do throws(ReplicaError) {
+                    page = try await records(kind: kind, tenant: tenant, after: last, limit: 500)
+                } catch { throw Problems.edits.listUnreadable("\(error)") }
+                for record in page {
+                    let body = JSON.parseIfValid(record.body) ?? .null
+                    rules.add(record.key, body: body, created: record.createdAt)
                 }
-            } catch { throw Problems.edits.listUnreadable("\(error)") }
+                last = page.last?.key
+            } while last != nil
         }
         return rules
     }

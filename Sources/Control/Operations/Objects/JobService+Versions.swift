@@ -16,10 +16,8 @@ extension JobService {
         let found = try await editor.tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
-        let former = try await editor.formerVersions(of: record.uid).newest(
-            before: min(cursor, present),
-            limit: limit
-        )
+        let archive = editor.formerVersions(of: record.uid)
+        let former = try await archive.newest(before: min(cursor, present), limit: limit)
         let all = former.documents + (present < cursor ? [EditTrail.version(of: record)] : [])
         var page = ListPage<Encoded<JobVersionView>>(limit: limit)
         // Leave the oldest version of a partial read to the next page, which has its predecessor.
@@ -132,15 +130,9 @@ extension JobService {
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
         let former = try await version(number, of: name, as: caller)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
-            try await putJob(
-                name,
-                former.spec?.value ?? [:],
-                restoring: former,
-                expecting: expectation,
-                as: caller,
-                intent
-            )
+        let spec = former.spec?.value ?? [:]
+        return try await editor.retryingConflicts(expectation) {
+            try await putJob(name, spec, restoring: former, expectation, as: caller, intent)
         }
     }
 }

@@ -32,7 +32,7 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
-        return try await putJob(name, spec, expecting: .absent, as: caller, intent)
+        return try await putJob(name, spec, .absent, as: caller, intent)
     }
 
     /// Replaces the spec of the job `name`, or creates the job if it is expected to be absent.
@@ -50,8 +50,8 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
-            try await putJob(name, spec, expecting: expectation, as: caller, intent)
+        return try await editor.retryingConflicts(expectation) {
+            try await putJob(name, spec, expectation, as: caller, intent)
         }
     }
 
@@ -68,7 +68,7 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.editJob)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+        return try await editor.retryingConflicts(expectation) {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             let expecting = try expectation.edit(of: record.key, on: record)
             let merged = MergePatch.apply(patch, to: job.spec)
@@ -100,7 +100,7 @@ package struct JobService: OperationService {
         _ name: String,
         _ value: Value,
         restoring former: JobVersionView? = nil,
-        expecting expectation: ObjectExpectation,
+        _ expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> WrittenObject {

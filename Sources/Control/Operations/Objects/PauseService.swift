@@ -167,7 +167,7 @@ package struct PauseService: OperationService {
         _ intent: Intent,
         _ change: (Job, _ moment: Instant) throws -> Job?
     ) async throws(Problem) -> ObjectRecord {
-        try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+        try await editor.retryingConflicts(expectation) {
             let moment = await clock.timestamp()
             let record = try await editor.record(caller.job(name))
             let (job, errors) = try Editor.salvage(record)

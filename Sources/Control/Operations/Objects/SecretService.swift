@@ -32,20 +32,17 @@ package struct SecretService: OperationService {
         guard !usingSecrets.isEmpty else { return jobs }
         let others = jobs.filter { usingSecrets[$0.key] == nil }
         let head = try await store.identify().head.revision
-        guard await ifSuccessful({ try await editor.catchUp(to: head) }) != nil else {
-            return others
+        let isRestoring = await ifSuccessful {
+            try await editor.catchUp(to: head)
+            // Check this first: a restore that ends during the read may add values that it missed.
+            return try await editor.restoreProblem() != nil
         }
-        // Check this first: a restore that ends during the read may add values that it missed.
-        guard let isRestoring = await ifSuccessful({ try await editor.restoreProblem() != nil })
-        else {
-            return others
-        }
+        guard let isRestoring else { return others }
         var decrypted = await decryptingSecrets(usingSecrets)
         if decrypted.values.contains(where: \.lacksSecrets) {
             try await renewKeys()
-            decrypted = await decryptingSecrets(usingSecrets).filter {
-                !isRestoring || !$1.lacksSecrets
-            }
+            decrypted = await decryptingSecrets(usingSecrets)
+            if isRestoring { decrypted = decrypted.filter { !$1.lacksSecrets } }
         }
         return others.merging(decrypted) { $1 }
     }
@@ -56,13 +53,10 @@ package struct SecretService: OperationService {
         var decrypted: [UID: JobDefinition] = [:]
         for (uid, var job) in jobs {
             let names = job.spec.secrets.storedNames
-            guard
-                let secrets = await ifSuccessful({
-                    try await decryptor.decrypt(names, of: job.name.tenant)
-                })
-            else { continue }
-            job.secrets = secrets
-            decrypted[uid] = job
+            decrypted[uid] = await ifSuccessful {
+                job.secrets = try await decryptor.decrypt(names, of: job.name.tenant)
+                return job
+            }
         }
         return decrypted
     }

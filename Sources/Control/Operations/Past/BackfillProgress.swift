@@ -32,10 +32,8 @@ package struct BackfillProgress: Equatable, Sendable {
     /// Derives the progress from `records`, given that the first job retains `keptRuns` runs.
     package init(_ record: BackfillRecord, _ records: ChainRecords, keeping keptRuns: Int) {
         self.record = record
-        let runs = Dictionary(
-            grouping: records.runs.filter { $0.claimedAt >= record.created },
-            by: \.key.scheduledTime
-        )
+        let newRuns = records.runs.filter { $0.claimedAt >= record.created }
+        let runs = Dictionary(grouping: newRuns, by: \.key.scheduledTime)
         let waiting = Dictionary(grouping: records.waiting, by: \.key.scheduledTime)
         var pausedJobs: [Instant: [UID]] = [:]
         for (job, skips) in records.skips where job != record.job {
@@ -43,9 +41,8 @@ package struct BackfillProgress: Equatable, Sendable {
                 pausedJobs[skip.through, default: []].append(job)
             }
         }
-        let unmet = Set(
-            (records.skips[record.job] ?? []).filter { $0.reason == .after }.map(\.through)
-        )
+        let ownSkips = records.skips[record.job] ?? []
+        let unmet = Set(ownSkips.filter { $0.reason == .after }.map(\.through))
         // Later runs may have caused the runs of the first scheduled times to be pruned.
         let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
         let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
@@ -67,9 +64,7 @@ package struct BackfillProgress: Equatable, Sendable {
             if let failure = Self.failure(among: own) {
                 return Item(scheduledTime: scheduledTime, state: .failed, run: failure)
             }
-            let paused = (pausedJobs[scheduledTime] ?? []).filter { job in
-                !own.contains { $0.key.job == job }
-            }
+            let paused = Set(pausedJobs[scheduledTime] ?? []).subtracting(own.map(\.key.job))
             guard !paused.isEmpty else {
                 return Item(scheduledTime: scheduledTime, state: .succeeded, run: last)
             }

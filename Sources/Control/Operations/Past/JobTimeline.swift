@@ -41,7 +41,7 @@ package struct JobTimeline: Sendable {
     ) {
         var spans: [Span] = []
         var start = record.createdAt
-        let jitterChanges = job.jitterChanges
+        let (uid, jitterChanges) = (record.uid, job.jitterChanges)
         for period in job.periods where period.through > start {
             let use = period.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
@@ -51,23 +51,12 @@ package struct JobTimeline: Sendable {
                     known.count < named.count
                         ? nil : use.spans(after: start, through: period.through, of: known)
                 } ?? [CalendarSpan(versions: use == nil ? [] : nil, through: period.through)]
+            func compile(_ rule: CalendarRule?) -> Schedule? {
+                zones.schedule(period.schedule, zone: period.timeZone, of: uid, period.rules, rule)?
+                    .following(jitterChanges, seed: uid.text, in: zones)
+            }
             for piece in pieces {
                 let states = piece.versions.map { zip(known, $0).map { $0[$1] } }
-                func compile(_ rule: CalendarRule?) -> Schedule? {
-                    period.schedule.flatMap { text in
-                        ifValid {
-                            try Schedule(
-                                parsing: text,
-                                zone: period.timeZone,
-                                in: zones,
-                                seed: record.uid.text,
-                                rules: period.rules,
-                                calendar: rule
-                            )
-                            .following(jitterChanges, seed: record.uid.text, in: zones)
-                        }
-                    }
-                }
                 let withoutCalendars = compile(nil)
                 spans.append(
                     Span(
@@ -96,14 +85,11 @@ package struct JobTimeline: Sendable {
         newest(atOrBefore: instant, \.withoutCalendars)
     }
 
-    private func newest(
-        atOrBefore instant: Instant,
-        _ schedule: KeyPath<Span, Schedule?>
-    ) -> Instant? {
+    private func newest(atOrBefore instant: Instant, _ schedule: (Span) -> Schedule?) -> Instant? {
         for span in spans.reversed() where span.after < instant {
             let bound = min(instant, span.through)
             let end = Instant(unixMilliseconds: min(bound.unixMilliseconds, .max - 1) + 1)
-            if let found = span[keyPath: schedule]?.previous(before: end), found > span.after {
+            if let found = schedule(span)?.previous(before: end), found > span.after {
                 return found
             }
         }

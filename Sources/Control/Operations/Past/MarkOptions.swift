@@ -27,10 +27,8 @@ package struct MarkOptions: Equatable, Sendable {
             guard ResultName.isValid(name), forwarded[name] != nil,
                 JobParameter().advice(on: value) == nil
             else {
-                throw .field(
-                    "results",
-                    Problems.starts.markResultWrong(name.truncated(to: 80).sanitized)
-                )
+                let shown = name.truncated(to: 80).sanitized
+                throw .field("results", Problems.starts.markResultWrong(shown))
             }
         }
     }

@@ -72,17 +72,9 @@ extension Accounts {
         guard let first = refusals.first else { return secret }
         guard let secret else { throw first.problem }
         let entries = refusals.map { tenant, problem in
-            let diff = ["reason: \(problem.detail)"]
-            return AuditEntry(
-                "user.refuse",
-                source.name,
-                in: tenant,
-                by: source,
-                at: now(),
-                diff: diff
-            )
+            audit("user.refuse", of: source, in: tenant, ["reason: \(problem.detail)"])
         }
-        try await ledger.post(entries.map { .audit($0) })
+        try await ledger.post(entries)
         return secret
     }
 
@@ -99,20 +91,28 @@ extension Accounts {
             try await update(account, to: provided, by: source)
         }
         guard provided.hasRole else { return nil }
+        func open(as name: String) async throws(Problem) -> LoginSecret {
+            let source = modified(source) { $0.name = name }
+            let blank = try User(name: name)
+            return try await openSession(.user(name), source, browser) { state in
+                if let user = state.user, user.subject != provided.subject {
+                    throw Problems.people.userNameTaken(name)
+                }
+                state.user = provided.applied(to: state.user ?? blank)
+                return .cluster
+            }
+        }
         do throws(Problem) {
-            return try await openSession(name, for: provided, source, browser)
-        } catch {
-            guard error.kind == .nameTaken else { throw error }
+            return try await open(as: name)
+        } catch  where error.kind == .nameTaken {
             // The suffix is random, so that this name cannot be squatted as well.
-            let numbered = "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))"
-            return try await openSession(numbered, for: provided, source, browser)
+            return try await open(as: "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))")
         }
     }
 
     /// Records a refused sign-in in the cluster's audit log, with `details` as its lines.
     package func recordRefusal(of source: AuditSource, details: [String]) async throws(Problem) {
-        let entry = AuditEntry("session.refuse", source.name, by: source, at: now(), diff: details)
-        try await ledger.post([.audit(entry)])
+        try await ledger.post([audit("session.refuse", of: source, in: nil, details)])
     }
 
     /// Updates an account without opening a session for it.
@@ -130,29 +130,11 @@ extension Accounts {
         let updated =
             account.name == provided.unverifiedAddress ? nil : provided.applied(to: account)
         guard updated != account else { return }
-        var source = source
-        source.name = account.name
+        let source = modified(source) { $0.name = account.name }
         let action = updated == nil ? "user.delete" : "user.update"
         try await change(.user(account.name), action, by: source) { state in
             guard let user = state.user, user.subject == provided.subject else { return }
             state.user = updated == nil ? nil : provided.applied(to: user)
-        }
-    }
-
-    private func openSession(
-        _ name: String,
-        for provided: ProviderUser,
-        _ source: AuditSource,
-        _ browser: String
-    ) async throws(Problem) -> LoginSecret {
-        var source = source
-        source.name = name
-        let blank = try User(name: name)
-        return try await openSession(.user(name), source, browser) { state throws(Problem) in
-            if let user = state.user, user.subject != provided.subject {
-                throw Problems.people.userNameTaken(name)
-            }
-            state.user = provided.applied(to: state.user ?? blank)
         }
     }
 }

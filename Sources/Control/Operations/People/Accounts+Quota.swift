@@ -16,10 +16,8 @@ extension Accounts {
         let found = try await ledger.values([guardKey] + tenants.flatMap(StoredTenant.keys))
         var limits: [(tenant: String, users: Int)] = []
         for name in tenants.sorted() {
-            guard let limit = try StoredTenant(name, among: found).spec.quotas[.users] else {
-                continue
-            }
-            limits.append((name, limit))
+            let quotas = try StoredTenant(name, among: found).spec.quotas
+            if let limit = quotas[.users] { limits.append((name, limit)) }
         }
         guard !limits.isEmpty else { return [] }
         let all = try await users()
@@ -27,6 +25,6 @@ extension Accounts {
             let used = all.count { $0.roles[tenant] != nil }
             try Quota.users.requireCapacity(for: 1, used: used, limit: limit, in: tenant)
         }
-        return LedgerWrite.replace(guardKey, found[guardKey], by: .string(RequestID.random.text))
+        return LedgerWrite.renew(guardKey, found[guardKey])
     }
 }

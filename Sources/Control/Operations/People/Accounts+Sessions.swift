@@ -4,23 +4,6 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// The kind of credential that opens a session.
-enum SessionProof {
-    case password
-    case link
-    /// A token, or an assertion by the identity provider.
-    case vouched
-
-    /// Who issued the credential; the new session inherits that issuer.
-    func issuer(in login: Login) -> Issuer {
-        switch self {
-        case .password: login.passwordIssuer
-        case .link: login.link?.issuer ?? .unknown
-        case .vouched: .cluster
-        }
-    }
-}
-
 extension Accounts {
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
     /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
@@ -37,9 +20,9 @@ extension Accounts {
         browser: String
     ) async throws(Problem) -> LoginSecret {
         let hash = try await check(password, of: source)
-        return try await openSession(.user(source.name), source, browser, by: .password) {
-            state throws(Problem) in
+        return try await openSession(.user(source.name), source, browser) { state in
             guard state.login.password == hash else { throw Self.wrongPassword }
+            return state.login.passwordIssuer
         }
     }
 
@@ -51,12 +34,9 @@ extension Accounts {
             return hash
         }
         // Do not log an unknown name: it may be a password typed into the wrong field.
-        var source = source
-        source.name = state?.user?.name ?? "(unknown)"
-        let tenant = state?.user?.onlyTenant ?? AuditEntry.cluster
-        try await ledger.post([
-            .audit(AuditEntry("session.refuse", source.name, in: tenant, by: source, at: now()))
-        ])
+        let source = modified(source) { $0.name = state?.user?.name ?? "(unknown)" }
+        let tenant = state?.user?.onlyTenant
+        try await ledger.post([audit("session.refuse", of: source, in: tenant, [])])
         throw Self.wrongPassword
     }
 
@@ -77,14 +57,14 @@ extension Accounts {
     ) async throws(Problem) -> LoginSecret {
         var hash: String?
         if let password { hash = try await PasswordHasher.shared.hash(password) }
-        return try await openSession(code.account, source, browser, by: .link) {
-            state throws(Problem) in
+        return try await openSession(code.account, source, browser) { state in
             guard let link = state.login.link, link.id == code.id else { throw Self.spentLink }
             state.login.link = nil
-            guard hash != nil else { return }
+            guard hash != nil else { return link.issuer }
             state.login.password = hash
             state.login.passwordIssuer = link.issuer
             state.login.sessions = []
+            return link.issuer
         }
     }
 
@@ -94,33 +74,27 @@ extension Accounts {
         token digest: String,
         browser: String
     ) async throws(Problem) -> LoginSecret {
-        try await openSession(.token(digest), source, browser) { _ in }
+        try await openSession(.token(digest), source, browser) { _ in .cluster }
     }
 
     /// Adds a session to `account`; `admit` may refuse, or change the account in the same commit.
+    ///
+    /// `admit` returns the issuer of the credential that it checked, which the session inherits.
     func openSession(
         _ account: Account,
         _ source: AuditSource,
         _ browser: String,
-        by proof: SessionProof = .vouched,
-        _ admit: (inout State) throws(Problem) -> Void
+        _ admit: (inout State) throws -> Issuer
     ) async throws(Problem) -> LoginSecret {
-        try await change(account, "session.create", by: source) { state throws(Problem) in
-            let issuer = proof.issuer(in: state.login)
-            try admit(&state)
+        try await change(account, "session.create", by: source) { state in
+            let issuer = try admit(&state)
             let secret = LoginSecret(for: account)
             let lifetime =
                 state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
-            state.login.sessions.append(
-                Login.Credential(
-                    id: secret.id,
-                    created: now(),
-                    expires: now() + lifetime,
-                    issuer: issuer,
-                    address: source.address,
-                    browser: String(browser.unicodeScalars.prefix(200))
-                )
-            )
+            var session = credential(secret, by: issuer, for: lifetime)
+            session.address = source.address
+            session.browser = String(browser.unicodeScalars.prefix(200))
+            state.login.sessions.append(session)
             return secret
         }
     }
@@ -131,7 +105,7 @@ extension Accounts {
         session id: String?,
         by source: AuditSource
     ) async throws(Problem) {
-        try await change(account, "session.delete", by: source) { state throws(Problem) in
+        try await change(account, "session.delete", by: source) { state in
             if let id, !state.login.sessions.contains(where: { $0.id == id }) {
                 throw Problems.people.noSuchSession(id.sanitized)
             }
@@ -146,10 +120,9 @@ extension Accounts {
         to new: String,
         keeping session: String?
     ) async throws(Problem) {
-        let (before, after) = (
-            try await check(old, of: source), try await PasswordHasher.shared.hash(new)
-        )
-        try await change(.user(source.name), "user.password", by: source) { state throws(Problem) in
+        let before = try await check(old, of: source)
+        let after = try await PasswordHasher.shared.hash(new)
+        try await change(.user(source.name), "user.password", by: source) { state in
             guard state.login.password == before else { throw Self.wrongPassword }
             (state.login.password, state.login.link) = (after, nil)
             state.login.sessions.removeAll { $0.id != session }

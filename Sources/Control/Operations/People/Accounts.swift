@@ -70,9 +70,9 @@ package struct Accounts: Sendable {
         by source: AuditSource,
         in tenant: String? = nil,
         with more: [LedgerWrite] = [],
-        _ change: (inout State) throws(Problem) -> Answer
+        _ change: (inout State) throws -> Answer
     ) async throws(Problem) -> Answer {
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             let stored = try await ledger.values([account.userKey, account.loginKey])
             var state = state(of: account, in: stored)
             let old = state.user
@@ -95,14 +95,10 @@ package struct Accounts: Sendable {
             let quotaWrites = try await admitUser(to: joined)
             let more = more + quotaWrites + (try await tenancy.admit(to: joined))
             let isRemoved = old != nil && state.user == nil
-            try await ledger.post(
-                LedgerWrite.replace(account.userKey, stored[account.userKey], by: state.user?.value)
-                    + LedgerWrite.replace(
-                        account.loginKey,
-                        stored[account.loginKey],
-                        by: isRemoved ? nil : state.login.value
-                    ) + [.audit(entry)] + more
-            )
+            let login: Value? = isRemoved ? nil : state.login.value
+            let writes = [(account.userKey, state.user?.value), (account.loginKey, login)]
+                .flatMap { key, value in LedgerWrite.replace(key, stored[key], by: value) }
+            try await ledger.post(writes + [.audit(entry)] + more)
             return result
         }
     }
@@ -115,8 +111,8 @@ package struct Accounts: Sendable {
         lasting lifetime: Duration = linkLifetime,
         by source: AuditSource
     ) async throws(Problem) -> LoginSecret {
-        try await change(account, "user.link", by: source) { state throws(Problem) in
-            if case .user(let name) = account, state.user == nil { throw .noUser(name) }
+        try await change(account, "user.link", by: source) { state in
+            if case .user(let name) = account, state.user == nil { throw Problem.noUser(name) }
             return try addLink(to: &state, of: account, by: .cluster, lasting: lifetime)
         }
     }
@@ -131,25 +127,33 @@ package struct Accounts: Sendable {
             throw Problems.people.userOfProvider(user.name)
         }
         let code = LoginSecret(for: account)
-        state.login.link = Login.Credential(
-            id: code.id,
-            created: now(),
-            expires: now() + lifetime,
-            issuer: issuer
-        )
+        state.login.link = credential(code, by: issuer, for: lifetime)
         return code
+    }
+
+    func credential(_ code: LoginSecret, by issuer: Issuer, for time: Duration) -> Login.Credential
+    {
+        Login.Credential(id: code.id, created: now(), expires: now() + time, issuer: issuer)
+    }
+
+    /// An audit entry about the user who signs in; without `tenant` it goes to the cluster's log.
+    func audit(
+        _ action: String,
+        of source: AuditSource,
+        in tenant: String?,
+        _ diff: [String]
+    ) -> LedgerWrite {
+        let log = tenant ?? AuditEntry.cluster
+        return .audit(AuditEntry(action, source.name, in: log, by: source, at: now(), diff: diff))
     }
 
     /// Creates the user `admin` and returns their link, once per store; later calls return `nil`.
     package func createFirstUser(by source: AuditSource) async throws(Problem) -> LoginSecret? {
         let markerKey = LedgerKind.welcome.prefix
         guard try await ledger.value(markerKey) == nil else { return nil }
-        return try await change(
-            .user("admin"),
-            "user.create",
-            by: source,
-            with: [.put(markerKey, Array("true".utf8))]
-        ) { state throws(Problem) in
+        let marker = LedgerWrite.setting(markerKey, to: .bool(true))
+        return try await change(.user("admin"), "user.create", by: source, with: [marker]) {
+            state in
             guard state.user == nil else {
                 throw Problems.people.firstUserMade()
             }

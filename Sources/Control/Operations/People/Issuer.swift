@@ -17,11 +17,7 @@ enum Issuer: Equatable, Sendable {
 
     /// Reads what ``value`` wrote.
     init(_ value: Value?) {
-        guard let text = value?.string else {
-            self = .unknown
-            return
-        }
-        self = text == "*" ? .cluster : .tenant(text)
+        self = value?.string.map { $0 == "*" ? .cluster : .tenant($0) } ?? .unknown
     }
 
     var value: Value {

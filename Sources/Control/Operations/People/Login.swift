@@ -114,11 +114,7 @@ package struct Login: Sendable {
         return revoked
     }
 
-    var value: Value {
-        var login = self
-        login.sessions = sessions.suffix(Self.sessionLimit)
-        return login.encoded
-    }
+    var value: Value { modified(self) { $0.sessions = sessions.suffix(Self.sessionLimit) }.encoded }
 }
 
 extension Login: Document {

@@ -63,11 +63,8 @@ extension Editor {
 
 extension JobRenames {
     init(in edits: [ObjectEdit]) {
-        self.init(
-            edits.reduce(into: [:]) { names, edit in
-                if let former = edit.formerKey { names[former.name] = edit.key.name }
-            }
-        )
+        let pairs = edits.compactMap { edit in edit.formerKey.map { ($0.name, edit.key.name) } }
+        self.init(Dictionary(pairs) { $1 })
     }
 }
 

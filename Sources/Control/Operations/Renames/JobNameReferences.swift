@@ -22,8 +22,7 @@ struct JobNameReferences {
             throw reasons.inWindow(old, window.id)
         }
         var warnings: [Reason] = []
-        let isPinged = if case .ping = spec.task { true } else { false }
-        if isPinged || spec.hook != nil || spec.timers != nil {
+        if spec.task.kind == .ping || spec.hook != nil || spec.timers != nil {
             warnings.append(reasons.addressChanges(old, new))
         }
         for (name, patterns) in policies.sorted(by: { $0.key < $1.key })
@@ -33,12 +32,10 @@ struct JobNameReferences {
             warnings.append(reasons.leavesPolicy(name, new))
         }
         for silence in silences {
-            guard let pattern = silence.subject,
-                old.matchesPattern(pattern) != new.matchesPattern(pattern)
-            else {
-                continue
-            }
-            warnings.append(reasons.changesSilence(silence.id, new.matchesPattern(pattern)))
+            guard let pattern = silence.subject else { continue }
+            let isSilenced = new.matchesPattern(pattern)
+            guard isSilenced != old.matchesPattern(pattern) else { continue }
+            warnings.append(reasons.changesSilence(silence.id, isSilenced))
         }
         if incidents.contains(where: { $0.topic.job?.name == old }) {
             warnings.append(reasons.endsIncidents(old))

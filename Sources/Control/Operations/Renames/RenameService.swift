@@ -27,7 +27,7 @@ package struct RenameService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> (record: ObjectRecord, warnings: [Reason]) {
         try caller.require(.editJob)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+        return try await editor.retryingConflicts(expectation) {
             try ObjectName.check(newName)
             let key = caller.job(newName)
             let other = try await editor.current(key)

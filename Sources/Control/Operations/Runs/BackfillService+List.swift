@@ -19,7 +19,7 @@ extension BackfillService {
         as caller: Caller
     ) async throws(Problem) -> (found: [BackfillProgress], hasMore: Bool) {
         if let job { _ = try await editor.record(caller.job(job)) }
-        let all = try await convertingErrors { try await store.backfills(in: caller.tenant) }
+        let all = try await withStore { try await $0.backfills(in: caller.tenant) }
         var found: [BackfillProgress] = []
         for record in all where record.name.name == job ?? record.name.name {
             guard found.count < limit else { return (found, true) }
@@ -35,7 +35,7 @@ extension BackfillService {
     {
         guard let record = try await backfillRecord(id, in: caller.tenant),
             let progress = try await progress(of: record)
-        else { throw .noSuch("backfill", id.truncated(to: 40).sanitized) }
+        else { throw .noSuch("backfill", id.shownAsID) }
         return progress
     }
 
@@ -61,14 +61,14 @@ extension BackfillService {
 
     func backfillRecord(_ id: String, in tenant: String) async throws(Problem) -> BackfillRecord? {
         guard id.utf8.count <= 40, id.allSatisfy(\.isHexDigit) else { return nil }
-        return try await convertingErrors { try await store.backfills(in: tenant, id: id).first }
+        return try await withStore { try await $0.backfills(in: tenant, id: id).first }
     }
 
     /// `first` and the jobs that run after it for the same scheduled times.
     func chain(
         of first: ObjectRecord
     ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {
-        let job = ifValid { try Editor.decode(first) }
+        let job = first.validJob
         guard job?.links.followers.isEmpty == false else {
             return [(first.key.name, first.uid, job)]
         }
@@ -81,28 +81,23 @@ extension BackfillService {
     private func progress(of record: BackfillRecord) async throws(Problem) -> BackfillProgress? {
         guard let first = try await editor.current(record.name), first.uid == record.job,
             let from = record.starts.first?.scheduledTime,
-            let through = record.starts.last?.scheduledTime
+            let end = record.starts.last?.scheduledTime
         else { return nil }
         let chain = try await chain(of: first)
-        let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()
+        let keep = first.validJob?.spec.keep ?? Retention()
+        let limit = Self.runLimit
         return try await convertingErrors {
             var records = BackfillProgress.ChainRecords()
             // Read in the order in which work progresses, so that none is missed between reads.
             for (name, job, _) in chain {
                 records.names[job] = name
                 records.waiting += try await store.waitingTriggers(of: job)
-                records.runs += try await store.runs(
-                    .matching(job: job, from: from, through: through, limit: Self.runLimit)
-                )
-                records.waiting += try await store.waitingTriggers(of: job).filter(
-                    \.cause.isFurtherAttempt
-                )
-                records.skips[job] = try await store.skips(
-                    of: job,
-                    from: from,
-                    through: through,
-                    limit: Self.runLimit
-                )
+                let filter = RunFilter.matching(job: job, from: from, through: end, limit: limit)
+                records.runs += try await store.runs(filter)
+                let later = try await store.waitingTriggers(of: job)
+                records.waiting += later.filter(\.cause.isFurtherAttempt)
+                let skips = try await store.skips(of: job, from: from, through: end, limit: limit)
+                records.skips[job] = skips
             }
             return BackfillProgress(record, records, keeping: keep.runs)
         }

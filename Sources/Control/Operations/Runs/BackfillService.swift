@@ -114,8 +114,8 @@ package struct BackfillService: OperationService {
         keeping keep: Retention,
         along timeline: JobTimeline
     ) async throws(Problem) -> [ClosedRange<Instant>] {
-        let entries = try await convertingErrors {
-            try await store.ledger(under: BackfilledRange.prefix(of: job))
+        let entries = try await withStore {
+            try await $0.ledger(under: BackfilledRange.prefix(of: job))
         }
         let all = entries.compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
         let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }

@@ -35,7 +35,7 @@ package struct DrainService: OperationService {
         try caller.require(.drainNode)
         let nodes =
             try await fleet.nodes
-            + convertingErrors { try await store.sessions().filter(\.isLive).map(\.node.name) }
+            + withStore { try await $0.sessions().filter(\.isLive).map(\.node.name) }
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))
             throw Problems.edits.noSuchNode(name, near)

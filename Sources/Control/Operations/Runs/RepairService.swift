@@ -39,25 +39,17 @@ package struct RepairService: OperationService {
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
         try await runs.requireQueueCapacity(of: job)
         order.attempt = plan.attempt
-        let isInChain =
-            run.cause.isShard || ifValid { try Editor.decode(job) }?.links.isEmpty == false
-        let diff =
-            ["run: \(run.id)", "instant: \(run.key.scheduledTime)"]
-            + (isAgain ? ["again: true"] : [])
-        let writes =
-            audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
-            + [
-                .put(requestKey, JSON.bytes(.of(plan.attempt))),
-                .expire(requestKey, at: clock.now + .seconds(900)),
-            ]
-        guard
-            let attempt = try await runs.submit(
-                .rerun(order),
-                of: run.name.name,
-                run: run.id,
-                posting: writes
-            ).attempt
-        else { throw Problems.starts.jobOfRunDeleted(run.id, run.name.name) }
+        let isInChain = run.cause.isShard || job.validJob?.links.isEmpty == false
+        let name = run.name.name
+        var diff = ["run: \(run.id)", "instant: \(run.key.scheduledTime)"]
+        if isAgain { diff.append("again: true") }
+        var writes = audit(isInChain ? "chain.retry" : "job.start", name, by: caller, diff: diff)
+        writes.append(.put(requestKey, JSON.bytes(.of(plan.attempt))))
+        writes.append(.expire(requestKey, at: clock.now + .seconds(900)))
+        let outcome = try await runs.submit(.rerun(order), of: name, run: run.id, posting: writes)
+        guard let attempt = outcome.attempt else {
+            throw Problems.starts.jobOfRunDeleted(run.id, name)
+        }
         return try await start(ofAttempt: attempt, after: run, caller)
     }
 
@@ -111,37 +103,27 @@ package struct RepairService: OperationService {
         }
         if case .approval = job.spec.task { throw Problems.starts.approvalNotMarked(name, id) }
         if case .ping = job.spec.task { throw Problems.starts.pingNotStarted(name) }
-        let scheduledTime = run.key.scheduledTime
+        let time = run.key.scheduledTime
         try await runs.requireApprover(before: [record], caller)
-        try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
+        try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: time, caller)
         if !options.isForced, !job.links.followers.isEmpty,
-            let later = try await runs.overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runs.overtakingTime(of: name, at: time, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
         var random = SystemRandomNumberGenerator()
         let markID = RunID.make(at: clock.now, using: &random)
-        var mark = FlowOrder.Mark(
-            record.uid,
-            scheduledTime,
-            as: options.state,
-            markID,
-            by: caller.name
-        )
+        var mark = FlowOrder.Mark(record.uid, time, as: options.state, markID, by: caller.name)
         mark.reason = options.reason(by: caller.name)
         mark.results = options.results
         mark.isForced = options.isForced
         let diff: [String] =
-            ["run: \(id)", "instant: \(scheduledTime)", "state: \(options.state.rawValue)"]
+            ["run: \(id)", "instant: \(time)", "state: \(options.state.rawValue)"]
             + (options.why.isEmpty ? [] : ["reason: \(options.why)"])
             + (options.isForced ? ["force: true"] : [])
             + options.results.map { "result.\($0): \($1)" }.sorted()
-        _ = try await runs.submit(
-            .mark(mark),
-            of: name,
-            run: id,
-            posting: audit("run.mark", name, by: caller, diff: diff)
-        )
+        let entry = audit("run.mark", name, by: caller, diff: diff)
+        _ = try await runs.submit(.mark(mark), of: name, run: id, posting: entry)
         return try await runs.run(markID, of: caller)
     }
 
@@ -161,36 +143,26 @@ package struct RepairService: OperationService {
         guard !run.state.isOpen else { throw Problems.starts.runInProgress(run.id) }
         let record = try await job(of: run)
         let name = run.name.name
-        let scheduledTime = run.key.scheduledTime
+        let time = run.key.scheduledTime
         guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
         let scope: FlowOrder.Rerun.Scope =
             isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
-        let order = FlowOrder.Rerun(record.uid, scheduledTime, scope, by: caller.name)
+        let order = FlowOrder.Rerun(record.uid, time, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
         if !job.links.isEmpty {
-            // Any caller may request an approval again, because downstream jobs wait for the
-            // decision.
-            let isApproval = if case .approval = job.spec.task { true } else { false }
-            try await runs.requireApprover(
-                before: [record],
-                unlessGivenAt: isApproval ? scheduledTime : nil,
-                caller
-            )
+            // Anyone may request an approval again, since downstream jobs wait for the decision.
+            let excused = job.spec.task.kind == .approval ? time : nil
+            try await runs.requireApprover(before: [record], unlessGivenAt: excused, caller)
             let graph =
                 isAgain
                 ? try await runs.graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await runs.requireApprover(
-                toRepeatAfter: [name],
-                in: graph,
-                at: scheduledTime,
-                caller
-            )
+            try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: time, caller)
         }
         let plan = try await runs.submit(.dryRun(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.shards != nil,
-            let later = try await runs.overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runs.overtakingTime(of: name, at: time, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
@@ -211,19 +183,11 @@ package struct RepairService: OperationService {
         after run: RunRecord,
         _ caller: Caller
     ) async throws(Problem) -> Trigger {
-        let waiting = try await convertingErrors {
-            try await store.waitingTriggers(of: run.key.job)
-        }
-        let key = RunKey(job: run.key.job, scheduledTime: run.key.scheduledTime, attempt: attempt)
-        return waiting.first {
-            $0.key.scheduledTime == key.scheduledTime && $0.key.attempt == attempt
-        }
-            ?? Trigger(
-                id: TriggerID(0),
-                key: key,
-                name: run.name,
-                cause: .manual(by: caller.name),
-                notBefore: clock.now
-            )
+        let waiting = try await withStore { try await $0.waitingTriggers(of: run.key.job) }
+        let (time, now) = (run.key.scheduledTime, clock.now)
+        let key = RunKey(job: run.key.job, scheduledTime: time, attempt: attempt)
+        let cause = RunCause.manual(by: caller.name)
+        return waiting.first { $0.key.scheduledTime == time && $0.key.attempt == attempt }
+            ?? Trigger(id: TriggerID(0), key: key, name: run.name, cause: cause, notBefore: now)
     }
 }

@@ -26,7 +26,7 @@ extension RunService {
                     let spec = record.jobSpec
                 else { continue }
                 if case .approval(let task) = spec.task, !task.admits(caller.name),
-                    !askedAgain.contains(name), try await !hasSucceeded(record, at: excused)
+                    !askedAgain.contains(name), try await !hasSucceeded(record.uid, at: excused)
                 {
                     let approvers = task.approvers.joined(separator: ", ").sanitized
                     throw Problems.starts.onlyApproversStart(job.key.name, name, approvers)
@@ -91,10 +91,9 @@ extension RunService {
         // been pruned, unless the chain has yet to reach it.
         var pending: Set<String> = []
         for name in graph.order {
-            let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
-                where: pending.contains
-            )
-            if steps[name].map({ $0.attempt == 0 && !$0.isFinished }) ?? (needs == true) {
+            let upstream = graph.members[name]?.job.spec.flow.after ?? [:]
+            let hasNotBegun = steps[name].map { $0.attempt == 0 && !$0.isFinished }
+            if hasNotBegun ?? upstream.keys.contains(where: pending.contains) {
                 pending.insert(name)
             }
         }
@@ -105,13 +104,10 @@ extension RunService {
         try await requireApprover(before: repeated, besides: downstream.union(names), caller)
     }
 
-    private func hasSucceeded(
-        _ job: ObjectRecord,
-        at scheduledTime: Instant?
-    ) async throws(Problem) -> Bool {
-        guard let scheduledTime else { return false }
-        let key = RunKey(job: job.uid, scheduledTime: scheduledTime, attempt: 1)
-        let step = try await convertingErrors { try await store.steps(of: [key])[0] }
+    private func hasSucceeded(_ job: UID, at time: Instant?) async throws(Problem) -> Bool {
+        guard let time else { return false }
+        let key = RunKey(job: job, scheduledTime: time, attempt: 1)
+        let step = try await withStore { try await $0.steps(of: [key])[0] }
         return step?.phase == .ended && step?.state == .succeeded
     }
 }
@@ -138,9 +134,7 @@ extension FlowStep {
         case .ended: !state.isSuccessful
         case .waiting, .passed:
             isStandalone || !spec.isFollower
-                || spec.flow.after.allSatisfy { name, end in
-                    upstreamStates[name].map(end.isMet) ?? false
-                }
+                || spec.flow.after.allSatisfy { upstreamStates[$0.key].map($0.value.isMet) == true }
         }
     }
 }

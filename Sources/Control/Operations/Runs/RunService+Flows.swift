@@ -67,12 +67,9 @@ extension RunService {
             reason.isEmpty
             ? (approving ? endings.approved : endings.refused)(caller.name)
             : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.sanitized)
-        _ = try await submit(
-            .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: decision),
-            approving ? "run.approve" : "run.refuse",
-            run,
-            caller
-        )
+        let state: RunState = approving ? .succeeded : .failed
+        let order = FlowOrder.forceClose(run.key.job, id, state, reason: decision)
+        _ = try await submit(order, approving ? "run.approve" : "run.refuse", run, caller)
         let ended = try await self.run(id, of: caller)
         guard ended.ending.reason == decision else {
             throw Problems.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
@@ -152,7 +149,7 @@ extension RunService {
         run: RunID? = nil,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> FlowOutcome {
-        let outcome = try await convertingErrors { try await store.steer(order, posting: writes) }
+        let outcome = try await withStore { try await $0.steer(order, posting: writes) }
         let subject = run?.text ?? name
         switch outcome.blocker {
         case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)

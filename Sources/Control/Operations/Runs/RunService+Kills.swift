@@ -38,7 +38,7 @@ extension RunService {
     /// Whether no node watches the Pod of `run`, or its node reports it stuck.
     private func isUnreachable(_ run: RunRecord) async throws(Problem) -> Bool {
         if run.isUnwatched { return true }
-        let profiles = try await convertingErrors { try await store.profiles(of: [run.session]) }
+        let profiles = try await withStore { try await $0.profiles(of: [run.session]) }
         return profiles[run.session]?.stuckPods[run.id.text] != nil
     }
 
@@ -55,21 +55,15 @@ extension RunService {
         try caller.require(.killRun)
         let run = try await run(id, of: caller)
         guard run.state.isOpen || grace == nil else { return run }
-        let order = KillOrder(
-            run: run.id,
-            author: caller.name,
-            grace: grace,
-            requestedAt: clock.now
-        )
+        let author = caller.name
+        let order = KillOrder(run: run.id, author: author, grace: grace, requestedAt: clock.now)
         let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
         let marked = try await convertingErrors {
             guard let key = run.cause.timer else {
                 return try await store.kill(order, posting: writes)
             }
-            _ = try await store.timers(
-                TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job),
-                posting: writes
-            )
+            let kill = TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job)
+            _ = try await store.timers(kill, posting: writes)
             // The kill is committed, so a failed read must not fail it.
             var known = run
             if run.state.isOpen { known.kill = run.kill ?? order }

@@ -48,23 +48,19 @@ extension RunService {
         else { return nil }
         let steps = try await steps(in: graph, at: scheduledTime)
         guard steps[name]?.isStandalone != true else { return nil }
-        let runs = try await convertingErrors { try await store.runs(.matching(job: first.uid)) }
+        let runs = try await withStore { try await $0.runs(.matching(job: first.uid)) }
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
-        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) {
-            return lost
-        }
+        if let lost = try await lostTime(after: last) { return lost }
         return steps[head] != nil || last.key.scheduledTime == scheduledTime
             ? nil : last.key.scheduledTime
     }
 
-    /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
-    private func lostScheduledTime(
-        of key: ObjectKey,
-        after start: Instant
-    ) async throws(Problem) -> Instant? {
+    /// A scheduled time after `run` for which a restore lost the record of whether its job ran.
+    private func lostTime(after run: RunRecord) async throws(Problem) -> Instant? {
+        let (key, start) = (run.name, run.claimedAt)
         let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await convertingErrors {
-            try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
+        let skips = try await withStore {
+            try await $0.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
         }
         let timeline = try await editor.timeline(of: record, job)
         for skip in skips where skip.reason == .history {
@@ -81,13 +77,8 @@ extension RunService {
         at scheduledTime: Instant
     ) async throws(Problem) -> [String: FlowStep] {
         let members = graph.members.sorted { $0.key < $1.key }
-        let steps = try await convertingErrors {
-            try await store.steps(
-                of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
-            )
-        }
-        return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
-            \.self
-        )
+        let keys = members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
+        let steps = zip(members.map(\.key), try await withStore { try await $0.steps(of: keys) })
+        return Dictionary(uniqueKeysWithValues: steps).compactMapValues(\.self)
     }
 }

@@ -45,8 +45,8 @@ package struct RunService: OperationService {
         let diff = all.map { "\($0): \($1)" }.sorted()
         let key = record.key
         let entry = audit("job.start", key.name, by: caller, diff: diff)
-        let trigger = try await convertingErrors {
-            try await store.trigger(key, id: id, author: caller.name, inputs: all, posting: entry)
+        let trigger = try await withStore {
+            try await $0.trigger(key, id: id, author: caller.name, inputs: all, posting: entry)
         }
         await fleet.announceStarts()
         return trigger
@@ -64,8 +64,8 @@ package struct RunService: OperationService {
         var rest = first.links.followers.keys.sorted()
         var seen = Set(rest)
         while let name = rest.popLast() {
-            guard let record = try await editor.current(caller.job(name)),
-                let job = JobDocument.salvage(record.body)?.job, job.spec.isFollower
+            guard let job = try await editor.current(caller.job(name))?.salvagedJob,
+                job.spec.isFollower
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
             // Each job stores the parameters, and one commit may write them for every job.
@@ -132,7 +132,7 @@ package struct RunService: OperationService {
         try caller.require(.cancelStarts)
         let record = try await editor.record(caller.job(name))
         try expectation.check(record)
-        return try await convertingErrors { try await store.waitingTriggers(of: record.uid) }
+        return try await withStore { try await $0.waitingTriggers(of: record.uid) }
     }
 
     /// Cancels one pending start, by the `id` shown in listings.
@@ -144,8 +144,8 @@ package struct RunService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> [Trigger] {
         try caller.require(.cancelStarts)
-        let all = try await convertingErrors {
-            try await store.waitingTriggers(in: caller.tenant, limit: .max)
+        let all = try await withStore {
+            try await $0.waitingTriggers(in: caller.tenant, limit: .max)
         }
         let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
         guard !cancelled.isEmpty else {
@@ -159,14 +159,10 @@ package struct RunService: OperationService {
     {
         var cancelled: [Trigger] = []
         for trigger in triggers {
-            let entry = audit(
-                "job.cancel",
-                trigger.name.name,
-                by: caller,
-                diff: ["instant: \(trigger.key.scheduledTime)"]
-            )
-            let found = try await convertingErrors {
-                try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)
+            let diff = ["instant: \(trigger.key.scheduledTime)"]
+            let entry = audit("job.cancel", trigger.name.name, by: caller, diff: diff)
+            let found = try await withStore {
+                try await $0.cancel(trigger.id, of: trigger.key.job, posting: entry)
             }
             if let found { cancelled.append(found) }
         }

@@ -60,8 +60,8 @@ package struct AuditService: OperationService {
         var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
-            let found = try await convertingErrors {
-                try await store.audit(after: lowerBound, before: before, limit: 500)
+            let found = try await withStore {
+                try await $0.audit(after: lowerBound, before: before, limit: 500)
             }
             for (number, entry) in found {
                 if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry) {

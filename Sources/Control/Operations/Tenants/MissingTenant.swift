@@ -21,9 +21,7 @@ extension TenantService {
         guard jobs?.isEmpty == true,
             await ifSuccessful({ try await editor.tenancy.exists(name) }) == false
         else { return nil }
-        let known = (await ifAvailable { try await list() } ?? []).filter {
-            ObjectKey.isValid(name: $0)
-        }
-        return MissingTenant(nearest: name.nearest(among: known))
+        let known = await ifAvailable { try await list() } ?? []
+        return MissingTenant(nearest: name.nearest(among: known.filter(ObjectKey.isValid(name:))))
     }
 }

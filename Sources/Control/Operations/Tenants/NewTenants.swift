@@ -34,9 +34,8 @@ package final class NewTenants: Sendable {
     static func announce(_ name: String) throws(Problem) {
         guard let observer = current.get() else { return }
         guard observer.rule == .allowed else {
-            throw Problems.tenants.wouldCreateTenant(name.sanitized).with(extra: [
-                "new_tenant": .string(name)
-            ])
+            let problem = Problems.tenants.wouldCreateTenant(name.sanitized)
+            throw problem.with(extra: ["new_tenant": .string(name)])
         }
         observer.created.withLock { _ = $0.insert(name) }
     }

@@ -36,10 +36,8 @@ package struct Tenancy: Sendable {
     package func admit(to names: Set<String>) async throws(Problem) -> [LedgerWrite] {
         guard !names.isEmpty else { return [] }
         let guardKey = LedgerKind.removalTurn.prefix
-        let found = try await ledger.values(
-            [guardKey]
-                + names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
-        )
+        let keys = names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
+        let found = try await ledger.values([guardKey] + keys)
         var writes = [LedgerWrite.expect(guardKey, found[guardKey].map { JSON.bytes($0) })]
         for name in names.sorted() {
             let addition = LedgerKind.addition.key(name)
@@ -55,17 +53,13 @@ package struct Tenancy: Sendable {
     /// - Throws: If an old member would expose the history of a removed tenant with the same name.
     func announce(_ names: Set<String>) async throws(Problem) {
         for name in names.sorted() where try await !exists(name) {
-            try await requireHistoryHidden(of: name)
+            let outdated = fleet?.lacking(.recreatedTenants) ?? []
+            if !outdated.isEmpty, try await removal(of: name) != nil {
+                let problem = Problems.tenants.releaseShowsRemovedTenant(name, outdated)
+                throw problem.with(extra: ["tenant": .string(name)])
+            }
             try NewTenants.announce(name)
         }
-    }
-
-    private func requireHistoryHidden(of name: String) async throws(Problem) {
-        let outdated = fleet?.lacking(.recreatedTenants) ?? []
-        guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
-        throw Problems.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
-            "tenant": .string(name)
-        ])
     }
 
     // MARK: Queries
@@ -91,12 +85,10 @@ package struct Tenancy: Sendable {
 
     /// Whether the job list has tombstones of the tenant `name` that postdate its last removal.
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
-        let removalRevision = try await removal(of: name)?.revision ?? .zero
+        let removed = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
             let found = try await convertingErrors {
-                try await store.objects(of: kind, in: name, limit: 1) {
-                    $0.revision > removalRevision
-                }
+                try await store.objects(of: kind, in: name, limit: 1) { $0.revision > removed }
             }
             if !found.isEmpty { return true }
         }
@@ -142,10 +134,9 @@ package struct Tenancy: Sendable {
 
     /// Deletes the ledger entries of tenants being removed; safe to run on several masters at once.
     package func finishRemovals() async throws(Problem) {
-        try await ledger.values(under: LedgerKind.removal.prefix).attemptEach {
-            name,
-            stored async throws(Problem) in
-            try await finishRemoval(of: name, stored: stored)
+        let removals = try await ledger.values(under: LedgerKind.removal.prefix)
+        try await removals.attemptEach { removal async throws(Problem) in
+            try await finishRemoval(of: removal.name, stored: removal.value)
         }
     }
 
@@ -164,12 +155,11 @@ package struct Tenancy: Sendable {
 extension [ObjectEdit] {
     /// The tenants in which these edits may create an object.
     package var growingTenants: Set<String> {
-        Set(
-            compactMap { edit -> String? in
-                if case .version = edit.expecting { return nil }
-                return edit.body.flatMap { ObjectKind.tenant(of: edit.key, body: $0) }
-            }
-        )
+        reduce(into: []) { tenants, edit in
+            if case .version = edit.expecting { return }
+            let tenant = edit.body.flatMap { ObjectKind.tenant(of: edit.key, body: $0) }
+            if let tenant { tenants.insert(tenant) }
+        }
     }
 }
 

@@ -16,7 +16,7 @@ extension TenantService {
         guard caller.tenant != Tenancy.standard else {
             try caller.require(.governTenants)
             _ = try await ownedObjects(ofIdleTenant: caller.tenant)
-            return try await changeTenant(as: caller) { _ throws(Problem) in try TenantSpec([:]) }
+            return try await changeTenant(as: caller) { _ in try TenantSpec([:]) }
         }
         try await beginRemovingTenant(as: caller)
         // The tenant is gone. If cleanup fails, maintenance or the next use of the name finishes
@@ -28,7 +28,7 @@ extension TenantService {
     func beginRemovingTenant(as caller: Caller) async throws(Problem) {
         try caller.require(.governTenants)
         let name = caller.tenant
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             let guards = try await editor.tenancy.writes(removing: name)
             if try await editor.tenancy.removal(of: name)?.isFinished == false { return }
             if try await !editor.tenancy.exists(name), try await !editor.tenancy.hasTombstones(name)
@@ -45,7 +45,15 @@ extension TenantService {
                 diff: SpecDiff.lines(from: try await editor.tenant(name).value, to: [:])
                     + objects.map { "\($0.key.kind.rawValue) \($0.key.name)" }
             )
-            try await delete(objects, posting: guards + [.audit(entry)], as: caller)
+            let writes = guards + [.audit(entry)]
+            guard !objects.isEmpty else { return try await ledger.post(writes) }
+            let edits = objects.map { Editor.delete($0, expecting: .any) }
+            do throws(Problem) {
+                _ = try await editor.commit(edits, as: caller, posting: writes)
+            } catch {
+                // One of the objects was deleted concurrently.
+                throw error.kind == .notFound ? Problem.concurrentChange : error
+            }
         }
     }
 
@@ -72,26 +80,7 @@ extension TenantService {
         }
         guard let last = blockers.last else { return ownedObjects }
         let others = blockers.dropLast().map(\.words)
-        throw Problems.tenants.tenantNotEmpty(
-            name,
-            others,
-            last.words,
-            blockers.map { "rota \($0.command) --tenant \(name)" }
-        )
-    }
-
-    private func delete(
-        _ objects: [ObjectRecord],
-        posting writes: [LedgerWrite],
-        as caller: Caller
-    ) async throws(Problem) {
-        guard !objects.isEmpty else { return try await ledger.post(writes) }
-        let edits = objects.map { Editor.delete($0, expecting: .any) }
-        do throws(Problem) {
-            _ = try await editor.commit(edits, as: caller, posting: writes)
-        } catch {
-            // One of the objects was deleted concurrently.
-            throw error.kind == .notFound ? .concurrentChange : error
-        }
+        let commands = blockers.map { "rota \($0.command) --tenant \(name)" }
+        throw Problems.tenants.tenantNotEmpty(name, others, last.words, commands)
     }
 }

@@ -49,19 +49,17 @@ package struct TenantService: OperationService {
         as caller: Caller
     ) async throws(Problem) {
         try caller.require(.editTenant)
-        try await changeTenant(as: caller) { old throws(Problem) in
-            try TenantSpec(
-                isReplacing ? patch : MergePatch.apply(patch, to: old),
-                zones: editor.zones
-            )
+        try await changeTenant(as: caller) { old in
+            let spec = isReplacing ? patch : MergePatch.apply(patch, to: old)
+            return try TenantSpec(spec, zones: editor.zones)
         }
     }
 
     func changeTenant(
         as caller: Caller,
-        _ change: (TenantSpec) throws(Problem) -> TenantSpec
+        _ change: (TenantSpec) throws -> TenantSpec
     ) async throws(Problem) {
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             let stored = try await ledger.tenant(caller.tenant)
             let new = try change(stored.spec)
             guard new != (stored.exists ? stored.spec : nil) else { return }
@@ -93,12 +91,9 @@ package struct TenantService: OperationService {
         {
             throw Problems.tenants.releaseLacksQuota(older, name)
         }
-        let entry = audit(
-            "tenant.\(stored.exists ? "update" : "create")",
-            caller.tenant,
-            by: caller,
-            diff: SpecDiff.lines(from: old.value, to: new.value)
-        )
+        let action = stored.exists ? "tenant.update" : "tenant.create"
+        let diff = SpecDiff.lines(from: old.value, to: new.value)
+        let entry = audit(action, caller.tenant, by: caller, diff: diff)
         return stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
     }
 }

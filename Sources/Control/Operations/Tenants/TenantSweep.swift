@@ -39,9 +39,7 @@ struct TenantSweep {
             }
             let end = try await convertingErrors { try await TenantRemoval(endingIn: store) }
             try await post([.put(removalKey, JSON.bytes(end.value))], of: .removal)
-        } catch {
-            guard error == Self.finishedElsewhere else { throw error }
-        }
+        } catch  where error == Self.finishedElsewhere {}
     }
 
     private func clear(_ kind: LedgerKind, jobs: [String]) async throws(Problem) {
@@ -58,13 +56,15 @@ struct TenantSweep {
         case .jobAndSuffix:
             for job in jobs { try await clear(kind, under: job + "/") }
         case .message:
-            try await forEachPageOfMessages { ids async throws(Problem) in
+            try await forEachMessagePage { ids in
                 try await clear(kind, keys: ids + ids.map { $0 + MessageKeys.withdrawal })
             }
         case .messageAndSuffix:
-            try await forEachPageOfMessages { ids async throws(Problem) in
+            try await forEachMessagePage { ids in
                 var keys: [String] = []
-                for id in ids { keys += try await self.keys(under: kind.key(id + "/")) }
+                for id in ids {
+                    keys += try await store.ledger(under: kind.key(id + "/")).map(\.key)
+                }
                 try await remove(keys, of: kind)
             }
         case .namedInValue:
@@ -76,10 +76,6 @@ struct TenantSweep {
     }
 
     // MARK: Finding
-
-    private func keys(under prefix: String) async throws(Problem) -> [String] {
-        try await convertingErrors { try await store.ledger(under: prefix).map(\.key) }
-    }
 
     private func keysNamingTenant(of kind: LedgerKind) async throws(Problem) -> [String] {
         try await ledger.values(under: kind.prefix)
@@ -98,14 +94,14 @@ struct TenantSweep {
         return days
     }
 
-    private func forEachPageOfMessages(
-        _ visit: ([String]) async throws(Problem) -> Void
-    ) async throws(Problem) {
+    private func forEachMessagePage(_ visit: ([String]) async throws -> Void) async throws(Problem)
+    {
         var range = LedgerRange(under: MessageKeys.log(of: tenant))
         while case let lines = try await ledger.entries(in: range, limit: Self.pageSize),
             let last = lines.last
         {
-            try await visit(lines.map { String(decoding: $0.value, as: UTF8.self) })
+            let ids = lines.map { String(decoding: $0.value, as: UTF8.self) }
+            try await convertingErrors { try await visit(ids) }
             range.after = last.key
         }
     }
@@ -137,7 +133,7 @@ struct TenantSweep {
 
     /// Commits `writes`, provided that this removal is still in progress.
     private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
-        try await Ledger.retrying { () async throws(Problem) in
+        try await Ledger.retrying {
             let found = try await ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }
             var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]

@@ -40,11 +40,10 @@ package struct TokenService: OperationService {
         try await editor.catchUp()
         var found: [ObjectRecord] = []
         try await editor.replica.forEach(.token, in: "system") { record in
-            if caller.may(.governAccess) || TokenScope(record)?.tenant == caller.tenant {
-                found.append(record)
-            }
+            let owner = TokenScope(record)?.tenant
+            let isVisible = caller.may(.governAccess) || owner == caller.tenant
+            if isVisible, tenant == nil || owner == tenant { found.append(record) }
         }
-        if let tenant { found.removeAll { TokenScope($0)?.tenant != tenant } }
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
@@ -78,10 +77,8 @@ package struct TokenService: OperationService {
         let known = try await list(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             if let named = known.first(where: { TokenScope($0)?.name == id }) {
-                throw Problems.people.tokenNamedByName(
-                    id.sanitized,
-                    TokenScope.id(of: named.key.name)
-                )
+                let realID = TokenScope.id(of: named.key.name)
+                throw Problems.people.tokenNamedByName(id.sanitized, realID)
             }
             throw .noSuch("token", id.sanitized)
         }

@@ -27,7 +27,7 @@ package enum UserTokens: Sendable { case kept, revoked }
 package struct UserService: OperationService {
     package let editor: Editor
 
-    var tokenService: TokenService { TokenService(editor: editor) }
+    var tokens: TokenService { TokenService(editor: editor) }
 
     /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
     package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
@@ -55,15 +55,12 @@ package struct UserService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> (user: User, code: LoginSecret) {
         try caller.require(.manageUsers)
-        var user = try request.fields.applied(
-            to: User(name: request.name),
-            in: caller.tenant,
-            zones: editor.zones
-        )
+        let blank = try User(name: request.name)
+        var user = try request.fields.applied(to: blank, in: caller.tenant, zones: editor.zones)
         if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
         if !caller.canManage(user) { try caller.require(.governAccess) }
         return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
-            state throws(Problem) in
+            state in
             guard state.user == nil else {
                 throw Problems.people.userExists(user.name)
             }
@@ -80,9 +77,8 @@ package struct UserService: OperationService {
         _ patch: UserChangeRequest,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
-        try await changeUser(name, "user.update", isRoleOnly: patch.changesOnlyRole, caller) {
-            user,
-            state throws(Problem) in
+        let onlyRole = patch.changesOnlyRole
+        return try await change(name, "user.update", isRoleOnly: onlyRole, caller) { user, state in
             let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
             if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
             if user.subject != nil { throw Problems.people.userOfProvider(name) }
@@ -104,9 +100,8 @@ package struct UserService: OperationService {
 
     /// Updates the caller's own profile.
     package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws(Problem) {
-        try await accounts.change(.user(caller.name), "user.update", by: caller.source) {
-            state throws(Problem) in
-            guard let user = state.user else { throw .noUser(caller.name) }
+        try await accounts.change(.user(caller.name), "user.update", by: caller.source) { state in
+            guard let user = state.user else { throw Problem.noUser(caller.name) }
             state.user = try patch.applied(to: user, zones: editor.zones)
         }
     }
@@ -126,48 +121,41 @@ package struct UserService: OperationService {
             try caller.require(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
             try caller.requireCanManage(user)
-            revoked = try await tokenService.removeTokens(createdBy: name, as: caller)
+            revoked = try await tokens.removeTokens(createdBy: name, as: caller)
         }
-        try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
-        switch tokenPolicy {
-        case .kept: return try await tokenService.tokens(createdBy: name, as: caller)
-        case .revoked:
-            return revoked + (try await tokenService.removeTokens(createdBy: name, as: caller))
-        }
+        try await change(name, "user.delete", caller) { _, state in state.user = nil }
+        if tokenPolicy == .kept { return try await tokens.tokens(createdBy: name, as: caller) }
+        return try await revoked + tokens.removeTokens(createdBy: name, as: caller)
     }
 
     /// The code of a new link, by which a user signs in once and chooses a password.
     package func link(forUser name: String, as caller: Caller) async throws(Problem) -> LoginSecret
     {
-        try await changeUser(name, "user.link", caller) { _, state throws(Problem) in
+        try await change(name, "user.link", caller) { _, state in
             try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
         }
     }
 
     /// Ends all sessions of a user, and their link.
     package func signOut(user name: String, as caller: Caller) async throws(Problem) {
-        try await changeUser(name, "session.delete", caller) { _, state in
+        try await change(name, "session.delete", caller) { _, state in
             (state.login.sessions, state.login.link) = ([], nil)
         }
     }
 
-    private func changeUser<Answer>(
+    private func change<Answer>(
         _ name: String,
         _ action: String,
         isRoleOnly: Bool = false,
         _ caller: Caller,
-        _ change: (User, inout Accounts.State) throws(Problem) -> Answer
+        _ edit: (User, inout Accounts.State) throws -> Answer
     ) async throws(Problem) -> Answer {
         try caller.require(.manageUsers)
-        return try await accounts.change(
-            .user(name),
-            action,
-            by: caller.source,
-            in: isRoleOnly ? caller.tenant : nil
-        ) { state throws(Problem) in
+        let log = isRoleOnly ? caller.tenant : nil
+        return try await accounts.change(.user(name), action, by: caller.source, in: log) { state in
             let user = try caller.visible(state.user, name)
             if !isRoleOnly { try caller.requireCanManage(user) }
-            return try change(user, &state)
+            return try edit(user, &state)
         }
     }
 }
@@ -197,8 +185,6 @@ extension Caller {
 
     /// The user without their roles in tenants that the caller may not see.
     fileprivate func view(_ user: User) -> User {
-        var user = user
-        user.roles = user.roles.filter { may(.governAccess) || $0.key == tenant }
-        return user
+        modified(user) { $0.roles = user.roles.filter { may(.governAccess) || $0.key == tenant } }
     }
 }

@@ -18,9 +18,8 @@ package struct HookDelivery: Sendable {
     private let body: [UInt8]
 
     package init(headers: [(name: String, value: String)], body: [UInt8]) {
-        self.headers = Dictionary(headers.map { ($0.name.lowercased(), $0.value) }) { first, _ in
-            first
-        }
+        let lowercased = headers.map { ($0.name.lowercased(), $0.value) }
+        self.headers = Dictionary(lowercased) { first, _ in first }
         self.body = body
     }
 
@@ -48,12 +47,8 @@ package struct HookDelivery: Sendable {
             offered = given.split(separator: " ").map(String.init)
             let stamp = headers["webhook-timestamp"] ?? ""
             time = stamp
-            expected = WebhookSignature.all(
-                by: secret,
-                id: headers["webhook-id"] ?? "",
-                time: stamp,
-                body: body
-            )
+            let id = headers["webhook-id"] ?? ""
+            expected = WebhookSignature.all(by: secret, id: id, time: stamp, body: body)
         case .token: expected = [hook.header == nil ? "Bearer " + secret : secret]
         }
         let isAuthentic = offered.contains { one in
@@ -76,26 +71,19 @@ package struct HookDelivery: Sendable {
         if hook.scheme == .github, headers["x-github-event"] == "ping" { return nil }
         let parts =
             Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
-        var document = Value.null
-        if parts.contains(where: { $0.path != nil }) {
-            guard let parsed = JSON.parseLeniently(json) else {
-                throw Problems.timers.hookBodyNotJSON()
-            }
-            document = parsed
+        let readsBody = parts.contains { $0.path != nil }
+        guard let document = readsBody ? JSON.parseLeniently(json) : Value.null else {
+            throw Problems.timers.hookBodyNotJSON()
         }
         guard hook.only.allSatisfy({ text(of: $0.key, document) == $0.value }) else { return nil }
         var setting = TimerSetting(.after(.zero), stamp: 0)
         setting.keep = spec.timers?.keep
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
-        if let part = spec.flow.missingParameters(in: given).compactMap({ hook.parameters[$0] })
-            .min()
-        {
-            throw Problems.timers.hookValueMissing(part.text)
-        }
-        setting.data.parameters = try spec.inputs(
-            ofParameters: .object(given.mapValues(Value.string))
-        ).under(InputName.parameterPrefix)
+        let missing = spec.flow.missingParameters(in: given).compactMap { hook.parameters[$0] }
+        if let part = missing.min() { throw Problems.timers.hookValueMissing(part.text) }
+        let inputs = try spec.inputs(ofParameters: .object(given.mapValues(Value.string)))
+        setting.data.parameters = inputs.under(InputName.parameterPrefix)
         if hook.passesBody, spec.takesPayload {
             guard let text = String(validating: body, as: UTF8.self) else {
                 throw Problems.timers.hookBodyNotText()
@@ -113,11 +101,8 @@ package struct HookDelivery: Sendable {
     private var json: [UInt8] {
         let field = "payload=".utf8
         guard body.starts(with: field) else { return body }
-        let text = String(decoding: body.dropFirst(field.count), as: UTF8.self).replacing(
-            "+",
-            with: " "
-        )
-        return Array(PercentCoding.decode(text).utf8)
+        let text = String(decoding: body.dropFirst(field.count), as: UTF8.self)
+        return Array(PercentCoding.decode(text.replacing("+", with: " ")).utf8)
     }
 
     private func key(at part: HookSelector?, _ document: Value) throws(Problem) -> TimerKey {

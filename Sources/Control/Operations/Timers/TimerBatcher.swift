@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Vocabulary
 
 /// Keeps one commit per job in flight, and batches requests that arrive meanwhile into the next.
-final class TimerBatcher: Sendable {
+final class TimerBatcher: OperationService {
     private typealias Result = Swift.Result<[TimerResponse], Problem>
 
     private struct Request {
@@ -28,7 +28,7 @@ final class TimerBatcher: Sendable {
     private static let jobCacheLimit = 256
     private static let refreshInterval = Duration.milliseconds(100)
 
-    private let editor: Editor
+    let editor: Editor
     /// The queued requests; a key is present as long as its commits are being sent.
     private let queues = Mutex<[QueueKey: [Request]]>([:])
     private let capacities = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
@@ -68,12 +68,9 @@ final class TimerBatcher: Sendable {
         let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
         let result: Result = await withCheckedContinuation { continuation in
+            let request = Request(changes: changes, continuation: continuation)
             let isFirst = queues.withLock { queues -> Bool in
-                defer {
-                    queues[key, default: []].append(
-                        Request(changes: changes, continuation: continuation)
-                    )
-                }
+                defer { queues[key, default: []].append(request) }
                 return queues[key] == nil
             }
             // Use a separate task, so that one caller's cancellation cannot abort the shared
@@ -102,19 +99,16 @@ final class TimerBatcher: Sendable {
         queues.withLock { queues in
             var count = 0
             var bytes = 0
-            let batch = Array(
-                (queues[key] ?? []).prefix { request in
-                    defer {
-                        count += request.changes.count
-                        for case .set(let setting) in request.changes.map(\.request) {
-                            bytes += setting.data.byteCount
-                        }
-                    }
-                    return count == 0
-                        || count + request.changes.count <= Self.batchLimit
-                            && bytes < Self.batchBytes
+            var batch: [Request] = []
+            for request in queues[key] ?? [] {
+                let fits = count + request.changes.count <= Self.batchLimit
+                guard count == 0 || fits && bytes < Self.batchBytes else { break }
+                batch.append(request)
+                count += request.changes.count
+                for case .set(let setting) in request.changes.map(\.request) {
+                    bytes += setting.data.byteCount
                 }
-            )
+            }
             queues[key]?.removeFirst(batch.count)
             if batch.isEmpty { queues[key] = nil }
             return batch.isEmpty ? nil : batch
@@ -126,16 +120,14 @@ final class TimerBatcher: Sendable {
         _ key: QueueKey,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let capacity = try await capacity(of: key.tenant)
+        let left = try await capacity(of: key.tenant)
         let order = TimerOrder(
-            .change(changes, revision: key.revision, capacity: capacity),
+            .change(changes, revision: key.revision, capacity: left),
             of: key.job
         )
-        let outcome = try await convertingErrors {
-            try await editor.store.timers(order, posting: writes)
-        }
+        let outcome = try await withStore { try await $0.timers(order, posting: writes) }
         capacities.withLock { $0[key.tenant]?.count -= outcome.added }
-        if let hint = TimerHint(outcome.dueSoon, of: key.job) { await editor.fleet.announce(hint) }
+        if let hint = TimerHint(outcome.dueSoon, of: key.job) { await fleet.announce(hint) }
         return outcome.responses
     }
 
@@ -144,7 +136,7 @@ final class TimerBatcher: Sendable {
         let now = SystemClock.monotonic
         if let known = capacities.withLock({ $0[tenant] }), now < known.until { return known.count }
         var count = Int.max
-        if let limit = try await editor.store.timerQuota(of: tenant) {
+        if let limit = try await store.timerQuota(of: tenant) {
             count = limit - (try await editor.use(of: .timers, in: tenant))
         }
         capacities.withLock { capacities in

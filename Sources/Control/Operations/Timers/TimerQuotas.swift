@@ -19,11 +19,8 @@ extension LeaseStore {
         of tenant: String? = nil
     ) async throws(Problem) -> [UID: Int] {
         var full: [UID: Int] = [:]
-        for case (let name?, let jobs) in Dictionary(
-            grouping: summary.jobs,
-            by: \.value.name?.tenant
-        )
-        where name == tenant ?? name {
+        let byTenant = Dictionary(grouping: summary.jobs, by: \.value.name?.tenant)
+        for case (let name?, let jobs) in byTenant where name == tenant ?? name {
             let totals = jobs.map { ($1.total, $0) }
             do throws(Problem) {
                 guard let quota = try await timerQuota(of: name),

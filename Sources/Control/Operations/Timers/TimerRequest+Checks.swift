@@ -7,6 +7,15 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
+/// What all timer changes of one request share.
+struct TimerContext {
+    let job: String
+    let spec: JobSpec
+    let now: Instant
+    /// The request's trace context.
+    var link: TraceContext?
+}
+
 extension TimerRequest {
     private static let maximumDelay = Duration.seconds(100 * 366 * 86_400)
 
@@ -17,18 +26,14 @@ extension TimerRequest {
 
     /// Whether the request's time and data are valid for a timer of a job with `spec`.
     package func fitsTimer(ofJob spec: Value, at now: Instant) -> Bool {
-        ifValid { try setting(of: "", JobSpec(lenient: spec), stamp: 0, at: now) } != nil
+        let context = TimerContext(job: "", spec: JobSpec(lenient: spec), now: now)
+        return ifValid { try setting(in: context, stamp: 0) } != nil
     }
 
-    /// Validates the request against the job `name` and converts it; errors point into the request.
-    func setting(
-        of name: String,
-        _ spec: JobSpec,
-        stamp: UInt64,
-        at now: Instant
-    ) throws(Problem) -> TimerSetting {
-        // Clamp to 1970: earlier times are equally overdue, and the earliest would not fit in a
-        // backup.
+    /// Validates the request against its job and converts it; errors point into the request.
+    func setting(in context: TimerContext, stamp: UInt64) throws(Problem) -> TimerSetting {
+        let (spec, now) = (context.spec, context.now)
+        // Clamp to 1970: earlier times are equally overdue, and some would not fit in a backup.
         let time: TimerSetting.Time
         switch (at, delay) {
         case (let instant?, nil) where now.duration(to: instant) <= Self.maximumDelay:
@@ -40,6 +45,7 @@ extension TimerRequest {
         }
         var setting = TimerSetting(time, stamp: stamp)
         setting.keep = spec.timers?.keep
+        setting.link = context.link
         setting.replaces = existing?.known == .replace
         switch latest {
         case nil: break
@@ -50,26 +56,21 @@ extension TimerRequest {
         }
         if let payload, payload != .null {
             guard spec.takesPayload else {
-                throw .field("payload", Problems.timers.payloadNotAccepted(name))
+                throw .field("payload", Problems.timers.payloadNotAccepted(context.job))
             }
             setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
         }
-        setting.data.parameters = try spec.inputs(ofParameters: parameters).under(
-            InputName.parameterPrefix
-        )
+        let inputs = try spec.inputs(ofParameters: parameters)
+        setting.data.parameters = inputs.under(InputName.parameterPrefix)
         // Release 0.3.0 did not count blanks and escapes, and its Python library sends both.
         if setting.data.byteCount > TimerData.byteLimit,
             let value = JSON.parseIfValid(Array(setting.data.payload.utf8))
         {
             setting.data.payload = String(decoding: JSON.bytes(value), as: UTF8.self)
         }
-        guard setting.data.byteCount <= TimerData.byteLimit else {
-            throw .field(
-                "payload",
-                Problems.timers.timerTooLarge(setting.data.byteCount, TimerData.byteLimit)
-            )
-        }
-        return setting
+        let size = setting.data.byteCount
+        guard size > TimerData.byteLimit else { return setting }
+        throw .field("payload", Problems.timers.timerTooLarge(size, TimerData.byteLimit))
     }
 }
 
@@ -77,19 +78,13 @@ extension TimerItem {
     /// Converts the item to a store change; `stamp` identifies repeats of the request, and
     /// `isKeyed` says that it comes from the client's idempotency key.
     func change(
-        of name: String,
-        _ spec: JobSpec,
+        in context: TimerContext,
         stamp: UInt64,
-        isKeyed: Bool,
-        link: TraceContext?,
-        at now: Instant
+        isKeyed: Bool
     ) throws(Problem) -> TimerChange {
         let key = try TimerKey(given: key)
         switch operation.known ?? .set {
-        case .set:
-            var setting = try request.setting(of: name, spec, stamp: stamp, at: now)
-            setting.link = link
-            return TimerChange(.set(setting), key)
+        case .set: return TimerChange(.set(try request.setting(in: context, stamp: stamp)), key)
         case .cancel, .retry:
             if let field = request.value.object?.keys.min() {
                 throw .field(field, Problems.timers.fieldOnlyForSet())

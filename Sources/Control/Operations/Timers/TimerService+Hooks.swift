@@ -17,7 +17,7 @@ extension TimerService {
             rejections.recordRefusal(problem, from: source, for: job.name, in: job.tenant)
         }
         do throws(Problem) {
-            let response = try await changeTimers(of: job) { spec async throws(Problem) in
+            let response = try await changeTimers(of: job) { spec in
                 guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
                 source = .unverifiedWebhook
                 guard let secret = try await editor.secret(hook.secret, of: job.tenant)

@@ -39,48 +39,32 @@ package struct TimerService: OperationService {
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
         }
-        let outdated = fleet.lacking(.exactPayloads)
-        if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
+        let hasOldMembers = !fleet.lacking(.exactPayloads).isEmpty
+        if hasOldMembers, items.contains(where: \.request.needsExactPayloads) {
             let feature = "a payload with a number beyond 64 bits or an unpaired Unicode surrogate"
-            throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
+            try editor.requireSupport(for: .exactPayloads, feature, of: name)
         }
-        var writes = audit(.retry, among: items, from: 1, of: name, by: caller)
+        func auditEntry(for operation: TimerItem.Operation, ifAtLeast least: Int) -> [LedgerWrite] {
+            let keys = items.filter { $0.operation.known == operation }.map(\.key)
+            guard keys.count >= least else { return [] }
+            let named = keys.prefix(10).map { "timer: \($0.sanitized)" }
+            let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
+            return audit("timer.\(operation.word)", name, by: caller, diff: diff)
+        }
+        var writes = auditEntry(for: .retry, ifAtLeast: 1)
         // Applications cancel constantly, but a batch cancellation by a person is rare and serious.
-        if caller.app == nil {
-            writes += audit(.cancel, among: items, from: 2, of: name, by: caller)
-        }
+        if caller.app == nil { writes += auditEntry(for: .cancel, ifAtLeast: 2) }
         let now = clock.now
         let firstStamp = stamp ?? SecureRandom.seed()
-        return try await changeTimers(of: caller.job(name), as: caller, posting: writes) {
-            spec throws(Problem) in
-            try items.enumerated().map { index, item throws(Problem) in
+        return try await changeTimers(of: caller.job(name), as: caller, posting: writes) { spec in
+            let context = TimerContext(job: name, spec: spec, now: now, link: link)
+            return try items.enumerated().map { index, item in
+                let own = firstStamp &+ UInt64(index)
                 do throws(Problem) {
-                    return try item.change(
-                        of: name,
-                        spec,
-                        stamp: firstStamp &+ UInt64(index),
-                        isKeyed: stamp != nil,
-                        link: link,
-                        at: now
-                    )
+                    return try item.change(in: context, stamp: own, isKeyed: stamp != nil)
                 } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
             }
         }
-    }
-
-    /// One audit entry for the `items` with `operation`, if there are `least` or more of them.
-    private func audit(
-        _ operation: TimerItem.Operation,
-        among items: [TimerItem],
-        from least: Int,
-        of job: String,
-        by caller: Caller
-    ) -> [LedgerWrite] {
-        let keys = items.filter { $0.operation.known == operation }.map(\.key)
-        guard keys.count >= least else { return [] }
-        let named = keys.prefix(10).map { "timer: \($0.sanitized)" }
-        let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
-        return audit("timer.\(operation.word)", job, by: caller, diff: diff)
     }
 
     /// The UID of the job `name`, for accessing its timers.
@@ -99,7 +83,7 @@ package struct TimerService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
-        let timer = try await convertingErrors { try await store.timer(id) }
+        let timer = try await withStore { try await $0.timer(id) }
         guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
         return timer
     }
@@ -119,7 +103,7 @@ package struct TimerService: OperationService {
         var after = start
         while true {
             let query = TimerQuery.page(job, state, after: after, limit: pageSize)
-            let page = try await convertingErrors { try await store.timers(query) }
+            let page = try await withStore { try await $0.timers(query) }
             guard page.allSatisfy(accept) else { return false }
             guard page.count == pageSize else { return true }
             after = page.last?.position
@@ -134,7 +118,7 @@ package struct TimerService: OperationService {
         of key: ObjectKey,
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
-        _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
+        _ changes: (JobSpec) async throws -> [TimerChange]
     ) async throws(Problem) -> [TimerResponse] {
         var responses: [TimerResponse] = []
         for attempt in 0..<4 {
@@ -145,22 +129,17 @@ package struct TimerService: OperationService {
                 record = try await accessibleJob(key, as: caller, fromReplica: attempt == 0)
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
-                wanted = Array(try await changes(spec).dropFirst(responses.count))
+                let all = try await convertingErrors { try await changes(spec) }
+                wanted = Array(all.dropFirst(responses.count))
                 guard try await editor.restoreProblem() == nil else {
                     throw Problems.timers.timersBeingRestored()
                 }
-            } catch {
-                guard attempt == 0, caller != nil || timerBatcher.allowsRefresh() else {
-                    throw error
-                }
+            } catch  where attempt == 0 && (caller != nil || timerBatcher.allowsRefresh()) {
                 continue
             }
             guard !wanted.isEmpty else { return responses }
-            let made = try await timerBatcher.send(
-                wanted,
-                of: record,
-                posting: responses.isEmpty ? writes : []
-            )
+            let unwritten = responses.isEmpty ? writes : []
+            let made = try await timerBatcher.send(wanted, of: record, posting: unwritten)
             responses += made
             if made.count == wanted.count { return responses }
         }
@@ -185,7 +164,7 @@ package struct TimerService: OperationService {
             throw Problems.timers.noSuchHook()
         }
         guard let caller, let app = caller.app else { return try await read() }
-        if caller.role != .worker, AppScope(codeOf: app).owns(key.name, nil) {
+        if caller.role != .worker, AppScope(app: app).owns(key.name, nil) {
             return try await read()
         }
         do throws(Problem) {

@@ -20,16 +20,12 @@ extension Editor {
         guard start <= clock.now + .seconds(366 * 86_400) else {
             throw .field("from", Problems.starts.plannedTooFar(start))
         }
-        let outdated = fleet.lacking(.scheduledPauses)
-        guard outdated.isEmpty else {
-            throw Problems.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
-        }
+        try requireSupport(for: .scheduledPauses, "a later beginning", of: subject)
     }
 
     func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
-        let present = try await MessageLog(store).silences(at: clock.now).count {
-            $0.tenant == tenant
-        }
+        let all = try await MessageLog(store).silences(at: clock.now)
+        let present = all.count { $0.tenant == tenant }
         try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
     }
 }

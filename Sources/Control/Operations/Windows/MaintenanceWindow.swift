@@ -48,12 +48,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
 
     /// The pause applied to each of the window's jobs.
     package var pause: Pause {
-        let part = Pause.Part.ofWindow(
-            id,
-            reason: plan.reason,
-            until: span.upperBound,
-            catchesUp: plan.catchesUp
-        )
+        let (reason, end) = (plan.reason, plan.until)
+        let part = Pause.Part.ofWindow(id, reason: reason, until: end, catchesUp: plan.catchesUp)
         return Pause([part], since: span.lowerBound)
     }
 

@@ -6,13 +6,7 @@ internal import Vocabulary
 
 /// When and why a job was paused, which decides what a maintenance window must catch up.
 struct PauseHistory {
-    private struct PausedPeriod {
-        let part: Pause.Part
-        let from: Instant
-        var until: Instant
-    }
-
-    private var periods: [PausedPeriod] = []
+    private var periods: [(part: Pause.Part, from: Instant, until: Instant)] = []
     private var lastNumber: Int64 = 0
     /// The time from which the version history is complete.
     ///
@@ -30,13 +24,8 @@ struct PauseHistory {
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
         let present = version[Job.name(of: \.pause)].map { [Pause(lenient: $0)] } ?? []
         for pause in present + planned.map({ Pause(lenient: $0).activated }) {
-            periods += pause.parts.map { part in
-                PausedPeriod(
-                    part: part,
-                    from: max(start, pause.since + tick),
-                    until: part.until?.advanced(by: tick) ?? .endOfTime
-                )
-            }
+            let from = max(start, pause.since + tick)
+            periods += pause.parts.map { ($0, from, $0.until?.advanced(by: tick) ?? .endOfTime) }
         }
     }
 
@@ -72,17 +61,14 @@ extension JobTimeline {
     /// The backfill for the scheduled times that pauses skipped in `span`, or `nil` if there are
     /// none.
     func backfill(ofPausedIn span: Range<Instant>) -> BackfillOptions? {
-        let due = scheduledTimes(
-            from: span.lowerBound,
-            through: span.upperBound,
-            limit: BackfillOptions.maximumLimit + 1
-        )
+        let limit = BackfillOptions.maximumLimit
+        let due = scheduledTimes(from: span.lowerBound, through: span.upperBound, limit: limit + 1)
         let taken = due.filter { span.contains($0) && self.span(at: $0)?.period.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
         // If truncated, cover the whole span, so that the backfill reports that it omits some
         // times.
         let isTruncated = due.count > BackfillOptions.maximumLimit && due.last == last
         let end = isTruncated ? span.upperBound - .milliseconds(1) : last
-        return BackfillOptions(from: first, to: end, limit: BackfillOptions.maximumLimit)
+        return BackfillOptions(from: first, to: end, limit: limit)
     }
 }

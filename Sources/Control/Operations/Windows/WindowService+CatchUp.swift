@@ -25,7 +25,7 @@ extension WindowService {
             guard rest != window else { return }
             do throws(Problem) {
                 let key = LedgerKind.window.key(entry.name)
-                try await ledger.post(LedgerWrite.replace(key, entry.value, by: rest?.encoded))
+                try await ledger.replace(key, entry.value, by: rest?.encoded)
             } catch  where error == .concurrentChange {}
         }
     }

@@ -35,9 +35,8 @@ extension WindowService {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)
-        let interruptions = window.countStarts(
-            in: try await editor.timeline(of: head.record, head.job)
-        )
+        let timeline = try await editor.timeline(of: head.record, head.job)
+        let interruptions = window.countStarts(in: timeline)
         if window.plan.catchesUp {
             try await runs.requireApprover(before: [record], caller)
             // In a serial chain, each scheduled time overwrites the data of the previous one.

@@ -45,7 +45,7 @@ package struct WindowService: OperationService {
         }
         try TenantLimit.windows.requireCapacity(beside: present.count, in: caller.tenant)
         do throws(Problem) {
-            return try await editor.retryingConflicts(.anything) { () async throws(Problem) in
+            return try await editor.retryingConflicts(.anything) {
                 try await Ledger.retrying { try await commit(window, as: caller, intent) }
             }
         } catch {
@@ -64,7 +64,7 @@ package struct WindowService: OperationService {
     ) async throws(Problem) -> WindowView {
         try caller.require(.resumeJob)
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
-            throw .noSuch("window", id.truncated(to: 40).sanitized)
+            throw .noSuch("window", id.shownAsID)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
         for names in try await jobNames(of: window).slices(ofAtMost: 500) {
@@ -186,7 +186,7 @@ package struct WindowService: OperationService {
         as caller: Caller
     ) async throws(Problem) {
         do throws(Problem) {
-            try await editor.retryingConflicts(.anything) { () async throws(Problem) in
+            try await editor.retryingConflicts(.anything) {
                 let moment = await clock.timestamp()
                 var budget = CommitBudget()
                 var edits: [ObjectEdit] = []
