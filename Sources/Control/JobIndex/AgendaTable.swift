@@ -110,15 +110,12 @@ package struct SharedPauses {
                 guard let until = pause.until, until > now, !reasons.contains(pause.reason) else {
                     continue
                 }
-                let key = Key(
-                    from: pause.since > now ? pause.since : nil,
-                    until: until,
-                    reason: pause.reason
-                )
+                let from = pause.since > now ? pause.since : nil
+                let key = Key(from: from, until: until, reason: pause.reason)
                 shared[key, default: []].append((job.key.name, pause.since))
             }
         }
-        let all = shared.map { key, members in
+        var all = shared.map { key, members in
             AgendaView.SharedPause { item in
                 item.from = members.map(\.since).min() ?? now
                 item.until = key.until
@@ -126,10 +123,9 @@ package struct SharedPauses {
                 item.jobs = Set(members.map(\.name)).sorted()
             }
         }
+        all.sort { ($0.from, $0.until, $0.reason) < ($1.from, $1.until, $1.reason) }
         var remaining = nameLimit
-        for var item in all.sorted(by: {
-            ($0.from, $0.until, $0.reason) < ($1.from, $1.until, $1.reason)
-        }) {
+        for var item in all {
             isComplete = item.jobs.count <= remaining && items.count < PageLimits.items
             guard remaining > 0, items.count < PageLimits.items else { break }
             item.jobs = Array(item.jobs.prefix(remaining))

@@ -1,6 +1,6 @@
 // Matches jobs against the search parameter `q`.
 
-internal import Manifests
+internal import Operations
 package import Vocabulary
 
 /// Matches jobs whose name or description contains a string, or that have it as a label.
@@ -23,9 +23,7 @@ package struct JobFilter: Sendable {
     /// Whether the job matches; a job that cannot be decoded is matched by name only.
     package func matches(_ record: ObjectRecord) -> Bool {
         if text.isEmpty || needle.isIn(record.key.name.utf8) { return true }
-        guard let spec = ifValid({ try JobDocument.decodeBody(record.body).spec }) else {
-            return false
-        }
+        guard let spec = record.validJob?.spec else { return false }
         return spec.labels.contains { $0.lowercased() == text }
             || needle.isIn(spec.description.lowercased().utf8)
     }

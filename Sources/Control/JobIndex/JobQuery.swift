@@ -18,12 +18,14 @@ package struct JobFacts {
 package struct JobQuery: Sendable {
     private typealias Test = @Sendable (JobFacts) -> Bool
 
+    private let now: Instant
     private var tests: [Test] = []
     package private(set) var needsRuns = false
     package private(set) var needsNext = false
 
     /// Parses `text`, in which quotation marks protect spaces and colons.
     package init(_ text: String, at now: Instant) throws(Problem) {
+        self.now = now
         guard text.utf8.count <= 500 else {
             throw Problems.search.filterTooLong(text.utf8.count)
         }
@@ -34,7 +36,7 @@ package struct JobQuery: Sendable {
         }
         for word in words {
             let isNegated = word.count > 1 && word.hasPrefix("-")
-            let alternatives = try term(word.dropFirst(isNegated ? 1 : 0), at: now)
+            let alternatives = try term(word.dropFirst(isNegated ? 1 : 0))
             tests.append { facts in alternatives.contains { $0(facts) } != isNegated }
         }
     }
@@ -52,32 +54,23 @@ package struct JobQuery: Sendable {
         }
     }
 
-    private mutating func term(_ word: Substring, at now: Instant) throws(Problem) -> [Test] {
+    private mutating func term(_ word: Substring) throws(Problem) -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
             return [Self.mentions(word.filter { $0 != "\"" })]
         }
-        var tests: [Test] = []
-        for value in word[sign...].dropFirst().filter({ $0 != "\"" }).split(
-            separator: ",",
-            omittingEmptySubsequences: false
-        ) {
-            tests.append(try test(word[...sign], String(value), at: now))
-        }
-        return tests
+        let list = word[sign...].dropFirst().filter { $0 != "\"" }
+        let values = list.split(separator: ",", omittingEmptySubsequences: false)
+        return try values.map { value throws(Problem) in try test(word[...sign], String(value)) }
     }
 
-    private mutating func test(
-        _ key: Substring,
-        _ value: String,
-        at now: Instant
-    ) throws(Problem) -> Test {
+    private mutating func test(_ key: Substring, _ value: String) throws(Problem) -> Test {
         switch key {
         case "label:", "tag:": return { $0.job.labels.contains(value) }
         case "calendar:": return { $0.job.calendars.contains(value) }
         case "pool:": return { $0.job.pool == value }
         case "owner:": return { $0.job.owner == value }
         case "name:": return { $0.job.key.name.hasPrefix(value) }
-        case "state:": return try state(value, at: now)
+        case "state:": return try state(value)
         case "node:":
             needsRuns = true
             let isMatch: @Sendable (NodeName) -> Bool = { $0.text.lowercased() == value }
@@ -91,32 +84,24 @@ package struct JobQuery: Sendable {
             }
             needsNext = true
             let isWithin = key == "next<"
-            return { $0.job.next.map { (now.duration(to: $0) < span) == isWithin } ?? false }
+            return { [now] in $0.job.next.map { now.duration(to: $0) < span } == isWithin }
         default:
-            throw Self.invalidTerm(
-                String(key),
-                ["state:", "label:", "owner:", "node:", "name:", "next<"],
-                or: "next>"
-            )
+            let keys = ["state:", "label:", "owner:", "node:", "name:", "next<"]
+            throw Self.invalidTerm(String(key), keys, or: "next>")
         }
     }
 
-    private mutating func state(_ word: String, at now: Instant) throws(Problem) -> Test {
-        if word == "paused" { return { $0.job.isPaused(at: now) } }
+    private mutating func state(_ word: String) throws(Problem) -> Test {
+        if word == "paused" { return { [now] in $0.job.isPaused(at: now) } }
         needsRuns = true
         switch (word, RunState(rawValue: word)) {
         case ("running", _): return { !$0.running.isEmpty }
         case ("new", _): return { $0.last == nil && $0.running.isEmpty }
         case (_, let state?) where !state.isOpen: return { $0.last?.state == state }
         default:
-            throw Self.invalidTerm(
-                "state:" + word,
-                [
-                    "running", "paused", "new", "succeeded", "skipped", "failed", "timed-out",
-                    "killed",
-                ],
-                or: "lost"
-            )
+            let outcomes = ["succeeded", "skipped", "failed", "timed-out", "killed"]
+            let states = ["running", "paused", "new"] + outcomes
+            throw Self.invalidTerm("state:" + word, states, or: "lost")
         }
     }
 

@@ -5,10 +5,7 @@ package import Vocabulary
 
 /// Selects the first jobs after a cursor, out of all jobs that are added; pure.
 package struct JobSelection {
-    private struct SortKey {
-        let time: Int64
-        let key: ObjectKey
-    }
+    private typealias SortKey = (time: Int64, key: ObjectKey)
 
     package let order: JobOrder
     private let sort: String
@@ -31,10 +28,7 @@ package struct JobSelection {
         guard parts.count == 4, parts[0] == sort, let time = Int64(parts[1]) else {
             throw Problems.search.cursorOfOtherOrder()
         }
-        after = SortKey(
-            time: time,
-            key: ObjectKey(tenant: String(parts[3]), kind: .job, name: String(parts[2]))
-        )
+        after = (time, ObjectKey(tenant: String(parts[3]), kind: .job, name: String(parts[2])))
     }
 
     package var keys: [ObjectKey] { first.prefix(limit).map(\.key) }
@@ -56,10 +50,7 @@ package struct JobSelection {
             case .last: facts.last?.claimed
             case .updated: facts.job.updated
             }
-        let sortKey = SortKey(
-            time: time?.unixMilliseconds ?? (isDescending ? .min : .max),
-            key: facts.job.key
-        )
+        let sortKey = (time?.unixMilliseconds ?? (isDescending ? .min : .max), facts.job.key)
         guard first.count <= limit || precedes(sortKey, first[limit]),
             after.map({ precedes($0, sortKey) }) ?? true
         else { return }
@@ -68,9 +59,6 @@ package struct JobSelection {
     }
 
     private func precedes(_ one: SortKey, _ other: SortKey) -> Bool {
-        let (low, high) = isDescending ? (other, one) : (one, other)
-        return (low.time, low.key.tenant, low.key.name) < (
-            high.time, high.key.tenant, high.key.name
-        )
+        isDescending ? other < one : one < other
     }
 }

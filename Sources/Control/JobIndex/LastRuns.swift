@@ -44,12 +44,7 @@ package actor LastRuns {
         defer { isReading = false }
         if !hasAllEvents { position = nil }
         try await applyEvents()
-        var unknown: [UID] = []
-        for table in jobs {
-            for job in table.values where runs.index(forKey: job.uid) == nil {
-                unknown.append(job.uid)
-            }
-        }
+        let unknown = jobs.flatMap { $0.values.map(\.uid).filter { runs.index(forKey: $0) == nil } }
         for batch in unknown.slices(ofAtMost: 500) {
             let found = try await store.recentRuns(of: Array(batch), count: 1).runs
             for job in batch {

@@ -59,12 +59,8 @@ package actor UpcomingJobs {
         at now: Instant
     ) async throws(Problem) -> [[String: JobSummary]] {
         let isWanted = { (name: String) in name == tenant ?? name }
-        guard
-            await update(
-                refreshing: { withNext && isWanted($0) },
-                at: now,
-                until: SystemClock.monotonic + .seconds(10)
-            )
+        let deadline = SystemClock.monotonic + .seconds(10)
+        guard await update(refreshing: { withNext && isWanted($0) }, at: now, until: deadline)
         else {
             throw Problems.search.stillReadingList()
         }
@@ -144,10 +140,8 @@ package actor UpcomingJobs {
 
     /// Reads the job list or its changes, and returns whether it reached the end.
     private func read(at now: Instant, until deadline: MonotonicInstant) async -> Bool {
-        let kinds: Set<ObjectKind> = [.job, .calendar]
-        let cursor =
-            self.cursor
-            ?? feed.cursor(since: nil, filter: FeedFilter(kinds: kinds), mode: .latest)
+        let filter = FeedFilter(kinds: [.job, .calendar])
+        let cursor = self.cursor ?? feed.cursor(since: nil, filter: filter, mode: .latest)
         self.cursor = cursor
         while SystemClock.monotonic < deadline {
             let items: [FeedItem]

@@ -147,22 +147,18 @@ package struct UpcomingTable: Sendable {
     ///
     /// Jobs whose due time has passed or was invalidated are left out, as their next one is
     /// unknown.
-    func inOrder(after now: Instant) -> Order { Order(table: self, after: now) }
+    func inOrder(after now: Instant) -> Order {
+        Order(table: self, now: now, frontier: heap.isEmpty ? [] : [0])
+    }
 
     private func isCurrent(_ entry: Entry) -> Bool { slots[Int(entry.slot)].due == entry.due }
 
     /// Iterates over a heap without changing it, by a frontier of the visited entries' children.
     package struct Order: Sendable {
         fileprivate let table: UpcomingTable
-        private var frontier: [Int] = []
-        private let now: Instant
-        private var last: Entry?
-
-        fileprivate init(table: UpcomingTable, after now: Instant) {
-            self.table = table
-            self.now = now
-            frontier = table.heap.isEmpty ? [] : [0]
-        }
+        fileprivate let now: Instant
+        fileprivate var frontier: [Int]
+        fileprivate var last: Entry?
 
         package mutating func next() -> DueJob? {
             let heap = table.heap

@@ -11,11 +11,6 @@ extension Claims {
     /// The maximum number of groups logged, which is the most that Entra ID sends.
     private static let groupsInLogs = 200
 
-    /// The error for a user whose groups the provider omitted.
-    var tooManyGroups: Problem {
-        Problems.signIn.tooManyGroups(userName)
-    }
-
     /// The error for a user who matches no `oidc-role`.
     var noRole: Problem {
         let sent =

@@ -64,9 +64,8 @@ struct Claims {
             members.text("preferred_username"), verifiedAddress ?? "", members.text("sub"),
         ]
         // Lowercasing non-ASCII names could merge two of them: the Kelvin sign becomes a k.
-        let names = offered.filter { $0.unicodeScalars.allSatisfy(\.isASCII) }.map {
-            $0.lowercased()
-        }
+        let ascii = offered.filter { $0.unicodeScalars.allSatisfy(\.isASCII) }
+        let names = ascii.map { $0.lowercased() }
         // Some providers repeat the address as the name.
         return names.first { User.isValid(name: $0) && $0 != unverifiedAddress }
             ?? Hashing.digest(Array(subject.utf8)).description

@@ -74,12 +74,8 @@ extension HTTPResponse {
         sameSite: String = "Strict"
     ) -> Self {
         let cookie = "\(name)=\(value); Path=/; Max-Age=\(lifetime.components.seconds)"
-        return Self(
-            status: status,
-            headers: headers + [
-                ("Set-Cookie", "\(cookie); Secure; HttpOnly; SameSite=\(sameSite)")
-            ],
-            body: body
-        )
+        let flags = "Secure; HttpOnly; SameSite=\(sameSite)"
+        let header = (name: "Set-Cookie", value: "\(cookie); \(flags)")
+        return Self(status: status, headers: headers + [header], body: body)
     }
 }

@@ -146,9 +146,8 @@ package struct OpenIDProvider: Sendable {
     ///
     /// It came directly from the provider over TLS, which replaces the signature check (3.1.3.7).
     func payload(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
-        let bytes = token.split(separator: ".").dropFirst().first.flatMap {
-            Base64.bytes(urlText: $0)
-        }
+        let encoded = token.split(separator: ".").dropFirst().first
+        let bytes = encoded.flatMap { Base64.bytes(urlText: $0) }
         let claims = JSON.parseIfValid(bytes ?? []) ?? [:]
         let audiences = Set(claims.texts("aud"))
         let parties = claims.texts("azp")

@@ -92,19 +92,15 @@ struct Page {
 
     /// An intermediate page, because browsers withhold strict cookies after a cross-site redirect.
     func redirectPage() -> HTTPResponse {
-        var page = page(
-            localized("Signed in", "已登录"),
-            "<a href=\"\(request.prefix)/\">\(localized("Go on", "继续"))</a>"
-        )
+        let link: HTML = "<a href=\"\(request.prefix)/\">\(localized("Go on", "继续"))</a>"
+        var page = page(localized("Signed in", "已登录"), link)
         page.headers.append(("Refresh", "0; url=\(request.prefix)/"))
         return page
     }
 
     func failure() -> HTTPResponse {
-        page(
-            localized("That did not work", "操作未成功"),
-            "<a href=\"\(request.prefix)/sign-in\">\(localized("Sign in", "登录"))</a>"
-        )
+        let link: HTML = "<a href=\"\(request.prefix)/sign-in\">\(localized("Sign in", "登录"))</a>"
+        return page(localized("That did not work", "操作未成功"), link)
     }
 
     private var alert: HTML {

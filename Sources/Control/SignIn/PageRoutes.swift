@@ -33,10 +33,8 @@ struct PageRoutes: Sendable {
             if method == "POST" {
                 do throws(Problem) {
                     let form = Value.object(call.request.form.mapValues(Value.string))
-                    let secret = try await sessions.open(
-                        by: SignInRequest(lenient: form),
-                        call.request
-                    )
+                    let fields = SignInRequest(lenient: form)
+                    let secret = try await sessions.open(by: fields, call.request)
                     return .redirect(to: call.request.prefix + "/").settingSession(secret)
                 } catch { page.problem = error }
             }
@@ -51,58 +49,46 @@ struct PageRoutes: Sendable {
     }
 
     private func welcome(_ page: Page) async throws(Problem) -> HTTPResponse {
-        let code = try await sessions.accounts.code(
-            page.request.form["code"] ?? page.request.parameter("code") ?? ""
-        )
+        let text = page.request.form["code"] ?? page.request.parameter("code") ?? ""
+        let code = try await sessions.accounts.code(text)
         let name = try await sessions.name(of: code.account, page.request)
         return page.welcome(name, code: code.text, needsPassword: code.account == .user(name))
     }
 
     private func redirectToProvider(_ page: Page) async throws(Problem) -> HTTPResponse {
         let flow = OpenIDFlow(callback: callback(page))
-        return .redirect(to: try await provider().authorizationURL(for: flow)).setting(
-            Self.flowCookie,
-            to: flow.secret,
-            for: .seconds(600),
-            sameSite: "Lax"
-        )
+        let reply = HTTPResponse.redirect(to: try await provider().authorizationURL(for: flow))
+        return reply.setting(Self.flowCookie, to: flow.secret, for: .seconds(600), sameSite: "Lax")
     }
 
     private func handleCallback(_ page: Page) async throws(Problem) -> HTTPResponse {
         let provider = try self.provider()
         let tokens: OpenIDProvider.Tokens
         do throws(Problem) {
-            tokens = try await redeem(page, at: provider)
+            tokens = try await redeem(page)
         } catch {
             // Unauthenticated clients can get this far, and must not be able to fill the audit log.
             sessions.logRefusal(error, page.request)
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
-        return page.redirectPage().settingSession(secret).setting(
-            Self.flowCookie,
-            to: "",
-            for: .zero
-        )
+        let reply = page.redirectPage().settingSession(secret)
+        return reply.setting(Self.flowCookie, to: "", for: .zero)
     }
 
     /// Exchanges the authorization code in the callback request for tokens.
-    private func redeem(
-        _ page: Page,
-        at provider: OpenIDProvider
-    ) async throws(Problem) -> OpenIDProvider.Tokens {
+    private func redeem(_ page: Page) async throws(Problem) -> OpenIDProvider.Tokens {
         let request = page.request
         if let error = request.parameter("error") {
             throw Problems.signIn.providerRefused(String(error.prefix(40)).sanitized)
         }
-        guard
-            let flow = request.cookie(Self.flowCookie).map({
-                OpenIDFlow(secret: $0, callback: callback(page))
-            }), flow.state == request.parameter("state"), let code = request.parameter("code")
+        let secret = request.cookie(Self.flowCookie)
+        guard let flow = secret.map({ OpenIDFlow(secret: $0, callback: callback(page)) }),
+            flow.state == request.parameter("state"), let code = request.parameter("code")
         else {
             throw Problems.signIn.signInNotBegun()
         }
-        return try await provider.redeem(code, flow)
+        return try await provider().redeem(code, flow)
     }
 
     private func callback(_ page: Page) -> String {

@@ -67,11 +67,8 @@ struct SessionRoutes: Sendable {
 
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
     private func signOut(_ id: String?, _ call: Call) async throws(Problem) -> Reply<Nothing> {
-        try await sessions.accounts.signOut(
-            try account(call),
-            session: id,
-            by: sessions.caller(of: call).source
-        )
+        let source = sessions.caller(of: call).source
+        try await sessions.accounts.signOut(try account(call), session: id, by: source)
         let done = HTTPResponse(status: 204)
         return .other(id == nil || id == call.principal.session ? done.settingSession(nil) : done)
     }
@@ -84,11 +81,8 @@ struct SessionRoutes: Sendable {
         guard let token = call.principal.token, call.principal.session == nil else {
             throw Problems.signIn.linkNeedsToken()
         }
-        let code = try await sessions.accounts.link(
-            for: .token(token),
-            lasting: .seconds(3_600),
-            by: sessions.caller(of: call).source
-        )
+        let (source, hour) = (sessions.caller(of: call).source, Duration.seconds(3_600))
+        let code = try await sessions.accounts.link(for: .token(token), lasting: hour, by: source)
         return LinkView { $0.link = sessions.site.link(code, for: call.request) }
     }
 
@@ -116,8 +110,7 @@ struct SessionRoutes: Sendable {
                     keeping: call.principal.session
                 )
             }
-        } catch {
-            guard error.kind == .notSignedIn else { throw error }
+        } catch  where error.kind == .notSignedIn {
             throw .field(PasswordRequest.name(of: \.old), Problems.signIn.notYourPassword())
         }
         return Nothing()

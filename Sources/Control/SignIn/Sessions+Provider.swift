@@ -21,12 +21,9 @@ extension Sessions {
             source.name = claims.userName
             details = claims.details
             // Without groups the user's roles are unknown, so leave the stored ones unchanged.
-            if claims.hasTooManyGroups { throw claims.tooManyGroups }
-            let secret = try await accounts.signIn(
-                source,
-                provided: provider.user(of: claims),
-                browser: request.browser
-            )
+            if claims.hasTooManyGroups { throw Problems.signIn.tooManyGroups(claims.userName) }
+            let user = provider.user(of: claims)
+            let secret = try await accounts.signIn(source, provided: user, browser: request.browser)
             guard let secret else { throw claims.noRole }
             return secret
         } catch {
@@ -35,13 +32,9 @@ extension Sessions {
                 $0.attempt(source.name, from: request.peer, at: SystemClock.monotonic)
             }
             guard wait == nil else { throw error }
+            details.insert("reason: \(error.detail.sanitized)", at: 0)
             // If the store is unavailable, the log line is enough.
-            await bestEffort {
-                try await accounts.recordRefusal(
-                    of: source,
-                    details: ["reason: \(error.detail.sanitized)"] + details
-                )
-            }
+            await bestEffort { try await accounts.recordRefusal(of: source, details: details) }
             throw error
         }
     }

@@ -128,35 +128,24 @@ package final class Sessions: Sendable {
         if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
             throw Problems.signIn.sessionNeedsHTTPS()
         }
+        let (password, browser) = (fields.password, request.browser)
         if let text = fields.code {
             let code = try await accounts.code(text)
-            let source = source(try await name(of: code.account, request), request, via: "link")
-            return try await accounts.signIn(
-                source,
-                code: code,
-                password: fields.password,
-                browser: request.browser
-            )
+            let user = source(try await name(of: code.account, request), request, via: "link")
+            return try await accounts.signIn(user, code: code, password: password, browser: browser)
         }
         if let text = fields.token {
             let digest = AccessToken(String(text.trimmed))?.digest.description ?? ""
-            let source = source(
-                try await name(of: .token(digest), request),
-                request,
-                via: "token \(TokenScope.id(of: digest))"
-            )
-            return try await accounts.signIn(source, token: digest, browser: request.browser)
+            let name = try await name(of: .token(digest), request)
+            let user = source(name, request, via: "token \(TokenScope.id(of: digest))")
+            return try await accounts.signIn(user, token: digest, browser: browser)
         }
-        guard let name = fields.name?.trimmed.lowercased(), let password = fields.password
-        else {
+        guard let name = fields.name?.trimmed.lowercased(), let password else {
             throw Problems.signIn.credentialsMissing()
         }
+        let user = source(name, request, via: "password")
         return try await throttled(name, request) { () async throws(Problem) in
-            try await accounts.signIn(
-                source(name, request, via: "password"),
-                password: password,
-                browser: request.browser
-            )
+            try await accounts.signIn(user, password: password, browser: browser)
         }
     }
 
@@ -188,10 +177,7 @@ package final class Sessions: Sendable {
 extension HTTPResponse {
     /// Returns the response with the cookie set to `session`, or removed if that is `nil`.
     func settingSession(_ session: LoginSecret?) -> Self {
-        setting(
-            Sessions.cookie,
-            to: session?.text ?? "",
-            for: session == nil ? .zero : Accounts.sessionLifetime
-        )
+        let lifetime = session == nil ? .zero : Accounts.sessionLifetime
+        return setting(Sessions.cookie, to: session?.text ?? "", for: lifetime)
     }
 }

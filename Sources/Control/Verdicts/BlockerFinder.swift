@@ -68,13 +68,9 @@ package struct BlockerFinder {
 
     private func rateBlocker(of spec: JobSpec, in tenant: String) async throws(Problem) -> Blocker?
     {
-        guard let name = spec.flow.pool,
-            let pool = try await replica.object(
-                ObjectKey(tenant: tenant, kind: .pool, name: name)
-            ),
-            let rate = PoolSpec(body: pool.body)?.rate
-        else { return nil }
-        return .rateLimitedPool(name, rate: rate.description)
+        guard let name = spec.flow.pool else { return nil }
+        let pool = try await replica.object(ObjectKey(tenant: tenant, kind: .pool, name: name))
+        return PoolSpec(body: pool?.body)?.rate.map { .rateLimitedPool(name, rate: $0.description) }
     }
 
     /// Loads a job through the cache, or returns `nil` if it is deleted or unreadable.
@@ -115,9 +111,7 @@ package struct BlockerFinder {
         guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil
         }
-        let usage = try await convertingErrors {
-            try await store.ledger(TimerUsage.key(tenant: tenant))
-        }
+        let usage = try await Ledger(store).bytes(TimerUsage.key(tenant: tenant))
         let share = TimerUsage.share(of: limit)
         return TimerUsage.count(usage) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
@@ -125,7 +119,7 @@ package struct BlockerFinder {
     /// The blocker while the job's minimum gap after its last run has not passed.
     package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard let length = spec.flow.cooldown else { return nil }
-        let entry = try await convertingErrors { try await store.ledger(Cooldown.key(job)) }
+        let entry = try await Ledger(store).bytes(Cooldown.key(job))
         let end = Cooldown(entry).end(of: length, at: editor.clock.now)
         return end > editor.clock.now ? .cooldown(until: end) : nil
     }
@@ -156,9 +150,7 @@ package struct BlockerFinder {
             let filter = RunFilter.matching(tenant: pool.tenant, states: [.open], limit: .max)
             openRuns[pool.tenant] = try await runs(filter).map(\.name)
         }
-        var count = try await convertingErrors {
-            TimerUsage.count(try await store.ledger(TimerUsage.key(pool: pool)))
-        }
+        var count = TimerUsage.count(try await Ledger(store).bytes(TimerUsage.key(pool: pool)))
         for name in openRuns[pool.tenant] ?? []
         where try await job(name)?.job.spec.flow.pool == pool.name { count += 1 }
         return count

@@ -22,33 +22,29 @@ package enum CalendarExplanation {
         // Calendars apply to the scheduled day, before jitter is added.
         let named = time - bare.delay(at: time)
         let allowed = use.rule(calendars.map(\.calendar)).allowed
+        func shiftOutcome(of date: CivilDate) -> Reason {
+            let other: CivilDate? =
+                switch use.shift {
+                case nil: nil
+                case .next: allowed.first(onOrAfter: date)
+                case .previous: allowed.last(onOrBefore: date)
+                }
+            guard let other else { return Reasons.why.dayExcluded() }
+            return Reasons.why.dayMoved(weekday(of: other), other)
+        }
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil
+            func line(on date: CivilDate, isIn: Bool) -> Reason {
+                let outcome = isIn == isOnly ? Reasons.why.dayAllowed() : shiftOutcome(of: date)
+                return Reasons.why.calendarDay(entry.name, weekday(of: date), date, isIn, outcome)
+            }
             switch entry.calendar.match(at: named, in: zone) {
-            case .day(let date):
-                let end = isOnly ? Reasons.why.dayAllowed() : shiftOutcome(date, use.shift, allowed)
-                return Reasons.why.calendarDay(entry.name, weekday(of: date), date, true, end)
-            case .outside(let date):
-                let end = isOnly ? shiftOutcome(date, use.shift, allowed) : Reasons.why.dayAllowed()
-                return Reasons.why.calendarDay(entry.name, weekday(of: date), date, false, end)
+            case .day(let date): return line(on: date, isIn: true)
+            case .outside(let date): return line(on: date, isIn: false)
             case .period(let period):
                 return Reasons.why.calendarPeriod(entry.name, "\(period)")
             }
         }
-    }
-
-    private static func shiftOutcome(
-        _ date: CivilDate,
-        _ shift: CalendarShift?,
-        _ allowed: DaySet
-    ) -> Reason {
-        let other: CivilDate? =
-            switch shift {
-            case nil: nil
-            case .next: allowed.first(onOrAfter: date)
-            case .previous: allowed.last(onOrBefore: date)
-            }
-        return other.map { Reasons.why.dayMoved(weekday(of: $0), $0) } ?? Reasons.why.dayExcluded()
     }
 
     private static func weekday(of date: CivilDate) -> String {

@@ -73,12 +73,8 @@ package struct Placement: Equatable, Sendable {
         guard let first = eligible.first else { return nil }
         let others = Array(eligible.dropFirst().prefix(4))
         let more = eligible.count - 1 - others.count
-        return Reasons.why.eligibleNodes(
-            first,
-            others.isEmpty ? nil : eligible.count,
-            others,
-            more > 0 ? more : nil
-        )
+        let count = others.isEmpty ? nil : eligible.count
+        return Reasons.why.eligibleNodes(first, count, others, more > 0 ? more : nil)
     }
 
     /// Describes the ineligible nodes, as in `n1 is draining; n4 has left`; `nil` if there are

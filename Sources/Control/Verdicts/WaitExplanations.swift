@@ -7,25 +7,19 @@ extension FlowStep {
     /// Why this job is waiting or has stopped for one scheduled time, or its shards' progress.
     package func reasons(under flow: FlowSpec) -> [Reason] {
         if let stopReason { return [stopReason] }
+        let waits = Reasons.waits
         if shards.count > 0 {
             let failed = shards.failed.isEmpty ? nil : shards.failed.count
-            return [Reasons.waits.shardsEnded(shards.ended, shards.count, failed)]
+            return [waits.shardsEnded(shards.ended, shards.count, failed)]
         }
         guard phase == .waiting && !isStandalone || phase == .passed else { return [] }
         return flow.after.sorted { $0.key < $1.key }.compactMap { name, required in
             let time = awaited[name]
             guard let state = upstreamStates[name] else {
-                return isFinished
-                    ? Reasons.waits.upstreamLate(name, time)
-                    : Reasons.waits.awaitsJob(name, time)
+                return isFinished ? waits.upstreamLate(name, time) : waits.awaitsJob(name, time)
             }
             guard !required.isMet(by: state) else { return nil }
-            return Reasons.waits.upstreamOutcomeMismatch(
-                name,
-                time,
-                state.rawValue,
-                required.rawValue
-            )
+            return waits.upstreamOutcomeMismatch(name, time, state.rawValue, required.rawValue)
         }
     }
 }

@@ -5,8 +5,9 @@ package import Vocabulary
 
 /// The scheduled time that a query refers to, resolved against a job's timeline.
 package struct WhyQuestion: Equatable, Sendable {
-    /// The tolerance for a time given in whole seconds, since scheduled times can have
-    /// milliseconds.
+    private typealias Resolved = (at: Instant, status: WhyFacts.DueStatus)
+
+    /// The tolerance for a time in whole seconds, since scheduled times can have milliseconds.
     private static let tolerance = Duration.milliseconds(999)
 
     package let at: Instant
@@ -24,11 +25,9 @@ package struct WhyQuestion: Equatable, Sendable {
         along timeline: JobTimeline,
         besides others: [Instant] = []
     ) {
-        let (at, dueStatus) =
+        (at, dueStatus) =
             requested.map { Self.resolve($0, timeline, others) }
             ?? Self.resolveLatest(now, timeline)
-        self.at = at
-        self.dueStatus = dueStatus
         before = timeline.instant(atOrBefore: at - .milliseconds(1))
         after = timeline.instant(after: at)
     }
@@ -51,27 +50,21 @@ package struct WhyQuestion: Equatable, Sendable {
         _ requested: Instant,
         _ timeline: JobTimeline,
         _ others: [Instant]
-    ) -> (Instant, WhyFacts.DueStatus) {
+    ) -> Resolved {
         // A job that is due several times a second may be due at the whole second, too.
         if timeline.instant(atOrBefore: requested) == requested { return (requested, .due) }
         let matchRange = matchRange(of: requested)
+        let end = matchRange.upperBound
         let hasSchedule = timeline.span(at: requested)?.period.schedule != nil
-        if let due = timeline.instant(atOrBefore: matchRange.upperBound), matchRange.contains(due) {
-            return (due, .due)
-        }
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: matchRange.upperBound),
-            matchRange.contains(bare)
-        {
+        if let due = timeline.instant(atOrBefore: end), due >= requested { return (due, .due) }
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: end), bare >= requested {
             return (bare, .excluded)
         }
-        if let beforeCreation = timeline.timeBeforeCreation(in: matchRange) {
-            return (beforeCreation, .due)
-        }
+        if let early = timeline.timeBeforeCreation(in: matchRange) { return (early, .due) }
         let other = others.filter(matchRange.contains).min()
         if other == nil, let start = timeline.start(scheduledIn: matchRange) {
             return (start, .due)
         }
-        let end = matchRange.upperBound
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
         }
@@ -82,10 +75,7 @@ package struct WhyQuestion: Equatable, Sendable {
         return (other ?? requested, hasSchedule ? .notDue : .noSchedule)
     }
 
-    private static func resolveLatest(
-        _ now: Instant,
-        _ timeline: JobTimeline
-    ) -> (Instant, WhyFacts.DueStatus) {
+    private static func resolveLatest(_ now: Instant, _ timeline: JobTimeline) -> Resolved {
         let due = timeline.instant(atOrBefore: now)
         // If this is later than the last due time, a calendar excluded or moved it.
         if let bare = timeline.timeIgnoringCalendars(atOrBefore: now),

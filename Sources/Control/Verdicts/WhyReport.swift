@@ -85,14 +85,8 @@ package struct WhyReport: Equatable, Sendable {
             case .notDue, .noSchedule: Reasons.why.notBySchedule
             }
         let jitter = facts.job.spec.rules.jitter
-        let clock = facts.effective
-        return sentence(
-            facts.at,
-            schedule,
-            clock.zone,
-            jitter == .zero ? nil : jitter,
-            clock.summary
-        )
+        let (zone, summary) = (facts.effective.zone, facts.effective.summary)
+        return sentence(facts.at, schedule, zone, jitter == .zero ? nil : jitter, summary)
     }
 
     private mutating func explainTimers(of timers: TimerSummary.Job, _ facts: WhyFacts) {
@@ -103,12 +97,8 @@ package struct WhyReport: Equatable, Sendable {
         add(.timers, Reasons.why.timersCounted(counts))
         if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
-            let texts = Reasons.why
-            add(
-                .more,
-                first > facts.now
-                    ? texts.nextTimerDue(first) : texts.oldestTimerDue(first, facts.timerWait)
-            )
+            let overdue = Reasons.why.oldestTimerDue(first, facts.timerWait)
+            add(.more, first > facts.now ? Reasons.why.nextTimerDue(first) : overdue)
         }
         remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
     }
@@ -136,21 +126,17 @@ package struct WhyReport: Equatable, Sendable {
         }
         if !facts.runs.isEmpty { explainRuns(facts) }
         if let trigger = facts.waiting.first(where: { $0.key.scheduledTime == facts.at }) {
-            let isHeld = trigger.cause == .after && facts.step?.phase == .waiting
-            let isDue = trigger.notBefore <= facts.now
+            let isPaused = facts.job.isPaused(at: facts.now)
+            let blocker = trigger.notBefore <= facts.now ? facts.blocker : nil
             let reason =
-                isHeld
+                trigger.cause == .after && facts.step?.phase == .waiting
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, trigger.notBefore)
-                : trigger.waitReason(
-                    at: facts.now,
-                    isPaused: facts.job.isPaused(at: facts.now),
-                    blocker: isDue ? facts.blocker : nil
-                )
+                : trigger.waitReason(at: facts.now, isPaused: isPaused, blocker: blocker)
             add(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
         guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
-        if let first = facts.chainRoot, explainDownstream(first, facts) { return }
+        if explainDownstream(facts) { return }
         switch facts.dueStatus {
         case .excluded: verdict = .calendar
         case .withdrawn(let editedAt):
@@ -162,11 +148,8 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     /// Decides the verdict for a chain's past scheduled time for which this job has no record.
-    private mutating func explainDownstream(
-        _ first: (name: String, hasBegun: Bool),
-        _ facts: WhyFacts
-    ) -> Bool {
-        guard
+    private mutating func explainDownstream(_ facts: WhyFacts) -> Bool {
+        guard let first = facts.chainRoot,
             facts.step != nil
                 || facts.createdAt < facts.at && facts.at <= facts.now
                     && (first.hasBegun || facts.dueStatus == .due)
@@ -177,9 +160,8 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .waiting
             add(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil))
             if facts.updatedAt > facts.at {
-                remedies.append(
-                    .init(.retry, "rota run retry RUN --graph", Reasons.remedies.continueAsEdited())
-                )
+                let effect = Reasons.remedies.continueAsEdited()
+                remedies.append(.init(.retry, "rota run retry RUN --graph", effect))
             }
         } else {
             verdict = .skipped
@@ -227,69 +209,60 @@ package struct WhyReport: Equatable, Sendable {
                 remedies.append(facts.resuming())
             }
             explainPlacement(facts)
-            return
-        }
-        if facts.at <= facts.createdAt { return explainBeforeCreation(facts) }
-        if let cursor = facts.cursor, facts.at <= cursor { return explainPruned(facts) }
-        if facts.effective.isPaused {
+        } else if facts.at <= facts.createdAt {
+            explainBeforeCreation(facts)
+        } else if let cursor = facts.cursor, facts.at <= cursor {
+            explainPruned(facts)
+        } else if facts.effective.isPaused {
             verdict = .paused
             add(.notRun, Reasons.why.skippedOnResume())
-            return
-        }
-        if facts.job.isPaused(at: facts.now) {
+        } else if facts.job.isPaused(at: facts.now) {
             verdict = .paused
             add(.notRun, Reasons.why.unclaimedAtPause())
             add(.more, Reasons.why.decidedOnResume())
             remedies.append(facts.resuming())
-            return
+        } else {
+            verdict = .pending
+            let age = facts.at.duration(to: facts.now).roundedForDisplay
+            add(.pending, Reasons.why.notClaimedYet(age))
+            explainPlacement(facts)
         }
-        verdict = .pending
-        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now).roundedForDisplay))
-        explainPlacement(facts)
     }
 
     private mutating func explainPruned(_ facts: WhyFacts) {
         let keep = facts.job.spec.keep
         let prunedAt = facts.at + keep.age
         let isKept = facts.newerRuns.map { $0 < keep.runs } ?? false
-        if isKept, prunedAt > facts.now, facts.at.duration(to: facts.now) < StoreRetention().skips {
-            return explainPassedByCursor(facts)
-        }
         verdict = .pruned
-        if prunedAt <= facts.now {
+        if isKept, prunedAt > facts.now, facts.at.duration(to: facts.now) < StoreRetention().skips {
+            // The time became due only after the scheduler had already passed it.
+            verdict = .missed
+            add(.missed, Reasons.why.passedByClock())
+            if !facts.isDeleted { remedies.append(facts.backfillAgain) }
+        } else if prunedAt <= facts.now {
             add(.pruned, Reasons.why.prunedByAge(prunedAt, keep.age))
             setting = "keep.age=\(DurationText.format(keep.age))"
             remedies.append(facts.setting("keep.age=365d", Reasons.remedies.keepForYear()))
         } else {
             add(.pruned, Reasons.why.prunedByCount(keep.runs))
             setting = "keep.runs=\(keep.runs)"
-            remedies.append(
-                facts.setting("keep.runs=\(keep.runs * 10)", Reasons.remedies.keepMore())
-            )
+            let tenfold = "keep.runs=\(keep.runs * 10)"
+            remedies.append(facts.setting(tenfold, Reasons.remedies.keepMore()))
         }
-    }
-
-    /// Reports a time that became due only after the scheduler had already passed it.
-    private mutating func explainPassedByCursor(_ facts: WhyFacts) {
-        verdict = .missed
-        add(.missed, Reasons.why.passedByClock())
-        guard !facts.isDeleted else { return }
-        remedies.append(facts.backfillAgain)
     }
 
     // MARK: What happened
 
     private mutating func explainSkip(_ skip: SkipRange, _ facts: WhyFacts) {
-        let texts = SkipExplanation.of(skip, facts)
+        let texts = SkipExplanation(skip.reason, facts)
         verdict = texts.verdict
         setting = texts.setting
         add(texts.verdict == .missed ? .missed : .skipped, Self.range(skip, texts.reason))
+        guard !facts.isDeleted else { return }
         // The store records the skip, but not the policies in effect then.
-        if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt), !facts.isDeleted
-        {
+        if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt) {
             add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
-        guard !facts.isDeleted else { return }
         if let remedy = texts.remedy { remedies.append(remedy) }
         guard facts.runs.isEmpty, facts.chainRoot == nil else { return }
         // The pending start replaces the skipped one.
@@ -323,13 +296,8 @@ package struct WhyReport: Equatable, Sendable {
         }
         if Self.isLost(last, facts) { verdict = .lost }
         if last.ending.lateState == .succeeded, !last.cause.isShard {
-            remedies.append(
-                .init(
-                    .look,
-                    "rota run mark \(last.id) succeeded",
-                    Reasons.remedies.acceptLateSuccess()
-                )
-            )
+            let command = "rota run mark \(last.id) succeeded"
+            remedies.append(.init(.look, command, Reasons.remedies.acceptLateSuccess()))
         }
         if verdict == .late, let rankingReason = Self.rankingReason(first, facts) {
             add(.turn, rankingReason)
@@ -368,22 +336,15 @@ package struct WhyReport: Equatable, Sendable {
 
     private static func range(_ skip: SkipRange, _ why: Reason) -> Reason {
         guard skip.count != 1 else { return Reasons.skips.skippedOne(why, skip.through) }
-        return Reasons.skips.skippedMany(
-            why,
-            skip.count == 0 ? nil : skip.count,
-            skip.from,
-            skip.through
-        )
+        let count = skip.count == 0 ? nil : skip.count
+        return Reasons.skips.skippedMany(why, count, skip.from, skip.through)
     }
 
     private mutating func explainPlacement(_ facts: WhyFacts) {
         let placement = facts.placement
         guard !placement.entries.isEmpty else { return add(.place, Reasons.why.noNodeKnown()) }
-        add(
-            .place,
-            placement.eligibleSummary.map { Reasons.why.wouldRunOn($0) }
-                ?? Reasons.why.noNodeMayRun()
-        )
+        let eligible = placement.eligibleSummary.map { Reasons.why.wouldRunOn($0) }
+        add(.place, eligible ?? Reasons.why.noNodeMayRun())
         if let ineligibleSummary = placement.ineligibleSummary {
             add(.more, Reasons.why.wouldNotRunOn(ineligibleSummary))
         }

@@ -26,16 +26,13 @@ package struct CompatAPI: Sendable {
         client: MemberClient,
         admit: @escaping @Sendable (Call) throws(Problem) -> Void = { _ in }
     ) {
+        let keys = services.keys.keys
         let member = CompatMember(
             name: settings.name,
             services: services,
             operations: operations,
             client: client,
-            authorizer: Authorizer(
-                replica: services.replica,
-                keys: services.keys.keys,
-                store: services.store
-            ),
+            authorizer: Authorizer(replica: services.replica, keys: keys, store: services.store),
             admit: admit
         )
         let all: [CompatName: any Endpoint] = [
@@ -62,16 +59,11 @@ package struct CompatAPI: Sendable {
             return Problems.compat.endpointOff(member.name, name.rawValue).response
         }
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
-        let call = CompatCall(
-            request: request,
-            open: open,
-            path: path.map(PercentCoding.decode),
-            key: key
-        )
+        let rest = path.map(PercentCoding.decode)
+        let call = CompatCall(request: request, open: open, path: rest, key: key)
         do throws(Problem) {
-            return try await endpoint.respond(call).reportingIgnored(
-                call.tracker.ignoredFields(of: request)
-            )
+            let response = try await endpoint.respond(call)
+            return response.reportingIgnored(call.tracker.ignoredFields(of: request))
         } catch { return endpoint.errorResponse(error) }
     }
 

@@ -81,6 +81,8 @@ struct CompatMember: Sendable {
     let authorizer: Authorizer
     let admit: @Sendable (Call) throws(Problem) -> Void
 
+    var registry: AppRegistry { operations.apps.registry }
+
     /// The job's first scheduled time after `now` that no pause covers.
     func nextStart(of stored: StoredJob, after now: Instant) async throws(Problem) -> Instant? {
         let schedule = try await operations.editor.schedules.schedule(of: stored.record, stored.job)

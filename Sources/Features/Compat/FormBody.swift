@@ -22,16 +22,14 @@ extension HTTPRequest {
                     return (name: texts[0], value: texts[1])
                 }
         }
-        let parts: [ArraySlice<UInt8>] = ([0x0D, 0x0A] + body).split(
-            separator: Array("\r\n--\(boundary)".utf8)
-        )
+        let delimiter = Array("\r\n--\(boundary)".utf8)
+        let parts: [ArraySlice<UInt8>] = ([0x0D, 0x0A] + body).split(separator: delimiter)
         return query
             + parts.compactMap { part in
                 guard let gap = part.firstRange(of: "\r\n\r\n".utf8) else { return nil }
                 let head = String(decoding: part[..<gap.lowerBound], as: UTF8.self)
-                let name = head.split(whereSeparator: \.isNewline).compactMap {
-                    Self.attribute("name", in: $0)
-                }.first
+                let lines = head.split(whereSeparator: \.isNewline)
+                let name = lines.compactMap { Self.attribute("name", in: $0) }.first
                 return name.map { ($0, String(decoding: part[gap.upperBound...], as: UTF8.self)) }
             }
     }

@@ -73,9 +73,8 @@ struct PingEndpoint: Endpoint {
     }
 
     func errorResponse(_ problem: Problem) -> HTTPResponse {
-        var response = HTTPResponse.text(problem.sentence, status: problem.kind.status)
-        response.headers += Self.headers
-        return response
+        let response = HTTPResponse.text(problem.sentence, status: problem.kind.status)
+        return modified(response) { $0.headers += Self.headers }
     }
 
     private static func signal(_ word: String?) throws(Problem) -> PingState.Signal {
@@ -116,10 +115,8 @@ struct PingEndpoint: Endpoint {
             throw Problems.compat.pingKeyTooWeak()
         }
         guard TokenScope.app(caller.app, mayAccess: slug) else { throw Self.notFound }
-        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: slug)
-        if call.parameter("create") == "1",
-            try await member.operations.editor.current(key) == nil
-        {
+        let (editor, key) = (member.operations.editor, caller.job(slug))
+        if call.parameter("create") == "1", try await editor.current(key) == nil {
             // Without its own uuid, the job could be pinged by every reader.
             let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
@@ -127,8 +124,7 @@ struct PingEndpoint: Endpoint {
                 return (added.record, caller, true)
             } catch { if error.kind != .nameTaken { throw error } }
         }
-        guard let job = try await member.operations.editor.current(key),
-            case .ping? = job.validJob?.spec.task
+        guard let job = try await editor.current(key), job.validJob?.spec.task.kind == .ping
         else { throw Self.notFound }
         return (job, caller, false)
     }

@@ -68,10 +68,8 @@ final class XcronEndpoint: Endpoint {
     }
 
     private static func body(of call: CompatCall) throws(Problem) -> Value {
-        guard
-            let body = ifValid({ try JSON.parse(rounding: call.request.body).withLowercaseNames }),
-            body.object != nil
-        else {
+        let body = ifValid { try JSON.parse(rounding: call.request.body).withLowercaseNames }
+        guard let body, body.object != nil else {
             throw badRequest(1000, Problems.compat.xcronBodyMalformed())
         }
         return body.with(["callback": body["callback"]?.withLowercaseNames ?? [:]])
@@ -156,14 +154,13 @@ final class XcronEndpoint: Endpoint {
     private func query(_ record: ObjectRecord) async throws(Problem) -> Value {
         let original =
             try await member.operations.foreignJobs.originals(of: [record.key])[0]?.document ?? [:]
+        let runs = try await member.runs(of: record.uid, limit: 1_000)
         return [
             "task_id": .string(String(record.key.name.trimmingPrefix("xcron/"))),
             "create_time": .string("\(record.createdAt.unixMilliseconds / 1_000)"),
             "type": original["type"] ?? 1, "format": .of(original["format"]?.scalar),
             "callback": original["callback"] ?? [:],
-            "run_count": .of(
-                try await member.runs(of: record.uid, limit: 1_000).count { $0.key.attempt == 1 }
-            ),
+            "run_count": .of(runs.count { $0.key.attempt == 1 }),
         ]
     }
 

@@ -68,9 +68,8 @@ struct XcronTimers {
             let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
             guard try await ensureCreated(ofJob: id.job, for: task) else { continue }
             let item = TimerItem(.set, id.text, request)
-            switch try await operations.timers.changeTimers(of: id.job, [item], as: caller)[0]
-                .result
-            {
+            let responses = try await operations.timers.changeTimers(of: id.job, [item], as: caller)
+            switch responses[0].result {
             case .created: return id.text
             case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
             case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
@@ -140,7 +139,7 @@ struct XcronTimers {
     }
 
     private func url(ofJob name: String) async throws(Problem) -> String? {
-        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: name)
+        let key = caller.job(name)
         return try await operations.foreignJobs.originals(of: [key])[0]?.document.text(at: "url")
     }
 }

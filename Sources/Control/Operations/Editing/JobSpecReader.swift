@@ -30,7 +30,7 @@ struct JobSpecReader {
         let zones = editor.zones
         var spec: JobSpec
         do {
-            let complete = try PingUUID.restored(in: value, from: present)
+            let complete = PingUUID.restored(in: value, from: present)
             spec = try JobDocument.decodeSpec(complete, zones: zones)
         } catch {
             throw Problem(error, pointer: pointer)

@@ -186,7 +186,7 @@ package struct RepairService: OperationService {
         let waiting = try await withStore { try await $0.waitingTriggers(of: run.key.job) }
         let (time, now) = (run.key.scheduledTime, clock.now)
         let key = RunKey(job: run.key.job, scheduledTime: time, attempt: attempt)
-        let cause = RunCause.manual(by: caller.name)
+        let cause = Cause.manual(by: caller.name)
         return waiting.first { $0.key.scheduledTime == time && $0.key.attempt == attempt }
             ?? Trigger(id: TriggerID(0), key: key, name: run.name, cause: cause, notBefore: now)
     }

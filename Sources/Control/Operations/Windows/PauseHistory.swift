@@ -67,7 +67,7 @@ extension JobTimeline {
         guard let first = taken.first, let last = taken.last else { return nil }
         // If truncated, cover the whole span, so that the backfill reports that it omits some
         // times.
-        let isTruncated = due.count > BackfillOptions.maximumLimit && due.last == last
+        let isTruncated = due.count > limit && due.last == last
         let end = isTruncated ? span.upperBound - .milliseconds(1) : last
         return BackfillOptions(from: first, to: end, limit: limit)
     }

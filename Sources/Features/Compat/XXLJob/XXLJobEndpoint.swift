@@ -86,12 +86,7 @@ struct XXLJobEndpoint: Endpoint {
         guard token?.utf8.count ?? 0 <= 255 else {
             throw .field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
-        try await member.operations.apps.registry.register(
-            address,
-            token: token,
-            of: app,
-            as: caller
-        )
+        try await member.registry.register(address, token: token, of: app, as: caller)
     }
 
     /// Forwards each result to its run's node; duplicate or late callbacks are accepted and
@@ -100,36 +95,29 @@ struct XXLJobEndpoint: Endpoint {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Problems.compat.callbacksMalformed()
         }
-        let runs = Dictionary(
-            try await member.openRuns(in: caller.tenant).map { (ExecutorTask.logID(of: $0.id), $0) }
-        ) { $1 }
+        let open = try await member.openRuns(in: caller.tenant)
+        let runs = Dictionary(open.map { (ExecutorTask.logID(of: $0.id), $0) }) { $1 }
         var unreached: NodeName?
         for item in items {
             guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
             try await member.operations.jobs.requireExecutor(of: run, caller)
+            let message = item["handleMsg"]?.string ?? item.text(at: "executeResult.msg") ?? ""
             let outcome: Value = [
                 "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
-                "message": .string(
-                    Self.causeFirst(
-                        in: item["handleMsg"]?.string ?? item.text(at: "executeResult.msg") ?? ""
-                    )
-                ),
+                "message": .string(Self.causeFirst(in: message)),
             ]
-            guard let node = member.services.gossip.members.first(where: { $0.name == run.node }),
-                await ifSuccessful({
-                    try await member.client.send(
-                        "POST",
-                        "/v1/member/runs/\(run.id)/end",
-                        to: node.httpAddress,
-                        body: outcome,
-                        within: .seconds(2)
-                    )
-                })?.status == 200
-            else {
-                unreached = run.node
-                continue
-            }
+            if await !forward(outcome, of: run) { unreached = run.node }
         }
         if let unreached { throw Problems.compat.callbackNodeUnreachable("\(unreached)") }
+    }
+
+    /// Sends a run's outcome to its node, and returns whether the node accepted it.
+    private func forward(_ outcome: Value, of run: RunRecord) async -> Bool {
+        let node = member.services.gossip.members.first { $0.name == run.node }
+        guard let host = node?.httpAddress else { return false }
+        let path = "/v1/member/runs/\(run.id)/end"
+        return await ifSuccessful {
+            try await member.client.send("POST", path, to: host, body: outcome, within: .seconds(2))
+        }?.status == 200
     }
 }

@@ -9,19 +9,14 @@ extension XXLJobForms {
     /// The group number of each app; imported jobs keep their original number.
     func groups() async throws(Problem) -> [String: Int] {
         let imported = jobs.map { entry in
-            (
-                entry.task.app,
-                entry.job.spec.labels.lazy.compactMap { Int($0.trimmingPrefix(XXLJob.groupLabel)) }
-                    .first
-            )
+            let labels = entry.job.spec.labels
+            let numbers = labels.compactMap { Int($0.trimmingPrefix(XXLJob.groupLabel)) }
+            return (entry.task.app, numbers.first)
         }
-        let registry = member.operations.apps.registry
-        let registered = try await registry.executors(in: caller.tenant).map(\.app)
-        let saved = try await registry.groups(in: caller.tenant).map(\.key)
-        return try await registry.numbers(
-            of: Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 },
-            in: caller.tenant
-        )
+        let registered = try await member.registry.executors(in: caller.tenant).map(\.app)
+        let saved = try await member.registry.groups(in: caller.tenant).map(\.key)
+        let wanted = Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 }
+        return try await member.registry.numbers(of: wanted, in: caller.tenant)
     }
 
     func respondForGroups() async throws(Problem) -> HTTPResponse {
@@ -39,10 +34,7 @@ extension XXLJobForms {
                 matchesText($0.view, $0.app == app ? ["title"] : ["appname", "title"])
             }
             return page(found.map(\.view), filters: ["appname", "title"])
-        case "loadById":
-            return XXLJobEndpoint.reply(try named(form.text("id")).view).reportingIgnored(
-                form.fields(besides: ["id"])
-            )
+        case "loadById": return reply(try named(form.text("id")).view, reading: ["id"])
         case "save", "insert":
             try await saveGroup(of: app)
             _ = try await groups()
@@ -56,15 +48,11 @@ extension XXLJobForms {
             if let used = jobs.map(\.task.app).first(where: apps.contains) {
                 throw Problems.compat.groupHasJobs(used)
             }
-            for app in apps {
-                try await member.operations.apps.registry.save(nil, of: app, as: caller)
-            }
+            for app in apps { try await member.registry.save(nil, of: app, as: caller) }
         default: throw call.unknownCall
         }
-        let known =
-            ["id", "ids[]", "appname", "title", "addressType"]
-            + (hasManualAddresses ? ["addressList"] : [])
-        return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
+        let known = ["id", "ids[]", "appname", "title", "addressType"]
+        return reply(reading: known + (hasManualAddresses ? ["addressList"] : []))
     }
 
     private var hasManualAddresses: Bool { Int(form.text("addressType")) ?? 0 != 0 }
@@ -81,10 +69,8 @@ extension XXLJobForms {
             throw .field("title", Problems.compat.accessTokenTooLong())
         }
         if hasManualAddresses {
-            let written = form.text("addressList").split(
-                separator: ",",
-                omittingEmptySubsequences: false
-            )
+            let list = form.text("addressList")
+            let written = list.split(separator: ",", omittingEmptySubsequences: false)
             group.addresses = Set(written.map { String($0.trimmed) }).sorted()
             for address in group.addresses {
                 try XXLJobEndpoint.check(address, in: "addressList")
@@ -94,12 +80,12 @@ extension XXLJobForms {
                 }
             }
         }
-        try await member.operations.apps.registry.save(group, of: app, as: caller)
+        try await member.registry.save(group, of: app, as: caller)
     }
 
     private func rows() async throws(Problem) -> [(app: String, view: Value)] {
-        let executors = try await member.operations.apps.registry.executors(in: caller.tenant)
-        let saved = try await member.operations.apps.registry.groups(in: caller.tenant)
+        let executors = try await member.registry.executors(in: caller.tenant)
+        let saved = try await member.registry.groups(in: caller.tenant)
         return try await groups().sorted { $0.value < $1.value }.map { app, number in
             let addresses = executors.filter { $0.app == app }.map(\.address)
             let group = saved[app] ?? ExecutorGroup()

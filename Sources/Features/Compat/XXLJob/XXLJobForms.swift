@@ -2,6 +2,7 @@
 
 internal import HTTPService
 internal import Imports
+internal import Manifests
 internal import Operations
 internal import Sealing
 internal import Vocabulary
@@ -43,7 +44,12 @@ struct XXLJobForms: Sendable {
         }
         signed.key = call.key ?? token(inCookiesOf: call.request)
         let caller = try await member.reader(of: signed)
-        let jobs = try await jobs(in: caller.tenant, at: member)
+        let apps = member.operations.apps
+        let found = try await apps.jobs(in: caller.tenant) { $0.task.kind == .executor }
+        let jobs = found.compactMap { record, job -> Entry? in
+            guard case .executor(let task) = job.spec.task else { return nil }
+            return (record, job, task, task.jobID(of: record.uid))
+        }
         let forms = Self(member: member, call: signed, form: form, caller: caller, jobs: jobs)
         return try await forms.respond(to: path)
     }
@@ -66,10 +72,8 @@ struct XXLJobForms: Sendable {
             return XXLJobEndpoint.reply().reportingIgnored(left)
         case _ where call.path[0] == "jobinfo":
             for entry in try namedJobs() { try await performAction(on: entry) }
-            let known =
-                ["id", "ids[]"]
-                + (path == "jobinfo/trigger" ? ["executorParam", "addressList"] : [])
-            return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
+            let inputs = path == "jobinfo/trigger" ? ["executorParam", "addressList"] : []
+            return reply(reading: ["id", "ids[]"] + inputs)
         default: throw call.unknownCall
         }
     }
@@ -87,8 +91,7 @@ struct XXLJobForms: Sendable {
             }
         case "stop": try await operations.pauses.setDisabled(true, job: name, as: caller)
         case "trigger":
-            var inputs: [String: String] = [:]
-            inputs[ExecutorTask.paramInput] = form.text("executorParam")
+            var inputs = [ExecutorTask.paramInput: form.text("executorParam")]
             if !form.text("addressList").isEmpty {
                 inputs[ExecutorTask.addressesInput] = form.text("addressList")
             }
@@ -101,6 +104,11 @@ struct XXLJobForms: Sendable {
     }
 
     // MARK: Cookies and fields
+
+    /// A success response that reports every field outside `known` as ignored.
+    func reply(_ content: Value = .null, reading known: [String]) -> HTTPResponse {
+        XXLJobEndpoint.reply(content).reportingIgnored(form.fields(besides: known))
+    }
 
     private static func reply(withCookie value: String) -> HTTPResponse {
         var response = XXLJobEndpoint.reply()
@@ -145,20 +153,6 @@ struct XXLJobForms: Sendable {
     }
 
     // MARK: Jobs
-
-    private static func jobs(
-        in tenant: String,
-        at member: CompatMember
-    ) async throws(Problem) -> [Entry] {
-        let found = try await member.operations.apps.jobs(in: tenant) { spec in
-            guard case .executor = spec.task else { return false }
-            return true
-        }
-        return found.compactMap { record, job in
-            guard case .executor(let task) = job.spec.task else { return nil }
-            return (record, job, task, task.jobID(of: record.uid))
-        }
-    }
 
     /// Creates or updates a job from `form`, and returns the ignored fields.
     private func put(_ form: Value, over entry: Entry?) async throws(Problem) -> [String] {
