@@ -69,6 +69,9 @@ package actor CalendarCache {
         }
         return users
     }
+}
+
+extension CalendarCache {
     /// Refuses time ranges in a calendar used in a job's `calendar.only`, which needs whole days.
     ///
     /// `others` names the jobs of the same request, which are checked separately.

@@ -46,8 +46,10 @@ extension Editor {
             }
             do throws(Problem) {
                 return try await commit(linked, writes + LedgerWrite.renew(key, guardValue))
-            } catch  where error.kind == .changed {
-                throw try await ledger.value(key) == guardValue ? error : Problem.concurrentChange
+            } catch {
+                guard error.kind == .changed, try await ledger.value(key) != guardValue
+                else { throw error }
+                throw Problem.concurrentChange
             }
         }
     }

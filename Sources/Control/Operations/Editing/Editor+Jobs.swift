@@ -24,7 +24,12 @@ extension Editor {
             for name in named where specs[name] == nil {
                 specs[name] = try await current(caller.job(name))?.jobSpec
             }
-            try scope.requireAllowed(from: old, to: spec, of: edit.key.name, after: specs)
+            try scope.requireAllowed(
+                from: old,
+                to: spec,
+                of: edit.key.name,
+                after: specs
+            )
         }
     }
 

@@ -212,8 +212,13 @@ package struct MessageService: OperationService {
         for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)
         }
-        let zones = editor.zones
-        return .init(rules, runs: runs, jobs: jobs, until: clock.now, offset: zones.offset)
+        return PolicySimulation(
+            rules,
+            runs: runs,
+            jobs: jobs,
+            until: clock.now,
+            offset: editor.zones.offset
+        )
     }
 }
 

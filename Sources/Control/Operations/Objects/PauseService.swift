@@ -133,13 +133,13 @@ package struct PauseService: OperationService {
         let paused = spans.last { $1.isPaused && $0 < now }
         // One pause may span several periods.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
-        return try await times(of: record, cutIn: (since ?? .startOfTime)..<Instant.endOfTime)
+        return try await stoppedTimes(of: record, in: (since ?? .startOfTime)..<Instant.endOfTime)
     }
 
     /// The scheduled times whose chain a pause of `job` stopped during `span`, oldest first.
-    func times(
+    func stoppedTimes(
         of job: ObjectRecord,
-        cutIn span: Range<Instant>,
+        in span: Range<Instant>,
         notIn others: [Range<Instant>] = []
     ) async throws(Problem) -> [Instant] {
         try await convertingErrors {

@@ -27,7 +27,7 @@ package enum UserTokens: Sendable { case kept, revoked }
 package struct UserService: OperationService {
     package let editor: Editor
 
-    var tokens: TokenService { TokenService(editor: editor) }
+    var tokenService: TokenService { TokenService(editor: editor) }
 
     /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
     package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
@@ -121,11 +121,13 @@ package struct UserService: OperationService {
             try caller.require(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
             try caller.requireCanManage(user)
-            revoked = try await tokens.removeTokens(createdBy: name, as: caller)
+            revoked = try await tokenService.removeTokens(createdBy: name, as: caller)
         }
         try await change(name, "user.delete", caller) { _, state in state.user = nil }
-        if tokenPolicy == .kept { return try await tokens.tokens(createdBy: name, as: caller) }
-        return try await revoked + tokens.removeTokens(createdBy: name, as: caller)
+        if tokenPolicy == .kept {
+            return try await tokenService.tokens(createdBy: name, as: caller)
+        }
+        return try await revoked + tokenService.removeTokens(createdBy: name, as: caller)
     }
 
     /// The code of a new link, by which a user signs in once and chooses a password.

@@ -120,9 +120,9 @@ final class TimerBatcher: OperationService {
         _ key: QueueKey,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let left = try await capacity(of: key.tenant)
+        let capacity = try await capacity(of: key.tenant)
         let order = TimerOrder(
-            .change(changes, revision: key.revision, capacity: left),
+            .change(changes, revision: key.revision, capacity: capacity),
             of: key.job
         )
         let outcome = try await withStore { try await $0.timers(order, posting: writes) }

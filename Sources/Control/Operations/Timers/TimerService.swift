@@ -39,10 +39,10 @@ package struct TimerService: OperationService {
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
         }
-        let hasOldMembers = !fleet.lacking(.exactPayloads).isEmpty
-        if hasOldMembers, items.contains(where: \.request.needsExactPayloads) {
+        let outdated = fleet.lacking(.exactPayloads)
+        if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
             let feature = "a payload with a number beyond 64 bits or an unpaired Unicode surrogate"
-            try editor.requireSupport(for: .exactPayloads, feature, of: name)
+            throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
         }
         func auditEntry(for operation: TimerItem.Operation, ifAtLeast least: Int) -> [LedgerWrite] {
             let keys = items.filter { $0.operation.known == operation }.map(\.key)

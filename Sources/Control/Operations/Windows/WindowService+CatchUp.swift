@@ -136,11 +136,12 @@ private struct JobCatchUp: OperationService {
 
     /// Continues the chains that stopped at this downstream job because `window` had paused it.
     func resumeInterruptedChains() async throws(Problem) {
+        let pauses = windows.pauses
         var overtaken: Instant?
         let history = try await windows.history(of: record, in: window)
         for span in history.spans(owedBy: window) {
             let others = history.skippedSpans
-            for time in try await windows.pauses.times(of: record, cutIn: span, notIn: others) {
+            for time in try await pauses.stoppedTimes(of: record, in: span, notIn: others) {
                 try await requireUnpaused()
                 try await requireWindow()
                 do throws(Problem) {
@@ -153,7 +154,7 @@ private struct JobCatchUp: OperationService {
         }
         if let overtaken { throw Problems.windows.overtaken(name, overtaken) }
         let gap = history.gap(in: window)
-        if !gap.isEmpty, let first = try await windows.pauses.times(of: record, cutIn: gap).first {
+        if !gap.isEmpty, let first = try await pauses.stoppedTimes(of: record, in: gap).first {
             throw Problems.windows.interruptionUnexplained(name, first)
         }
         let timeline = try await editor.timeline(of: record, job)

@@ -16,8 +16,8 @@ struct DkronEndpoint: Endpoint {
     let member: CompatMember
 
     func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
-        try await DkronRequest(member: member, call: call, caller: member.reader(of: call))
-            .respond()
+        let caller = try await member.reader(of: call)
+        return try await DkronRequest(member: member, call: call, caller: caller).respond()
     }
 
     func errorResponse(_ problem: Problem) -> HTTPResponse {
