@@ -1,4 +1,4 @@
-// What a node writes to the store about itself.
+// The tags and state that a node stores for as long as its session (its lease in the store) lasts.
 
 package import Fields
 package import LockLease

@@ -49,7 +49,7 @@ package final class StartProblems: Catalogue {
     package let notAnApproval = ProblemType<RunID>(
         "not-an-approval",
         .conflict,
-        "Run {run} is not an approval.",
+        "Run {run} is not an approval request, so it cannot be approved or refused.",
         hint: "rota run show {run}"
     )
     package let onlyApproversDecide = ProblemType<[String]>(
@@ -106,7 +106,10 @@ package final class StartProblems: Catalogue {
     package let againOrGraph = PlainProblemType(
         "again-or-graph",
         .badRequest,
-        "Use either again (rerun one job) or graph (retry all failed jobs), not both."
+        """
+        A retry takes either the option again (rerun one job) or graph (retry all failed jobs of \
+        the chain), not both.
+        """
     )
     package let timeRequired = PlainProblemType(
         "instant-needed",

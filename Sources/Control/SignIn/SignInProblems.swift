@@ -104,7 +104,10 @@ package final class SignInProblems: Catalogue {
     package let sessionNeedsHTTPS = PlainProblemType(
         "session-needs-https",
         .notAllowed,
-        "Browsers keep a session only over HTTPS, or on 127.0.0.1.",
+        """
+        You cannot sign in over plain HTTP: browsers keep the session cookie only over HTTPS, or \
+        on 127.0.0.1.
+        """,
         hint: "rota-master authority generate --help"
     )
     package let credentialsMissing = PlainProblemType(

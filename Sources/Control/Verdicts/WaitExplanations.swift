@@ -1,4 +1,4 @@
-// Explains why a chain or a start is waiting.
+// Explains why a pending start, or a job that runs after other jobs (in a chain), is waiting.
 
 package import LockLease
 package import Vocabulary

@@ -11,13 +11,13 @@ package final class CompatProblems: Catalogue {
     package let noSuchEndpoint = ProblemType<String>(
         "no-such-endpoint",
         .notFound,
-        "There is no such endpoint.",
+        "The path names none of the other schedulers' APIs that Rota serves.",
         hint: "Write one of {endpoints}"
     )
     package let endpointOff = ProblemType<NodeName, String>(
         "endpoint-off",
         .notFound,
-        "This endpoint is disabled.",
+        "This compatibility endpoint is disabled on this member.",
         hint: "Start {member} with --compat {endpoint}"
     )
     package let noSuchCall = ProblemType<String, String>(
@@ -45,7 +45,7 @@ package final class CompatProblems: Catalogue {
     package let noSuchExecution = PlainProblemType(
         "no-such-execution",
         .notFound,
-        "There is no such execution."
+        "The job has no execution (run) with that id."
     )
     package let dkronNameInvalid = ProblemType<String>(
         "dkron-name-invalid",

@@ -55,7 +55,7 @@ package final class AppProblems: Catalogue {
     package let codeDeclaresOnlyJobs = ProblemType<String>(
         "code-declares-only-jobs",
         .notAllowed,
-        "{name}: an app's code can declare only jobs.",
+        "{name} is not a job, and an app's code can declare only jobs.",
         hint: "rota apply"
     )
     package let declaredTwice = ProblemType<String>(
@@ -85,7 +85,10 @@ package final class AppProblems: Catalogue {
     package let unreadFieldsTooLarge = ProblemType<String, String>(
         "unread-fields-too-large",
         .tooLarge,
-        #"Fields that Rota ignores may total at most {size}; the largest here is "{field}"."#,
+        """
+        The job has fields that Rota does not use. They may total at most {size}; the largest here \
+        is "{field}".
+        """,
         hint: "Remove that field"
     )
     package let uuidIsUID = ProblemType<String>(
@@ -118,7 +121,7 @@ package final class AppProblems: Catalogue {
     package let notDrained = ProblemType<String>(
         "not-drained",
         .notFound,
-        "{host} is not drained.",
+        "The host or worker {host} is not drained, so there is no drain to end.",
         hint: "rota worker list"
     )
     package let jobsTooLarge = ProblemType<String>(

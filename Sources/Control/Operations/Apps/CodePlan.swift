@@ -1,4 +1,4 @@
-// Plans the edits that make an app's jobs match its code.
+// Plans the edits that make an application's stored jobs match the definitions in its code.
 
 internal import API
 internal import Fields

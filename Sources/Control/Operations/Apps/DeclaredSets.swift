@@ -1,4 +1,4 @@
-// Tracks which jobs an app's code still declares, when each process declares only its own.
+// Tracks which jobs an app's code still defines, from the lists that its processes send (declare).
 
 internal import Fields
 internal import Vocabulary

@@ -1,4 +1,4 @@
-// Groups of XXL-JOB's executors that a script has saved.
+// The settings that clients of the XXL-JOB scheduler's API save for an app's executors (workers).
 
 package import Fields
 internal import Gossip

@@ -1,4 +1,4 @@
-// Merges the spec that code declares with the changes that users have made since.
+// Merges a job's definition in an application's code with the changes that users have made since.
 
 internal import Vocabulary
 

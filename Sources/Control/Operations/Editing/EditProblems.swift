@@ -41,7 +41,7 @@ package final class EditProblems: Catalogue {
     package let releaseLacksEdit = ProblemType<[NodeName]>(
         "release-lacks-edit",
         .conflict,
-        "The release of {members} is too old to support this edit.",
+        "The Rota release running on {members} is too old to support this edit.",
         hint: "Update {members} first"
     )
     package let releaseLacksFeature = ProblemType<String, String, [NodeName], String>(
@@ -127,7 +127,10 @@ package final class EditProblems: Catalogue {
     package let wouldBeUnreadable = ProblemType<String, Reason>(
         "would-be-unreadable",
         .fieldInvalid,
-        "This change would make {name} unreadable: {fault}"
+        """
+        This change was refused, because Rota could not read the saved {name} back afterwards: \
+        {fault}
+        """
     )
     package let calendarsTooLarge = ProblemType<String>(
         "calendars-too-large",
@@ -193,7 +196,10 @@ package final class EditProblems: Catalogue {
     package let jitterEditedTooOften = ProblemType<String, Instant>(
         "jitter-edited-too-often",
         .conflict,
-        "The jitter of {job} was edited too often; another edit could repeat or drop a run.",
+        """
+        The jitter (start delay) of {job} was edited too often while a delayed run is pending; \
+        another edit could repeat or drop a run.
+        """,
         hint: "Try again after {at}"
     )
     package let releaseLacksSecrets = ProblemType<[NodeName]>(

@@ -1,4 +1,4 @@
-// Edits that would show a password or a token to every reader.
+// Refuses edits that would show a password or a token to everyone who can read jobs.
 
 internal import Documents
 internal import LockLease

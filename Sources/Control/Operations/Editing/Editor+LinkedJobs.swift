@@ -1,4 +1,4 @@
-// Finding the jobs that `after` links, without holding their tasks.
+// Finds the jobs that dependencies (`after`) connect, without keeping their tasks in memory.
 
 internal import Manifests
 internal import Vocabulary

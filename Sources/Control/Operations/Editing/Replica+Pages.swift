@@ -1,4 +1,4 @@
-// Paged reads of a member's replica.
+// Paged reads of the replica, a member's local copy of all jobs and other objects.
 
 package import JobList
 package import Vocabulary

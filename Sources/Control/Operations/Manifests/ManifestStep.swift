@@ -1,4 +1,4 @@
-// The planned change for one manifest.
+// The change that `rota apply` plans for one manifest, a document that describes one object.
 
 package import API
 internal import LockLease

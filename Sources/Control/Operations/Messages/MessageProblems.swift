@@ -24,7 +24,7 @@ package final class MessageProblems: Catalogue {
     package let messageStillSending = ProblemType<String>(
         "message-on-its-way",
         .conflict,
-        "Message {id} is still being sent.",
+        "Message {id} is still being sent, so it cannot be resent yet.",
         hint: "rota message show {id}"
     )
     package let messageTextNotKept = ProblemType<String>(

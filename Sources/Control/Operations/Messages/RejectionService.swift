@@ -1,4 +1,4 @@
-// Saves and reads the counts of refused requests from webhooks, pings and workers.
+// Saves and reads the counts of refused webhooks, monitoring pings and workers' job definitions.
 
 package import Platform
 package import Vocabulary

@@ -1,4 +1,4 @@
-// Reads the message rules from a member's replica.
+// Reads alert settings and single jobs from the replica, a member's local copy of the job list.
 
 package import CronEval
 internal import Documents

@@ -1,4 +1,4 @@
-// A preview of the jobs that a retry will run; pure.
+// Predicts which jobs of a chain (a job and those that run after it) a retry will run; pure.
 
 internal import LockLease
 internal import Manifests

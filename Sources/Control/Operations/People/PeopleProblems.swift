@@ -72,7 +72,7 @@ package final class PeopleProblems: Catalogue {
     package let outOfMemory = PlainProblemType(
         "out-of-memory",
         .unavailable,
-        "This master is out of memory."
+        "This master does not have enough memory to hash the password."
     )
     package let passwordLengthWrong = PlainSentence(
         "password-length-wrong",

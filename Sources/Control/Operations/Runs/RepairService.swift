@@ -1,4 +1,4 @@
-// Retrying a finished scheduled time, or marking it as done manually.
+// Retries a job for a scheduled time whose run has finished, or records its outcome manually.
 
 internal import Documents
 internal import LockLease

@@ -1,4 +1,4 @@
-// Permission checks for manual starts of jobs that come after an approval.
+// Keeps manual starts and retries from bypassing an approval, a job that waits for a person.
 
 internal import LockLease
 internal import Manifests

@@ -1,4 +1,4 @@
-// Batches timer changes from many callers into few commits.
+// Batches many callers' changes to timers (one-off starts of a job) into few commits.
 
 internal import LockLease
 internal import Manifests

@@ -68,7 +68,10 @@ package final class TimerProblems: Catalogue {
     package let timerMayHaveStarted = ProblemType<String>(
         "timer-may-have-started",
         .conflict,
-        "The timer {key} may have started before the store was restored. It will not be retried."
+        """
+        The timer {key} may have started before the store was restored from a backup, so it may be \
+        too late to cancel it. It will not be retried.
+        """
     )
     package let timerNotFailed = ProblemType<String, String>(
         "timer-not-failed",

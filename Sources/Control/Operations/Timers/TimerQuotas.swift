@@ -1,4 +1,4 @@
-// Per-tenant timer quotas, and finding the tenants that have exhausted them.
+// Each tenant's limit on timers (one-off starts of a job), and which tenants have reached it.
 
 package import LockLease
 internal import Manifests

@@ -1,4 +1,4 @@
-// Validates timer requests and converts them to store changes.
+// Validates requests about timers (one-off starts of a job), and converts them to store changes.
 
 package import API
 internal import Documents

@@ -1,4 +1,4 @@
-// Webhook requests, which are authenticated by their signatures.
+// Turns a signed webhook request into a timer, a one-off start of the job that is due at once.
 
 package import LockLease
 package import Vocabulary

@@ -1,4 +1,4 @@
-// Setting, cancelling, retrying and reading timers, on any member.
+// Sets, cancels, retries and reads timers: one-off starts of a job, each with its own key.
 
 package import API
 internal import Gossip

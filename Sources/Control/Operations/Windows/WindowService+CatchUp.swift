@@ -1,4 +1,4 @@
-// Catching up on the runs that a maintenance window skipped.
+// Runs afterwards what a maintenance window (a planned pause of several jobs) has skipped.
 
 internal import API
 internal import Fields

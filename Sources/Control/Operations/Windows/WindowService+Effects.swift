@@ -1,4 +1,4 @@
-// Checks a window's effects on other jobs, and whether its catch-up is possible.
+// Checks how a maintenance window affects dependent jobs, and if its skipped runs can run later.
 
 internal import API
 internal import Manifests

@@ -1,4 +1,4 @@
-// Planning, listing and cancelling maintenance windows.
+// Plans, lists and cancels maintenance windows, which pause a set of jobs for a period.
 
 package import API
 internal import JobList

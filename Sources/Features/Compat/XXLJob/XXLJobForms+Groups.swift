@@ -1,4 +1,4 @@
-// `/jobgroup`: executor apps, identified by number.
+// `/jobgroup` of the XXL-JOB scheduler's API, where a numbered group is one app's executors.
 
 internal import HTTPService
 internal import Imports
