@@ -2,6 +2,7 @@
 
 internal import JobList
 internal import LockLease
+internal import Manifests
 package import Vocabulary
 
 extension AppService {

@@ -3,6 +3,7 @@
 package import API
 internal import JobList
 internal import LockLease
+internal import Manifests
 internal import Messages
 package import Vocabulary
 
