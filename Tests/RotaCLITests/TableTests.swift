@@ -34,7 +34,8 @@ import Testing
     @Test func `every command of the table is carried out`() async {
         let own = ["version", "help", "completion", "schema", "__complete"]
         let names = table.commands.map { $0.path.joined(separator: " ") }
-        #expect(Set(Commands.all.keys).union(own) == Set(names))
+        let handled = RotaTable.verbs.map { $0.command.path.joined(separator: " ") }
+        #expect(Set(handled).union(own) == Set(names))
     }
 
     @Test func `help of every command is as reviewed`() throws {

@@ -64,19 +64,16 @@ package enum RotaProgram {
         let styler = Styler(option: color, world: world, stream: .errors)
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
         do throws(Failure) {
-            guard let action = Commands.all[path] else {
+            guard let verb = RotaTable.verbs.first(where: { $0.command.path == invocation.path })
+            else {
                 throw Failure("rota \(path) is not implemented")
             }
-            if let conflict = RotaTable.table.command(at: invocation.path)?.optionConflict(
-                in: invocation
-            ) {
-                throw .usage(conflict)
-            }
+            if let conflict = verb.command.optionConflict(in: invocation) { throw .usage(conflict) }
             let session = try Session(invocation, world: world)
             // A missing tenant explains both an empty list and a failure, so report it either way.
             defer { session.api.missingTenantNote.map(session.printNote) }
             do throws(Failure) {
-                let code = try await action.run(session.resolvingNames())
+                let code = try await verb.run(session.resolvingNames())
                 if code == .done { warnOfUnusedOptions(session) }
                 return code
             } catch {

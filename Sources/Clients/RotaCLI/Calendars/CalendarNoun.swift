@@ -15,9 +15,9 @@ extension CalendarSpec: CommandCustomizingSpec {
             .field(Self.self, \.description),
         ]
         noun.ownVerbs = [
-            Verb(showCommand(noun), Action(Calendars.show)),
-            Verb(importCommand, Action(CalendarImport.run)),
-            Verb(testCommand(noun), Action(Calendars.test)),
+            showCommand(noun).handled(by: Calendars.show),
+            importCommand.handled(by: CalendarImport.run),
+            testCommand(noun).handled(by: Calendars.test),
         ]
     }
 

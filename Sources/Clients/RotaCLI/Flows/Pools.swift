@@ -25,7 +25,7 @@ extension PoolSpec: CommandCustomizingSpec {
                 Example("rota pool set db description='The warehouse'"),
             ]
         )
-        noun.ownVerbs = [Verb(command, Action(set))]
+        noun.ownVerbs = [command.handled(by: set)]
     }
 
     private static func usageColumn(

@@ -13,10 +13,10 @@ extension JobSpec: CommandCustomizingSpec {
         noun.selectors = [.label, .filter]
         noun.writer = JobWriter()
         noun.ownVerbs = [
-            Verb(listCommand, Action(JobReading.list)),
-            Verb(noun.showCommand, Action(JobReading.show)),
-            Verb(addCommand(noun), Action(JobEditing.add)),
-            Verb(noun.removeCommand, Action(JobEditing.remove)),
+            listCommand.handled(by: JobReading.list),
+            noun.showCommand.handled(by: JobReading.show),
+            addCommand(noun).handled(by: JobEditing.add),
+            noun.removeCommand.handled(by: JobEditing.remove),
         ]
     }
 

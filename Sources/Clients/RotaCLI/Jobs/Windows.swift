@@ -28,28 +28,28 @@ struct Windows: CommandHandler {
     )
     private static let plan = Option.flag("plan", "Only show which jobs and runs would be affected")
 
-    static let commands: [Command] = [
-        .list("window", "List maintenance windows"),
+    static let commands: [Verb] = [
+        Command.list("window", "List maintenance windows").handled(by: Windows.list),
         Command(
             "window show",
             "Show one window",
             arguments: [id],
             examples: [Example("rota window show 5be0c1d2a7")]
-        ),
+        ).handled(by: Windows.show),
         Command(
             "window add",
             "Pause jobs for a period, and skip or catch up their runs",
             arguments: [jobs],
             options: period.options + [reason, catchUp, noAlerts, plan],
             examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up")]
-        ),
+        ).handled(by: Windows.add),
         Command(
             "window rm",
             "Cancel a planned window, or end an open one now",
             arguments: [id],
             options: [giveUp, RotaTable.confirmed],
             examples: [Example("rota window rm 5be0c1d2a7")]
-        ),
+        ).handled(by: Windows.remove),
     ]
 
     let session: Session

@@ -24,8 +24,8 @@ extension ChannelSpec: CommandCustomizingSpec {
         noun.afterList = { _, session in await Channels(session: session).warnOfFailures() }
         noun.afterObject = { await Channels(session: $1).warnIfUnused($0.head.name, $0.spec) }
         noun.ownVerbs = [
-            Verb(Channels.addCommand(noun), Action(Channels.add)),
-            Verb(test, Action(MessageCommands.test)),
+            Channels.addCommand(noun).handled(by: Channels.add),
+            test.handled(by: MessageCommands.test),
         ]
     }
 }

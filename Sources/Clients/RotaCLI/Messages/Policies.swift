@@ -23,7 +23,7 @@ extension PolicySpec: CommandCustomizingSpec {
             examples: [Example("rota policy simulate --since 7d")]
         )
         noun.afterList = { PolicyOffer.suggestUpdate(among: $0, $1) }
-        noun.ownVerbs = [Verb(command, Action(simulate))]
+        noun.ownVerbs = [command.handled(by: simulate)]
     }
 
     private static func simulate(_ session: Session) async throws(Failure) {

@@ -18,7 +18,7 @@ extension TemplateSpec: CommandCustomizingSpec {
             options: [RotaTable.language],
             examples: [Example("rota template preview alert 01JD8ZQ4V0000000000000000A")]
         )
-        noun.ownVerbs = [Verb(command, Action(preview))]
+        noun.ownVerbs = [command.handled(by: preview)]
     }
 
     private static func preview(_ session: Session) async throws(Failure) {

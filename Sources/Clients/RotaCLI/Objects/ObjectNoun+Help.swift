@@ -54,12 +54,12 @@ extension ObjectNoun {
     /// Returns the definition and implementation of a shared command, such as `list`.
     func verb(_ verb: CommonVerb) -> Verb {
         switch verb {
-        case .list: Verb(.list(word, "List \(kind.plural)"), Action(list))
-        case .show: Verb(showCommand, Action(show))
-        case .add: Verb(addCommand, Action(add))
-        case .edit: Verb(editCommand, Action(edit))
-        case .set: Verb(setCommand, Action(set))
-        case .remove: Verb(removeCommand, Action(remove))
+        case .list: Command.list(word, "List \(kind.plural)").handled(by: list)
+        case .show: showCommand.handled(by: show)
+        case .add: addCommand.handled(by: add)
+        case .edit: editCommand.handled(by: edit)
+        case .set: setCommand.handled(by: set)
+        case .remove: removeCommand.handled(by: remove)
         }
     }
 

@@ -20,7 +20,7 @@ extension SecretSpec: CommandCustomizingSpec {
         noun.missingSecretWarning = { name, _ in
             "the secret has no value in this cluster; run rota secret set \(name)"
         }
-        noun.ownVerbs = [Verb(addCommand(noun), Action(add)), Verb(setCommand(noun), Action(set))]
+        noun.ownVerbs = [addCommand(noun).handled(by: add), setCommand(noun).handled(by: set)]
     }
 
     private static func addCommand(_ noun: ObjectNoun) -> Command {

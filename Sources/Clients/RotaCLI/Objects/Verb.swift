@@ -5,11 +5,33 @@ internal import CommandTable
 /// A command table entry and the action that implements it.
 struct Verb: Sendable {
     let command: Command
-    let action: Action
+    let run: @Sendable (Session) async throws(Failure) -> ExitCode
+}
 
-    init(_ command: Command, _ action: Action) {
-        self.command = command
-        self.action = action
+extension Command {
+    /// Pairs the command with a function; the command exits with 0 unless that throws.
+    func handled(by function: @escaping @Sendable (Session) async throws(Failure) -> Void) -> Verb {
+        Verb(command: self) { session async throws(Failure) in
+            try await function(session)
+            return .done
+        }
+    }
+
+    func handled<Handler: CommandHandler>(
+        by method: @escaping @Sendable (Handler) -> () async throws(Failure) -> Void
+    ) -> Verb {
+        Verb(command: self) { session async throws(Failure) in
+            try await method(Handler(session: session))()
+            return .done
+        }
+    }
+
+    func handled<Handler: CommandHandler>(
+        by method: @escaping @Sendable (Handler) -> () async throws(Failure) -> ExitCode
+    ) -> Verb {
+        Verb(command: self) { session async throws(Failure) in
+            try await method(Handler(session: session))()
+        }
     }
 }
 

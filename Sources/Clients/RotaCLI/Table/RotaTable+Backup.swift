@@ -3,7 +3,7 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let backups = [
+    static let backups: [Verb] = [
         Command(
             "cluster backup",
             "Save jobs, calendars, tokens, runs and logs to one file",
@@ -18,7 +18,7 @@ extension RotaTable {
                 Example("rota cluster backup rota.backup", "Back up the whole cluster."),
                 Example("rota cluster backup rota.backup --yes", "Overwrite an older backup."),
             ]
-        ),
+        ).handled(by: ClusterBackup.backUp),
         Command(
             "cluster restore",
             "Restore a backup into a new, empty cluster",
@@ -34,6 +34,6 @@ extension RotaTable {
                     "Restore while the new cluster is running."
                 )
             ]
-        ),
+        ).handled(by: ClusterBackup.restore),
     ]
 }

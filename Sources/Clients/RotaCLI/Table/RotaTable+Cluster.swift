@@ -6,7 +6,7 @@ internal import CommandTable
 extension RotaTable {
     private static let keyID = Noun.key.argument("The key's number")
 
-    static let clusters = [
+    static let clusters: [Verb] = [
         Command(
             "cluster status",
             "Show every member and any problems it has",
@@ -22,7 +22,7 @@ extension RotaTable {
                     "For monitoring; the exit code also reports health."
                 ),
             ]
-        ),
+        ).handled(by: ClusterStatus.show),
         Command(
             "cluster invite",
             "Print the command that joins another host to the cluster",
@@ -47,7 +47,7 @@ extension RotaTable {
                     "Or send the invitation over SSH."
                 ),
             ]
-        ),
+        ).handled(by: Invitations.invite),
         Command(
             "cluster key list",
             "List the keys, and which members have them",
@@ -56,7 +56,7 @@ extension RotaTable {
                 itself.
                 """,
             examples: [Example("rota cluster key list", "Has every member got the new key?")]
-        ),
+        ).handled(by: ClusterKeys.list),
         Command(
             "cluster key add",
             "Create a new key and distribute it to every member",
@@ -80,14 +80,14 @@ extension RotaTable {
                     "Create a key that the stolen node n3 never gets."
                 ),
             ]
-        ),
+        ).handled(by: ClusterKeys.add),
         Command(
             "cluster key use",
             "Encrypt with this key from now on",
             details: "Fails unless every live member confirms that it has the key.",
             arguments: [keyID],
             examples: [Example("rota cluster key use 2", "Step 2 of 3 in a key rotation.")]
-        ),
+        ).handled(by: ClusterKeys.use),
         Command(
             "cluster key rm",
             "Remove a key, and reject anything encrypted with it from now on",
@@ -98,6 +98,6 @@ extension RotaTable {
             arguments: [keyID],
             options: [confirmed],
             examples: [Example("rota cluster key rm 1 --yes", "Step 3 of 3 in a key rotation.")]
-        ),
+        ).handled(by: ClusterKeys.remove),
     ]
 }

@@ -3,7 +3,7 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let flows: [Command] = [
+    static let flows: [Verb] = [
         Command(
             "job graph",
             "Draw a job's upstream and downstream jobs",
@@ -13,13 +13,13 @@ extension RotaTable {
             arguments: [Noun.job.argument("Any job of the graph")],
             options: [Chains.scheduledTime.option],
             examples: [Example("rota job graph extract -o svg", "Draw the graph as an SVG image.")]
-        ),
+        ).handled(by: Chains.graph),
         Command(
             "run tree",
             "Show the state of a run's whole chain, for the same scheduled time",
             arguments: [runID],
             examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A")]
-        ),
+        ).handled(by: Chains.tree),
         Command(
             "run mark",
             "Manually mark a run as succeeded or skipped",
@@ -28,15 +28,16 @@ extension RotaTable {
             arguments: [runID, Repairs.outcome],
             options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
             examples: [Example("rota run mark etl/load succeeded --set rows=1200")]
-        ),
-        .list("backfill", "List the backfills of the last 30 days", options: [Backfills.job]),
+        ).handled(by: Repairs.mark),
+        Command.list("backfill", "List the backfills of the last 30 days", options: [Backfills.job])
+            .handled(by: Backfills.list),
         Command(
             "backfill show",
             "Show a backfill's progress for each scheduled time",
             arguments: [Backfills.id],
             options: [Backfills.wait, StartCommands.timeout],
             examples: [Example("rota backfill show 5f0c9a41d2 --wait")]
-        ),
+        ).handled(by: Backfills.show),
         Command(
             "backfill cancel",
             "Cancel the scheduled times that have not started",
@@ -44,12 +45,13 @@ extension RotaTable {
             arguments: [Backfills.id],
             options: [confirmed],
             examples: [Example("rota backfill cancel 5f0c9a41d2")]
-        ),
+        ).handled(by: Backfills.cancel),
         approvalCommand(
             "approve",
             "Approve a run that is waiting for approval, so that it succeeds"
-        ),
-        approvalCommand("refuse", "Refuse a run that is waiting for approval, so that it fails"),
+        ).handled(by: Chains.approve),
+        approvalCommand("refuse", "Refuse a run that is waiting for approval, so that it fails")
+            .handled(by: Chains.refuse),
     ]
 
     private static func approvalCommand(_ verb: String, _ summary: String) -> Command {

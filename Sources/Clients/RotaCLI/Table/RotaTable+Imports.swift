@@ -3,7 +3,7 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let imports: [Command] = [
+    static let imports: [Verb] = [
         importCommand(
             "systemd",
             "systemd timers",
@@ -65,7 +65,7 @@ extension RotaTable {
         _ file: String,
         _ source: String,
         more: [Option] = []
-    ) -> Command {
+    ) -> Verb {
         Command(
             "job import \(kind)",
             "Import \(what)",
@@ -81,6 +81,6 @@ extension RotaTable {
                 ForeignImport.acceptOption,
             ] + more + [confirmed],
             examples: [Example("\(source) | rota job import \(kind) --plan", "Preview the import.")]
-        )
+        ).handled(by: ForeignImport.run)
     }
 }

@@ -3,13 +3,13 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let jobs = [
+    static let jobs: [Verb] = [
         Command(
             "job history",
             "List a job's versions: who changed what, and when",
             arguments: [jobName],
             examples: [Example("rota job history etl/orders", "List up to the last 50 versions.")]
-        ),
+        ).handled(by: JobVersions.history),
         Command(
             "job stats",
             "Show how long a job takes, how often it fails, and who is notified",
@@ -22,14 +22,14 @@ extension RotaTable {
                     "See whether the job has become slower."
                 )
             ]
-        ),
+        ).handled(by: JobStats.show),
         Command(
             "job rename",
             "Rename a job",
             details: "The job keeps its runs, logs and timers. Jobs that depend on it are updated.",
             arguments: [jobName, JobRenaming.newName],
             examples: [Example("rota job rename orders etl/orders")]
-        ),
+        ).handled(by: JobRenaming.rename),
         Command(
             "job rollback",
             "Roll a job back to an earlier version",
@@ -39,7 +39,7 @@ extension RotaTable {
                 jobName, Argument("VERSION", "The version number, as shown by job history"),
             ],
             examples: [Example("rota job rollback etl/orders 3")]
-        ),
+        ).handled(by: JobVersions.rollBack),
         Command(
             "job run",
             "Run jobs now",
@@ -53,7 +53,7 @@ extension RotaTable {
                     "Wait up to an hour for the result, as in a script."
                 ),
             ]
-        ),
+        ).handled(by: StartCommands.run),
         Command(
             "job backfill",
             "Run a job for scheduled times in the past",
@@ -87,7 +87,7 @@ extension RotaTable {
                     "Run everything that was missed, up to 00:00 on the 20th."
                 ),
             ]
-        ),
+        ).handled(by: BackfillCommand.run),
         Command(
             "job next",
             "Show when a job or an expression is next due",
@@ -112,7 +112,7 @@ extension RotaTable {
                     "Evaluate many expressions at once."
                 ),
             ]
-        ),
+        ).handled(by: JobNextCommand.next),
         Command(
             "job explain",
             "Explain a schedule in plain words",
@@ -131,7 +131,7 @@ extension RotaTable {
                 ),
                 Example("rota job explain etl/orders", "Use the schedule of an existing job."),
             ]
-        ),
+        ).handled(by: JobExplainCommand.run),
         Command(
             "job pause",
             "Pause jobs, so that no new runs start",
@@ -151,7 +151,7 @@ extension RotaTable {
                     "Plan a two-hour pause that starts at 22:00."
                 ),
             ]
-        ),
+        ).handled(by: PauseCommands.pause),
         Command(
             "job resume",
             "Resume paused jobs",
@@ -167,7 +167,7 @@ extension RotaTable {
                     "Jobs paused for another reason stay paused."
                 ),
             ]
-        ),
+        ).handled(by: PauseCommands.resume),
         Command(
             "job cancel",
             "Cancel pending starts",
@@ -177,7 +177,7 @@ extension RotaTable {
             arguments: [someJobs],
             options: jobSelectors,
             examples: [Example("rota job cancel etl/orders")]
-        ),
+        ).handled(by: KillCommands.cancel),
         importCrontab,
     ]
 
@@ -223,10 +223,10 @@ extension RotaTable {
             ),
             Example("rota job import crontab --user-field /etc/crontab --prefix web1/"),
         ]
-    )
+    ).handled(by: CrontabImport.run)
 
-    static let runs = [
-        .list(
+    static let runs: [Verb] = [
+        Command.list(
             "run",
             "List runs, the newest first",
             options: [
@@ -245,13 +245,13 @@ extension RotaTable {
                     "List starts that no node has claimed yet."
                 ),
             ]
-        ),
+        ).handled(by: RunReading.list),
         Command(
             "run show",
             "Show one run",
             arguments: [runID],
             examples: [Example("rota run show 01JD8ZQ4V0000000000000000A")]
-        ),
+        ).handled(by: RunReading.show),
         Command(
             "run logs",
             "Show what a run printed",
@@ -280,7 +280,7 @@ extension RotaTable {
                     "Show only the lines that contain ERROR."
                 ),
             ]
-        ),
+        ).handled(by: LogReading.logs),
         Command(
             "run search",
             "Search the logs of many runs",
@@ -298,7 +298,7 @@ extension RotaTable {
                 Example("rota run search 'disk full' --since 7d"),
                 Example("rota run search timeout -i --filter label:etl --failed"),
             ]
-        ),
+        ).handled(by: RunSearchCommand.search),
         Command(
             "run diff",
             "Compare a run with the last successful one",
@@ -311,7 +311,7 @@ extension RotaTable {
                     "See what changed since the job last succeeded."
                 )
             ]
-        ),
+        ).handled(by: RunDiffCommand.diff),
         killCommand("run kill"),
         Command(
             "run retry",
@@ -339,7 +339,7 @@ extension RotaTable {
                     "Preview a rerun, for example after bad input data."
                 ),
             ]
-        ),
+        ).handled(by: StartCommands.retry),
         killCommand("kill"),
     ]
 
@@ -347,7 +347,7 @@ extension RotaTable {
         StartCommands.follow, StartCommands.wait, StartCommands.timeout,
     ]
 
-    private static func killCommand(_ path: String) -> Command {
+    private static func killCommand(_ path: String) -> Verb {
         Command(
             path,
             "Kill a run: send TERM, then KILL after a grace period",
@@ -369,6 +369,6 @@ extension RotaTable {
                 StartCommands.timeout, confirmed,
             ],
             examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes")]
-        )
+        ).handled(by: KillCommands.kill)
     }
 }

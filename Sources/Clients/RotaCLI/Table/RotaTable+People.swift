@@ -9,18 +9,18 @@ extension RotaTable {
     private static let objectQuotas = ObjectKind.allCases.compactMap(\.quota).filter { $0 != .jobs }
         .map(\.rawValue).joined(separator: ", ")
 
-    static let people =
+    static let people: [Verb] =
         tenants + users + tokens + [
             Command(
                 "console",
                 "Print a link that signs your browser in",
                 examples: [Example("rota console", "Sign in with your token's permissions.")]
-            ),
+            ).handled(by: Users.console),
             Command(
                 "whoami",
                 "Show who you are signed in as, and your roles",
                 examples: [Example("rota whoami")]
-            ),
+            ).handled(by: Users.whoami),
             Command(
                 "audit list",
                 "List who did what",
@@ -37,7 +37,7 @@ extension RotaTable {
                     Example("rota audit list --subject etl/orders", "See who changed a job."),
                     Example("rota audit list -f -o jsonl", "Stream new entries as JSON lines."),
                 ]
-            ),
+            ).handled(by: Audit.list),
         ]
 
     static let roles = Role.allCases.map(\.word)
@@ -56,12 +56,12 @@ extension RotaTable {
         .text("tz", "ZONE", "The console's time zone"),
     ]
 
-    private static let tenants = [
-        .list(
+    private static let tenants: [Verb] = [
+        Command.list(
             "tenant",
             "List tenants with their quotas",
             examples: [Example("rota tenant list", "Compare each tenant's usage with its quotas.")]
-        ),
+        ).handled(by: Tenants.list),
         Command(
             "tenant show",
             "Show a tenant's quotas and defaults",
@@ -69,7 +69,7 @@ extension RotaTable {
                 Noun.tenant.argument("The tenant's name; your own by default", count: .optional)
             ],
             examples: [Example("rota tenant show shop")]
-        ),
+        ).handled(by: Tenants.show),
         Command(
             "tenant set",
             "Create a tenant, or change its quotas and defaults",
@@ -98,7 +98,7 @@ extension RotaTable {
                     "Set the default time zone for new jobs."
                 ),
             ]
-        ),
+        ).handled(by: Tenants.set),
         Command(
             "tenant rm",
             "Remove a tenant that has no "
@@ -110,17 +110,17 @@ extension RotaTable {
             arguments: [tenant],
             options: [confirmed],
             examples: [Example("rota tenant rm shop --yes")]
-        ),
+        ).handled(by: Tenants.remove),
     ]
 
-    private static let users = [
-        .list("user", "List users with their roles"),
+    private static let users: [Verb] = [
+        Command.list("user", "List users with their roles").handled(by: Users.list),
         Command(
             "user show",
             "Show a user's roles and preferences",
             arguments: [user],
             examples: [Example("rota user show ada")]
-        ),
+        ).handled(by: Users.show),
         Command(
             "user add",
             "Add a user, and print an invitation link",
@@ -132,7 +132,7 @@ extension RotaTable {
                     "An operator may start, kill and pause jobs."
                 )
             ]
-        ),
+        ).handled(by: Users.add),
         Command(
             "user set",
             "Change a user's roles or preferences",
@@ -144,25 +144,25 @@ extension RotaTable {
                     "Grant a role in another tenant."
                 )
             ]
-        ),
+        ).handled(by: Users.set),
         Command(
             "user link",
             "Print a password reset link for a user",
             arguments: [user],
             examples: [Example("rota user link ada", "Reset a forgotten password.")]
-        ),
+        ).handled(by: Users.link),
         Command(
             "user sessions",
             "List where a user is signed in",
             arguments: [user],
             examples: [Example("rota user sessions ada")]
-        ),
+        ).handled(by: Users.sessions),
         Command(
             "user sign-out",
             "End all sessions of a user",
             arguments: [user],
             examples: [Example("rota user sign-out ada", "For example, after a laptop is lost.")]
-        ),
+        ).handled(by: Users.signOut),
         Command(
             "user rm",
             "Remove a user",
@@ -177,17 +177,17 @@ extension RotaTable {
                 ),
                 Example("rota user rm ada --revoke-tokens", "Also revoke the user's tokens."),
             ]
-        ),
+        ).handled(by: Users.remove),
     ]
 
-    private static let tokens = [
-        .list("token", "List tokens, and when each was last used"),
+    private static let tokens: [Verb] = [
+        Command.list("token", "List tokens, and when each was last used").handled(by: Tokens.list),
         Command(
             "token show",
             "Show what a token may do; never the token itself",
             arguments: [Tokens.id],
             examples: [Example("rota token show 5f0c0f1e9a3b")]
-        ),
+        ).handled(by: Tokens.show),
         tokenCreateCommand("create", "Create a token, and print it only once"),
         tokenCreateCommand("add", "The same as token create"),
         Command(
@@ -196,10 +196,10 @@ extension RotaTable {
             arguments: [Tokens.id],
             options: [confirmed],
             examples: [Example("rota token rm 5f0c0f1e9a3b --yes")]
-        ),
+        ).handled(by: Tokens.remove),
     ]
 
-    private static func tokenCreateCommand(_ verb: String, _ summary: String) -> Command {
+    private static func tokenCreateCommand(_ verb: String, _ summary: String) -> Verb {
         Command(
             "token \(verb)",
             summary,
@@ -213,6 +213,6 @@ extension RotaTable {
                     "Create a 90-day token for a CI pipeline."
                 )
             ]
-        )
+        ).handled(by: Tokens.create)
     }
 }

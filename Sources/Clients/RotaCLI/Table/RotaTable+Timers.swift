@@ -3,7 +3,7 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let timers: [Command] = [
+    static let timers: [Verb] = [
         Command(
             "timer set",
             "Schedule one run of a job, with its own time and payload",
@@ -17,20 +17,20 @@ extension RotaTable {
                 Timers.latest.option,
             ],
             examples: [Example("rota timer set cancel-order 4711 --in 30m")]
-        ),
+        ).handled(by: Timers.set),
         Command(
             "timer show",
             "Show a timer's state and runs",
             arguments: [Timers.job, Timers.key],
             examples: [Example("rota timer show cancel-order 4711")]
-        ),
+        ).handled(by: Timers.show),
         Command(
             "timer list",
             "List a job's timers, the failed ones first",
             arguments: [Timers.job],
             options: [Timers.state, limit],
             examples: [Example("rota timer list cancel-order --state waiting")]
-        ),
+        ).handled(by: Timers.list),
         Command(
             "timer cancel",
             "Cancel timers",
@@ -45,13 +45,13 @@ extension RotaTable {
                     "Cancel the timer once the order is paid."
                 )
             ]
-        ),
+        ).handled(by: Timers.cancel),
         Command(
             "timer retry",
             "Retry timers that have failed or expired",
             arguments: [Timers.job, Timers.keys],
             options: [Timers.retryState],
             examples: [Example("rota timer retry cancel-order --state failed")]
-        ),
+        ).handled(by: Timers.retry),
     ]
 }

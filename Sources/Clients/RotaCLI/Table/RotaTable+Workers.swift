@@ -6,18 +6,18 @@ extension RotaTable {
     private static let app = Noun.app.argument("The application's name")
     private static let workerHost = Noun.host.argument("A host, or the full name of one worker")
 
-    static let workers: [Command] = [
-        .list(
+    static let workers: [Verb] = [
+        Command.list(
             "worker",
             "List workers and executors, by app",
             arguments: [Noun.app.argument("List only this app's workers", count: .optional)]
-        ),
+        ).handled(by: WorkerCommands.list),
         Command(
             "worker show",
             "Show one worker with its runs",
             arguments: [WorkerCommands.worker],
             examples: [Example("rota worker show web3/2117/8f3c")]
-        ),
+        ).handled(by: WorkerCommands.show),
         Command(
             "worker pause",
             "Pause all jobs of an app",
@@ -25,7 +25,7 @@ extension RotaTable {
             examples: [
                 Example("rota worker pause billing", "Pause the app; runs in progress continue.")
             ]
-        ),
+        ).handled(by: WorkerCommands.setPause),
         Command(
             "worker resume",
             "Resume a paused app",
@@ -33,18 +33,18 @@ extension RotaTable {
             examples: [
                 Example("rota worker resume billing", "Jobs paused for another reason stay paused.")
             ]
-        ),
+        ).handled(by: WorkerCommands.setPause),
         Command(
             "worker drain",
             "Offer no more runs to the workers of a host",
             arguments: [workerHost],
             examples: [Example("rota worker drain web3", "The workers finish their current runs.")]
-        ),
+        ).handled(by: WorkerCommands.setDrain),
         Command(
             "worker undrain",
             "Offer runs to a drained host's workers again",
             arguments: [workerHost],
             examples: [Example("rota worker undrain web3")]
-        ),
+        ).handled(by: WorkerCommands.setDrain),
     ]
 }

@@ -32,7 +32,7 @@ package enum RotaTable {
             CommandGroup("audit", "The audit log"),
             CommandGroup("context", "Saved cluster connections"),
         ],
-        commands: commands,
+        commands: verbs.map(\.command) + localCommands,
         globalOptions: GlobalOption.all,
         synonyms: synonyms,
         suggestedLines: suggestedLines
@@ -55,14 +55,14 @@ package enum RotaTable {
         "on-node": ["node", "host"],
     ]
 
-    /// All commands, in help order.
-    private static var commands: [Command] {
-        let objects = ObjectNoun.all.map { $0.verbs.map(\.command) }
+    /// The commands that need a session, with their implementations, in help order.
+    static var verbs: [Verb] {
+        let objects = ObjectNoun.all.map(\.verbs)
         let parts =
             [overview] + objects.prefix(1) + [
                 jobs, imports, runs, nodes, clusters, backups, flows, timers, Windows.commands,
             ]
-            + objects.dropFirst() + [workers, messages, manifests, people, localCommands]
+            + objects.dropFirst() + [workers, messages, manifests, people, contexts]
         return parts.flatMap(\.self)
     }
 
@@ -86,8 +86,8 @@ package enum RotaTable {
         in: 1...1_000_000
     )
 
-    private static let overview = [
-        Dev.command,
+    private static let overview: [Verb] = [
+        Dev.command.handled(by: Dev.run),
         Command(
             "status",
             "Show an overview of the cluster",
@@ -96,7 +96,7 @@ package enum RotaTable {
                 starts next.
                 """,
             examples: [Example("rota status", "Is everything all right?")]
-        ),
+        ).handled(by: Status.show),
         Command(
             "doctor",
             "Check clocks, store, certificates, ports and disks",
@@ -117,7 +117,7 @@ package enum RotaTable {
                 Example("rota doctor", "Is anything wrong in the fleet?"),
                 Example("rota doctor --local", "As root: why does this host's node not start?"),
             ]
-        ),
+        ).handled(by: Doctor.run),
         Command(
             "next",
             "Show what starts next, and on which node",
@@ -131,7 +131,7 @@ package enum RotaTable {
                 Example("rota next --node n2 --each", "Every start expected on one node."),
                 Example("rota next etl/orders", "The next starts of one job."),
             ]
-        ),
+        ).handled(by: Upcoming.next),
         Command(
             "why",
             "Explain why a job did, did not or will not start",
@@ -144,28 +144,28 @@ package enum RotaTable {
                     "Explain one specific scheduled time."
                 ),
             ]
-        ),
+        ).handled(by: Upcoming.why),
     ]
 
-    private static let nodes = [
-        .list(
+    private static let nodes: [Verb] = [
+        Command.list(
             "node",
             "List nodes",
             examples: [Example("rota node list -o wide", "With addresses, tags and versions.")]
-        ),
+        ).handled(by: Nodes.list),
         Command(
             "node show",
             "Show one node",
             arguments: [Nodes.node],
             examples: [Example("rota node show n2")]
-        ),
+        ).handled(by: Nodes.show),
         Command(
             "node drain",
             "Start no new runs on a node, and let its current runs finish",
             arguments: [Nodes.node],
             options: [Nodes.deadline.option, confirmed],
             examples: [Example("rota node drain n2 --yes", "For example, before a kernel update.")]
-        ),
+        ).handled(by: Nodes.drain),
         Command(
             "node undrain",
             "Let a drained node run jobs again",
@@ -173,7 +173,7 @@ package enum RotaTable {
             examples: [
                 Example("rota node undrain n2", "Return the node to service after maintenance.")
             ]
-        ),
+        ).handled(by: Nodes.undrain),
         Command(
             "node rm",
             "Permanently remove a node or master",
@@ -184,7 +184,7 @@ package enum RotaTable {
             arguments: [Noun.node.argument("The member's name")],
             options: [confirmed],
             examples: [Example("rota node rm n2 --yes", "Remove a decommissioned machine.")]
-        ),
+        ).handled(by: Nodes.remove),
     ]
 
     private static let prunedKinds = Option.repeated(
@@ -204,7 +204,7 @@ package enum RotaTable {
         .flag("take-over", "Take over objects that were applied with a different --set"),
     ]
 
-    private static let manifests = [
+    private static let manifests: [Verb] = [
         Command(
             "apply",
             "Create or update jobs and other objects from manifests",
@@ -231,7 +231,7 @@ package enum RotaTable {
                     "Confirm that an export matches the cluster."
                 ),
             ]
-        ),
+        ).handled(by: ManifestCommands.apply),
         Command(
             "diff",
             "Show what apply would change",
@@ -242,7 +242,7 @@ package enum RotaTable {
                 manifest, .flag("prune", "Show what --prune would delete, too"), prunedKinds,
             ] + applySetOptions,
             examples: [Example("rota diff -f jobs/", "Compare a folder with the cluster.")]
-        ),
+        ).handled(by: ManifestCommands.diff),
         Command(
             "export",
             "Export a tenant's objects as manifests",
@@ -267,21 +267,21 @@ package enum RotaTable {
                 .text("set", "NAME", "Export only the objects that were applied with this --set"),
             ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
-        ),
+        ).handled(by: ManifestExport.run),
     ]
 
-    private static let localCommands = [
-        .list(
+    private static let contexts: [Verb] = [
+        Command.list(
             "context",
             "List saved cluster connections",
             examples: [Example("rota context list", "A star marks the current context.")]
-        ),
+        ).handled(by: Contexts.list),
         Command(
             "context use",
             "Switch to another context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
             examples: [Example("rota context use acme", "Send all later commands to acme.")]
-        ),
+        ).handled(by: Contexts.use),
         Command(
             "context add",
             "Save a cluster connection as a context",
@@ -295,13 +295,13 @@ package enum RotaTable {
                     "Two masters; the token comes from standard input."
                 )
             ]
-        ),
+        ).handled(by: Contexts.add),
         Command(
             "context rm",
             "Remove a saved context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
             examples: [Example("rota context rm acme", "Also removes the saved token.")]
-        ),
+        ).handled(by: Contexts.remove),
         Command(
             "context show",
             "Show which cluster and tenant commands use",
@@ -316,7 +316,11 @@ package enum RotaTable {
             examples: [
                 Example("rota context show", "Show the current masters, tenant and context file.")
             ]
-        ),
+        ).handled(by: Contexts.show),
+    ]
+
+    /// The commands that ``RotaProgram`` answers itself, without reading any settings.
+    private static let localCommands = [
         Command(
             "completion",
             "Print the completion script of a shell",
