@@ -10,7 +10,7 @@ package struct Command: Equatable, Sendable {
     package let details: String
     package let arguments: [Argument]
     package let options: [Option]
-    package let examples: [Example]
+    package private(set) var examples: [Example]
     package let visibility: Visibility
 
     package enum Visibility: Equatable, Sendable {
@@ -35,6 +35,19 @@ package struct Command: Equatable, Sendable {
         self.options = options
         self.examples = examples
         self.visibility = visibility
+    }
+
+    /// Creates a listed command whose `examples` map each command line to its purpose.
+    package init(
+        _ path: String,
+        _ summary: String,
+        details: String = "",
+        arguments: [Argument] = [],
+        options: [Option] = [],
+        examples: KeyValuePairs<String, String>
+    ) {
+        self.init(path, summary, details: details, arguments: arguments, options: options)
+        self.examples = examples.map { Example($0, $1) }
     }
 
     /// Returns an error message if an option conflicts with another or lacks one it requires.

@@ -32,14 +32,9 @@ extension CalendarSpec: CommandCustomizingSpec {
                 .number("year", "YEAR", "The year to show (default: this year)", in: 1970...2199)
             ],
             examples: [
-                Example(
-                    "rota calendar show cn-workdays --year 2026",
-                    "Review which days of 2026 the calendar includes."
-                ),
-                Example(
-                    "rota calendar show cn-workdays -o json",
-                    "Print the year's days as a list."
-                ),
+                "rota calendar show cn-workdays --year 2026":
+                    "Review which days of 2026 the calendar includes.",
+                "rota calendar show cn-workdays -o json": "Print the year's days as a list.",
             ]
         )
     }
@@ -74,17 +69,13 @@ extension CalendarSpec: CommandCustomizingSpec {
             RotaTable.confirmed,
         ],
         examples: [
-            Example(
-                "rota calendar import cn.ics --name cn-workdays --workweek "
-                    + "--include-matching 班",
-                "Import workdays: exclude holidays, include make-up workdays."
-            ),
-            Example(
-                "rota calendar import de.ics --name de-workdays --workweek "
-                    + "--exclude-matching 'Public holiday'",
-                "Exclude public holidays, but not other observances."
-            ),
-            Example("rota calendar import closed.ics --name closed --plan", "Preview the changes."),
+            "rota calendar import cn.ics --name cn-workdays --workweek "
+                + "--include-matching 班":
+                "Import workdays: exclude holidays, include make-up workdays.",
+            "rota calendar import de.ics --name de-workdays --workweek "
+                + "--exclude-matching 'Public holiday'":
+                "Exclude public holidays, but not other observances.",
+            "rota calendar import closed.ics --name closed --plan": "Preview the changes.",
         ]
     )
 
@@ -97,10 +88,7 @@ extension CalendarSpec: CommandCustomizingSpec {
                 noun.name, Argument("DATE", "Days, as in 2026-02-17 or tomorrow", count: .several),
             ],
             examples: [
-                Example(
-                    "rota calendar test cn-workdays 2026-02-14 2026-02-17",
-                    "Check two days at once."
-                )
+                "rota calendar test cn-workdays 2026-02-14 2026-02-17": "Check two days at once."
             ]
         )
     }

@@ -43,8 +43,8 @@ struct Dev: Sendable {
             """,
         options: [examples, nodes, data, port],
         examples: [
-            Example("rota dev --examples", "Try Rota."),
-            Example("rota dev --nodes 3", "Start three nodes, then kill one to try failover."),
+            "rota dev --examples": "Try Rota.",
+            "rota dev --nodes 3": "Start three nodes, then kill one to try failover.",
         ]
     )
 

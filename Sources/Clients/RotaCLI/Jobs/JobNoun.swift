@@ -33,8 +33,8 @@ extension JobSpec: CommandCustomizingSpec {
             RotaTable.limit,
         ],
         examples: [
-            Example("rota job list -o wide", "Also show zone, owner and version."),
-            Example("rota job list -o name --match etl", "Print only names, for scripts."),
+            "rota job list -o wide": "Also show zone, owner and version.",
+            "rota job list -o name --match etl": "Print only names, for scripts.",
         ]
     )
 
@@ -48,17 +48,12 @@ extension JobSpec: CommandCustomizingSpec {
             arguments: [noun.newName],
             options: [noun.file] + RotaTable.jobOptions,
             examples: [
-                Example("rota job add hello --every 1m --shell 'echo hello'", "Every minute."),
-                Example(
-                    "rota job add backup --schedule '0 3 * * *' --tz Asia/Shanghai "
-                        + "--shell /opt/backup.sh",
-                    "Every night at three, Shanghai time."
-                ),
-                Example(
-                    "rota job add ping --every 5m --http https://example.com/ping --retries 2",
-                    "Send an HTTP request instead of running a command."
-                ),
-                Example("rota job add -f job.yaml", "From a manifest."),
+                "rota job add hello --every 1m --shell 'echo hello'": "Every minute.",
+                "rota job add backup --schedule '0 3 * * *' --tz Asia/Shanghai "
+                    + "--shell /opt/backup.sh": "Every night at three, Shanghai time.",
+                "rota job add ping --every 5m --http https://example.com/ping --retries 2":
+                    "Send an HTTP request instead of running a command.",
+                "rota job add -f job.yaml": "From a manifest.",
             ]
         )
     }

@@ -46,8 +46,8 @@ extension SecretSpec: CommandCustomizingSpec {
                 """,
             arguments: [noun.name, noun.edits],
             examples: [
-                Example("rota secret set db", "Type the value at a prompt."),
-                Example("rota secret set deploy/key < id_ed25519", "From a file."),
+                "rota secret set db": "Type the value at a prompt.",
+                "rota secret set deploy/key < id_ed25519": "From a file.",
             ]
         )
     }

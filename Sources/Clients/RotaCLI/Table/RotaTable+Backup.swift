@@ -15,8 +15,8 @@ extension RotaTable {
             arguments: [Argument("FILE", "The file to write", from: .files)],
             options: [confirmed],
             examples: [
-                Example("rota cluster backup rota.backup", "Back up the whole cluster."),
-                Example("rota cluster backup rota.backup --yes", "Overwrite an older backup."),
+                "rota cluster backup rota.backup": "Back up the whole cluster.",
+                "rota cluster backup rota.backup --yes": "Overwrite an older backup.",
             ]
         ).handled(by: ClusterBackup.backUp),
         Command(
@@ -29,10 +29,7 @@ extension RotaTable {
                 """,
             arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
             examples: [
-                Example(
-                    "rota cluster restore rota.backup",
-                    "Restore while the new cluster is running."
-                )
+                "rota cluster restore rota.backup": "Restore while the new cluster is running."
             ]
         ).handled(by: ClusterBackup.restore),
     ]

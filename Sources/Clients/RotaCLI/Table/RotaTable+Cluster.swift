@@ -16,11 +16,8 @@ extension RotaTable {
                 member has a problem. -o wide shows addresses, releases and time zone data.
                 """,
             examples: [
-                Example("rota cluster status", "Check that every member is healthy."),
-                Example(
-                    "rota cluster status -o json",
-                    "For monitoring; the exit code also reports health."
-                ),
+                "rota cluster status": "Check that every member is healthy.",
+                "rota cluster status -o json": "For monitoring; the exit code also reports health.",
             ]
         ).handled(by: ClusterStatus.show),
         Command(
@@ -41,11 +38,9 @@ extension RotaTable {
                 .duration("ttl", "How long the invitation is valid, at most 24h (default: 15m)"),
             ],
             examples: [
-                Example("rota cluster invite", "Run the printed command on the new host."),
-                Example(
-                    "rota cluster invite | ssh web2 sudo rota-node join -",
-                    "Or send the invitation over SSH."
-                ),
+                "rota cluster invite": "Run the printed command on the new host.",
+                "rota cluster invite | ssh web2 sudo rota-node join -":
+                    "Or send the invitation over SSH.",
             ]
         ).handled(by: Invitations.invite),
         Command(
@@ -55,7 +50,7 @@ extension RotaTable {
                 Queries every live member. Shows each key's number and fingerprint, never the key \
                 itself.
                 """,
-            examples: [Example("rota cluster key list", "Has every member got the new key?")]
+            examples: ["rota cluster key list": "Has every member got the new key?"]
         ).handled(by: ClusterKeys.list),
         Command(
             "cluster key add",
@@ -74,11 +69,9 @@ extension RotaTable {
                 )
             ],
             examples: [
-                Example("rota cluster key add", "Step 1 of 3 in a key rotation."),
-                Example(
-                    "rota cluster key add --forget n3",
-                    "Create a key that the stolen node n3 never gets."
-                ),
+                "rota cluster key add": "Step 1 of 3 in a key rotation.",
+                "rota cluster key add --forget n3":
+                    "Create a key that the stolen node n3 never gets.",
             ]
         ).handled(by: ClusterKeys.add),
         Command(
@@ -86,7 +79,7 @@ extension RotaTable {
             "Encrypt with this key from now on",
             details: "Fails unless every live member confirms that it has the key.",
             arguments: [keyID],
-            examples: [Example("rota cluster key use 2", "Step 2 of 3 in a key rotation.")]
+            examples: ["rota cluster key use 2": "Step 2 of 3 in a key rotation."]
         ).handled(by: ClusterKeys.use),
         Command(
             "cluster key rm",
@@ -97,7 +90,7 @@ extension RotaTable {
                 """,
             arguments: [keyID],
             options: [confirmed],
-            examples: [Example("rota cluster key rm 1 --yes", "Step 3 of 3 in a key rotation.")]
+            examples: ["rota cluster key rm 1 --yes": "Step 3 of 3 in a key rotation."]
         ).handled(by: ClusterKeys.remove),
     ]
 }

@@ -12,7 +12,7 @@ extension RotaTable {
                 + "formats, -o takes text, dot and svg.",
             arguments: [Noun.job.argument("Any job of the graph")],
             options: [Chains.scheduledTime.option],
-            examples: [Example("rota job graph extract -o svg", "Draw the graph as an SVG image.")]
+            examples: ["rota job graph extract -o svg": "Draw the graph as an SVG image."]
         ).handled(by: Chains.graph),
         Command(
             "run tree",

@@ -80,7 +80,7 @@ extension RotaTable {
                 .text("prefix", "TEXT", "A prefix for all job names, such as old/"), onNode, onTag,
                 ForeignImport.acceptOption,
             ] + more + [confirmed],
-            examples: [Example("\(source) | rota job import \(kind) --plan", "Preview the import.")]
+            examples: ["\(source) | rota job import \(kind) --plan": "Preview the import."]
         ).handled(by: ForeignImport.run)
     }
 }

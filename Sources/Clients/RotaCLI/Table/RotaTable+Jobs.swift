@@ -8,7 +8,7 @@ extension RotaTable {
             "job history",
             "List a job's versions: who changed what, and when",
             arguments: [jobName],
-            examples: [Example("rota job history etl/orders", "List up to the last 50 versions.")]
+            examples: ["rota job history etl/orders": "List up to the last 50 versions."]
         ).handled(by: JobVersions.history),
         Command(
             "job stats",
@@ -17,10 +17,7 @@ extension RotaTable {
             arguments: [jobName],
             options: [JobStats.days],
             examples: [
-                Example(
-                    "rota job stats etl/orders --days 90",
-                    "See whether the job has become slower."
-                )
+                "rota job stats etl/orders --days 90": "See whether the job has become slower."
             ]
         ).handled(by: JobStats.show),
         Command(
@@ -47,11 +44,9 @@ extension RotaTable {
             arguments: [someJobs],
             options: jobSelectors + waitOptions + [StartCommands.parameter, StartCommands.graph],
             examples: [
-                Example("rota job run hello --follow", "Run a job and watch its output."),
-                Example(
-                    "rota job run backup --wait --timeout 1h",
-                    "Wait up to an hour for the result, as in a script."
-                ),
+                "rota job run hello --follow": "Run a job and watch its output.",
+                "rota job run backup --wait --timeout 1h":
+                    "Wait up to an hour for the result, as in a script.",
             ]
         ).handled(by: StartCommands.run),
         Command(
@@ -78,14 +73,9 @@ extension RotaTable {
                 StartCommands.timeout, confirmed,
             ],
             examples: [
-                Example(
-                    "rota job backfill etl/orders --from 2026-11-20 --plan",
-                    "Preview the backfill."
-                ),
-                Example(
-                    "rota job backfill etl/orders --from 2026-11-01 --to 2026-11-20 --yes",
-                    "Run everything that was missed, up to 00:00 on the 20th."
-                ),
+                "rota job backfill etl/orders --from 2026-11-20 --plan": "Preview the backfill.",
+                "rota job backfill etl/orders --from 2026-11-01 --to 2026-11-20 --yes":
+                    "Run everything that was missed, up to 00:00 on the 20th.",
             ]
         ).handled(by: BackfillCommand.run),
         Command(
@@ -102,15 +92,10 @@ extension RotaTable {
                     JobNextCommand.end.option, JobNextCommand.batchFile,
                 ],
             examples: [
-                Example(
-                    "rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3",
-                    "Show three scheduled times, without a cluster."
-                ),
-                Example("rota job next etl/orders", "Use the schedule of an existing job."),
-                Example(
-                    "rota job next --batch questions.jsonl",
-                    "Evaluate many expressions at once."
-                ),
+                "rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3":
+                    "Show three scheduled times, without a cluster.",
+                "rota job next etl/orders": "Use the schedule of an existing job.",
+                "rota job next --batch questions.jsonl": "Evaluate many expressions at once.",
             ]
         ).handled(by: JobNextCommand.next),
         Command(
@@ -125,11 +110,9 @@ extension RotaTable {
             options: [.text("tz", "ZONE", "The time zone of the expression")]
                 + JobNextCommand.ruleOptions,
             examples: [
-                Example(
-                    "rota job explain '30 2 * * *' --tz Europe/Berlin",
-                    "Explain an expression, without a cluster."
-                ),
-                Example("rota job explain etl/orders", "Use the schedule of an existing job."),
+                "rota job explain '30 2 * * *' --tz Europe/Berlin":
+                    "Explain an expression, without a cluster.",
+                "rota job explain etl/orders": "Use the schedule of an existing job.",
             ]
         ).handled(by: JobExplainCommand.run),
         Command(
@@ -140,16 +123,12 @@ extension RotaTable {
             arguments: [someJobs],
             options: jobSelectors + [PauseCommands.reason] + PauseCommands.term.options,
             examples: [
-                Example("rota job pause etl/orders --reason 'schema change'"),
-                Example("rota job pause '*' --reason maintenance", "Pause all jobs."),
-                Example(
-                    "rota job pause --filter state:failed --until 06:00",
-                    "Pause failed jobs overnight."
-                ),
-                Example(
-                    "rota job pause 'db/*' --from 22:00 --for 2h",
-                    "Plan a two-hour pause that starts at 22:00."
-                ),
+                "rota job pause etl/orders --reason 'schema change'": "",
+                "rota job pause '*' --reason maintenance": "Pause all jobs.",
+                "rota job pause --filter state:failed --until 06:00":
+                    "Pause failed jobs overnight.",
+                "rota job pause 'db/*' --from 22:00 --for 2h":
+                    "Plan a two-hour pause that starts at 22:00.",
             ]
         ).handled(by: PauseCommands.pause),
         Command(
@@ -161,11 +140,9 @@ extension RotaTable {
                 PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned,
             ],
             examples: [
-                Example("rota job resume etl/orders"),
-                Example(
-                    "rota job resume '*' --reason maintenance",
-                    "Jobs paused for another reason stay paused."
-                ),
+                "rota job resume etl/orders": "",
+                "rota job resume '*' --reason maintenance":
+                    "Jobs paused for another reason stay paused.",
             ]
         ).handled(by: PauseCommands.resume),
         Command(
@@ -216,12 +193,10 @@ extension RotaTable {
             confirmed,
         ],
         examples: [
-            Example("crontab -l | rota job import crontab --plan", "Preview the import."),
-            Example(
-                "crontab -l | rota job import crontab --prefix web1/ --on-node web1",
-                "Run the jobs on the machine that has their scripts."
-            ),
-            Example("rota job import crontab --user-field /etc/crontab --prefix web1/"),
+            "crontab -l | rota job import crontab --plan": "Preview the import.",
+            "crontab -l | rota job import crontab --prefix web1/ --on-node web1":
+                "Run the jobs on the machine that has their scripts.",
+            "rota job import crontab --user-field /etc/crontab --prefix web1/": "",
         ]
     ).handled(by: CrontabImport.run)
 
@@ -270,15 +245,10 @@ extension RotaTable {
                 ),
             ],
             examples: [
-                Example("rota run logs etl/orders -f", "Follow the newest run of a job."),
-                Example(
-                    "rota run logs 01JD8ZQ4V0000000000000000A -n 20",
-                    "Show the last 20 lines of a log."
-                ),
-                Example(
-                    "rota run logs etl/orders --grep ERROR",
-                    "Show only the lines that contain ERROR."
-                ),
+                "rota run logs etl/orders -f": "Follow the newest run of a job.",
+                "rota run logs 01JD8ZQ4V0000000000000000A -n 20":
+                    "Show the last 20 lines of a log.",
+                "rota run logs etl/orders --grep ERROR": "Show only the lines that contain ERROR.",
             ]
         ).handled(by: LogReading.logs),
         Command(
@@ -305,12 +275,7 @@ extension RotaTable {
             details: "Compares version, node, parameters and results, and shows the lines that the "
                 + "other log lacks. Lines that differ only in numbers or times count as equal.",
             arguments: [runID, RunDiffCommand.other],
-            examples: [
-                Example(
-                    "rota run diff etl/orders",
-                    "See what changed since the job last succeeded."
-                )
-            ]
+            examples: ["rota run diff etl/orders": "See what changed since the job last succeeded."]
         ).handled(by: RunDiffCommand.diff),
         killCommand("run kill"),
         Command(
@@ -333,11 +298,9 @@ extension RotaTable {
                 Repairs.again, Repairs.plan,
             ],
             examples: [
-                Example("rota run retry 01JD8ZQ4V0000000000000000A"),
-                Example(
-                    "rota run retry etl/load --again --plan",
-                    "Preview a rerun, for example after bad input data."
-                ),
+                "rota run retry 01JD8ZQ4V0000000000000000A": "",
+                "rota run retry etl/load --again --plan":
+                    "Preview a rerun, for example after bad input data.",
             ]
         ).handled(by: StartCommands.retry),
         killCommand("kill"),

@@ -63,11 +63,9 @@ extension RotaTable {
                 arguments: [Incidents.incident],
                 options: Incidents.term.options + [Silences.reason],
                 examples: [
-                    Example("rota incident ack 3f9c0a7be1d24c"),
-                    Example(
-                        "rota incident ack etl/orders --until 09:00",
-                        "Acknowledge all of a job's incidents."
-                    ),
+                    "rota incident ack 3f9c0a7be1d24c": "",
+                    "rota incident ack etl/orders --until 09:00":
+                        "Acknowledge all of a job's incidents.",
                 ]
             ).handled(by: Incidents.acknowledge),
             Command.list("silence", "List silences and acknowledgements").handled(
@@ -85,11 +83,9 @@ extension RotaTable {
                 arguments: [Silences.subject],
                 options: Silences.term.options + [Silences.reason],
                 examples: [
-                    Example("rota silence add 'etl/*' --for 2h"),
-                    Example(
-                        "rota silence add 'db/*' --from 22:00 --until 23:30",
-                        "Plan a silence that starts at 22:00."
-                    ),
+                    "rota silence add 'etl/*' --for 2h": "",
+                    "rota silence add 'db/*' --from 22:00 --until 23:30":
+                        "Plan a silence that starts at 22:00.",
                 ]
             ).handled(by: Silences.add),
             Command(

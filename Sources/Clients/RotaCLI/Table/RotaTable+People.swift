@@ -14,7 +14,7 @@ extension RotaTable {
             Command(
                 "console",
                 "Print a link that signs your browser in",
-                examples: [Example("rota console", "Sign in with your token's permissions.")]
+                examples: ["rota console": "Sign in with your token's permissions."]
             ).handled(by: Users.console),
             Command(
                 "whoami",
@@ -34,8 +34,8 @@ extension RotaTable {
                     limit,
                 ],
                 examples: [
-                    Example("rota audit list --subject etl/orders", "See who changed a job."),
-                    Example("rota audit list -f -o jsonl", "Stream new entries as JSON lines."),
+                    "rota audit list --subject etl/orders": "See who changed a job.",
+                    "rota audit list -f -o jsonl": "Stream new entries as JSON lines.",
                 ]
             ).handled(by: Audit.list),
         ]
@@ -89,14 +89,9 @@ extension RotaTable {
                 ),
             ],
             examples: [
-                Example(
-                    "rota tenant set shop jobs=100 running=50",
-                    "Allow 100 jobs, and 50 runs at once."
-                ),
-                Example(
-                    "rota tenant set shop time_zone=Asia/Shanghai",
-                    "Set the default time zone for new jobs."
-                ),
+                "rota tenant set shop jobs=100 running=50": "Allow 100 jobs, and 50 runs at once.",
+                "rota tenant set shop time_zone=Asia/Shanghai":
+                    "Set the default time zone for new jobs.",
             ]
         ).handled(by: Tenants.set),
         Command(
@@ -127,10 +122,7 @@ extension RotaTable {
             arguments: [Argument(user.name, "The new user's name")],
             options: userOptions,
             examples: [
-                Example(
-                    "rota user add ada --role operator",
-                    "An operator may start, kill and pause jobs."
-                )
+                "rota user add ada --role operator": "An operator may start, kill and pause jobs."
             ]
         ).handled(by: Users.add),
         Command(
@@ -139,17 +131,14 @@ extension RotaTable {
             arguments: [user],
             options: userOptions,
             examples: [
-                Example(
-                    "rota user set ada --tenant shop --role editor",
-                    "Grant a role in another tenant."
-                )
+                "rota user set ada --tenant shop --role editor": "Grant a role in another tenant."
             ]
         ).handled(by: Users.set),
         Command(
             "user link",
             "Print a password reset link for a user",
             arguments: [user],
-            examples: [Example("rota user link ada", "Reset a forgotten password.")]
+            examples: ["rota user link ada": "Reset a forgotten password."]
         ).handled(by: Users.link),
         Command(
             "user sessions",
@@ -161,7 +150,7 @@ extension RotaTable {
             "user sign-out",
             "End all sessions of a user",
             arguments: [user],
-            examples: [Example("rota user sign-out ada", "For example, after a laptop is lost.")]
+            examples: ["rota user sign-out ada": "For example, after a laptop is lost."]
         ).handled(by: Users.signOut),
         Command(
             "user rm",
@@ -171,11 +160,9 @@ extension RotaTable {
                 .flag("revoke-tokens", "Revoke the tokens that the user created"), confirmed,
             ],
             examples: [
-                Example(
-                    "rota user rm ada --yes",
-                    "Remove the user and list their tokens, which keep working."
-                ),
-                Example("rota user rm ada --revoke-tokens", "Also revoke the user's tokens."),
+                "rota user rm ada --yes":
+                    "Remove the user and list their tokens, which keep working.",
+                "rota user rm ada --revoke-tokens": "Also revoke the user's tokens.",
             ]
         ).handled(by: Users.remove),
     ]
@@ -208,10 +195,8 @@ extension RotaTable {
                 Tokens.nameOption, Tokens.role, Tokens.lifetime, Tokens.app, Tokens.isForCluster,
             ],
             examples: [
-                Example(
-                    "rota token \(verb) ci --role editor --ttl 90d",
+                "rota token \(verb) ci --role editor --ttl 90d":
                     "Create a 90-day token for a CI pipeline."
-                )
             ]
         ).handled(by: Tokens.create)
     }

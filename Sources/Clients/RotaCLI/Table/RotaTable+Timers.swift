@@ -40,10 +40,7 @@ extension RotaTable {
             arguments: [Timers.job, Timers.keys],
             options: [Timers.cancelState, confirmed],
             examples: [
-                Example(
-                    "rota timer cancel cancel-order 4711",
-                    "Cancel the timer once the order is paid."
-                )
+                "rota timer cancel cancel-order 4711": "Cancel the timer once the order is paid."
             ]
         ).handled(by: Timers.cancel),
         Command(

@@ -22,23 +22,19 @@ extension RotaTable {
             "worker pause",
             "Pause all jobs of an app",
             arguments: [app],
-            examples: [
-                Example("rota worker pause billing", "Pause the app; runs in progress continue.")
-            ]
+            examples: ["rota worker pause billing": "Pause the app; runs in progress continue."]
         ).handled(by: WorkerCommands.setPause),
         Command(
             "worker resume",
             "Resume a paused app",
             arguments: [app],
-            examples: [
-                Example("rota worker resume billing", "Jobs paused for another reason stay paused.")
-            ]
+            examples: ["rota worker resume billing": "Jobs paused for another reason stay paused."]
         ).handled(by: WorkerCommands.setPause),
         Command(
             "worker drain",
             "Offer no more runs to the workers of a host",
             arguments: [workerHost],
-            examples: [Example("rota worker drain web3", "The workers finish their current runs.")]
+            examples: ["rota worker drain web3": "The workers finish their current runs."]
         ).handled(by: WorkerCommands.setDrain),
         Command(
             "worker undrain",

@@ -95,7 +95,7 @@ package enum RotaTable {
                 Shows how many nodes are alive, what needs attention, what is running and what \
                 starts next.
                 """,
-            examples: [Example("rota status", "Is everything all right?")]
+            examples: ["rota status": "Is everything all right?"]
         ).handled(by: Status.show),
         Command(
             "doctor",
@@ -114,8 +114,8 @@ package enum RotaTable {
                 ),
             ],
             examples: [
-                Example("rota doctor", "Is anything wrong in the fleet?"),
-                Example("rota doctor --local", "As root: why does this host's node not start?"),
+                "rota doctor": "Is anything wrong in the fleet?",
+                "rota doctor --local": "As root: why does this host's node not start?",
             ]
         ).handled(by: Doctor.run),
         Command(
@@ -127,9 +127,9 @@ package enum RotaTable {
                 Upcoming.isEach,
             ],
             examples: [
-                Example("rota next -n 5", "The five jobs that start soonest, and where."),
-                Example("rota next --node n2 --each", "Every start expected on one node."),
-                Example("rota next etl/orders", "The next starts of one job."),
+                "rota next -n 5": "The five jobs that start soonest, and where.",
+                "rota next --node n2 --each": "Every start expected on one node.",
+                "rota next etl/orders": "The next starts of one job.",
             ]
         ).handled(by: Upcoming.next),
         Command(
@@ -138,11 +138,9 @@ package enum RotaTable {
             arguments: [jobName],
             options: [Upcoming.dueTime.option, Timers.whyOption],
             examples: [
-                Example("rota why etl/orders", "Explain the job's next start."),
-                Example(
-                    "rota why etl/orders --at 2026-11-21T03:00:00Z",
-                    "Explain one specific scheduled time."
-                ),
+                "rota why etl/orders": "Explain the job's next start.",
+                "rota why etl/orders --at 2026-11-21T03:00:00Z":
+                    "Explain one specific scheduled time.",
             ]
         ).handled(by: Upcoming.why),
     ]
@@ -164,15 +162,13 @@ package enum RotaTable {
             "Start no new runs on a node, and let its current runs finish",
             arguments: [Nodes.node],
             options: [Nodes.deadline.option, confirmed],
-            examples: [Example("rota node drain n2 --yes", "For example, before a kernel update.")]
+            examples: ["rota node drain n2 --yes": "For example, before a kernel update."]
         ).handled(by: Nodes.drain),
         Command(
             "node undrain",
             "Let a drained node run jobs again",
             arguments: [Nodes.node],
-            examples: [
-                Example("rota node undrain n2", "Return the node to service after maintenance.")
-            ]
+            examples: ["rota node undrain n2": "Return the node to service after maintenance."]
         ).handled(by: Nodes.undrain),
         Command(
             "node rm",
@@ -183,7 +179,7 @@ package enum RotaTable {
                 """,
             arguments: [Noun.node.argument("The member's name")],
             options: [confirmed],
-            examples: [Example("rota node rm n2 --yes", "Remove a decommissioned machine.")]
+            examples: ["rota node rm n2 --yes": "Remove a decommissioned machine."]
         ).handled(by: Nodes.remove),
     ]
 
@@ -223,13 +219,11 @@ package enum RotaTable {
                 prunedKinds,
             ] + applySetOptions + [confirmed],
             examples: [
-                Example("rota apply -f jobs/", "Apply all manifests in a folder."),
-                Example("rota apply --set shop --prune -f .", "Sync a set with a repository."),
-                Example("rota apply --check -f jobs/", "Find errors before a commit."),
-                Example(
-                    "rota export | rota apply -f - --plan",
-                    "Confirm that an export matches the cluster."
-                ),
+                "rota apply -f jobs/": "Apply all manifests in a folder.",
+                "rota apply --set shop --prune -f .": "Sync a set with a repository.",
+                "rota apply --check -f jobs/": "Find errors before a commit.",
+                "rota export | rota apply -f - --plan":
+                    "Confirm that an export matches the cluster.",
             ]
         ).handled(by: ManifestCommands.apply),
         Command(
@@ -241,7 +235,7 @@ package enum RotaTable {
             options: [
                 manifest, .flag("prune", "Show what --prune would delete, too"), prunedKinds,
             ] + applySetOptions,
-            examples: [Example("rota diff -f jobs/", "Compare a folder with the cluster.")]
+            examples: ["rota diff -f jobs/": "Compare a folder with the cluster."]
         ).handled(by: ManifestCommands.diff),
         Command(
             "export",
@@ -266,7 +260,7 @@ package enum RotaTable {
                 ),
                 .text("set", "NAME", "Export only the objects that were applied with this --set"),
             ],
-            examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
+            examples: ["rota export > jobs.yaml": "Keep everything in one file."]
         ).handled(by: ManifestExport.run),
     ]
 
@@ -280,7 +274,7 @@ package enum RotaTable {
             "context use",
             "Switch to another context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
-            examples: [Example("rota context use acme", "Send all later commands to acme.")]
+            examples: ["rota context use acme": "Send all later commands to acme."]
         ).handled(by: Contexts.use),
         Command(
             "context add",
@@ -290,17 +284,15 @@ package enum RotaTable {
             arguments: [Argument("NAME", "A name for the new context")],
             options: [Contexts.invitation],
             examples: [
-                Example(
-                    "rota context add acme --url https://m1:8470,https://m2:8470 --token-file -",
+                "rota context add acme --url https://m1:8470,https://m2:8470 --token-file -":
                     "Two masters; the token comes from standard input."
-                )
             ]
         ).handled(by: Contexts.add),
         Command(
             "context rm",
             "Remove a saved context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
-            examples: [Example("rota context rm acme", "Also removes the saved token.")]
+            examples: ["rota context rm acme": "Also removes the saved token."]
         ).handled(by: Contexts.remove),
         Command(
             "context show",
@@ -313,9 +305,7 @@ package enum RotaTable {
                     from: Noun.context.source
                 )
             ],
-            examples: [
-                Example("rota context show", "Show the current masters, tenant and context file.")
-            ]
+            examples: ["rota context show": "Show the current masters, tenant and context file."]
         ).handled(by: Contexts.show),
     ]
 
@@ -341,10 +331,8 @@ package enum RotaTable {
                 # yaml-language-server: $schema=.rota-schema.json
                 """,
             examples: [
-                Example(
-                    "rota schema > jobs/.rota-schema.json",
+                "rota schema > jobs/.rota-schema.json":
                     "Save it next to the manifests; apply skips names that begin with a dot."
-                )
             ]
         ),
         Command("version", "Print the version", examples: [Example("rota version")]),
@@ -354,8 +342,8 @@ package enum RotaTable {
             details: "Topics: \(HelpTopic.allCases.map(\.rawValue).joined(separator: ", ")).",
             arguments: [Argument("WORD", "A command or a topic", count: .any)],
             examples: [
-                Example("rota help job add", "The same as rota job add --help."),
-                Example("rota help exit-codes", "What each exit code means."),
+                "rota help job add": "The same as rota job add --help.",
+                "rota help exit-codes": "What each exit code means.",
             ]
         ),
         Command(
