@@ -167,7 +167,7 @@ package struct Option: Equatable, Sendable {
     /// The long name, without the leading dashes.
     package let name: String
     package let short: Character?
-    package let kind: Kind
+    package private(set) var kind = Kind.text
     package private(set) var count = Count.once
     /// The value's placeholder in help, in capitals; empty for a flag.
     package let valueName: String
@@ -189,14 +189,9 @@ package struct Option: Equatable, Sendable {
         _ summary: String,
         from source: ValueSource = .anything
     ) -> Self {
-        Self(
-            name: name,
-            short: short,
-            kind: .text,
-            valueName: valueName,
-            summary: summary,
-            source: source
-        )
+        var option = Self(name: name, short: short, valueName: valueName, summary: summary)
+        option.source = source
+        return option
     }
 
     package static func repeated(
@@ -227,13 +222,8 @@ package struct Option: Equatable, Sendable {
         )
     }
 
-    package static func duration(
-        _ name: String,
-        short: Character? = nil,
-        _ valueName: String,
-        _ summary: String
-    ) -> Self {
-        Self(name: name, short: short, kind: .duration, valueName: valueName, summary: summary)
+    package static func duration(_ name: String, _ valueName: String, _ summary: String) -> Self {
+        Self(name: name, short: nil, kind: .duration, valueName: valueName, summary: summary)
     }
 
     /// Returns a copy of the option that requires at least one of `others`.

@@ -6,9 +6,8 @@ internal import Vocabulary
 
 /// Commands about nodes.
 struct Nodes: CommandHandler {
-    static let deadline = TimeOption(
+    static let deadline = TimeOption.future(
         "deadline",
-        looking: .forward,
         "Kill any runs still running at this time, such as 30m"
     )
     static let node = Noun.node.argument("The node's name")

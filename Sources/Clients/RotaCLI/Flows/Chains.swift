@@ -6,16 +6,11 @@ internal import Vocabulary
 
 /// Commands that act on one scheduled time of a chain: a job and the jobs that run after it.
 struct Chains: CommandHandler {
-    static let scheduledTime = TimeOption(
+    static let scheduledTime = TimeOption.past(
         "at",
-        looking: .back,
         "The scheduled time to show, such as yesterday 03:00"
     )
-    static let reason = Option.text(
-        "reason",
-        "TEXT",
-        "The reason for your decision, which is stored with the run"
-    )
+    static let reason = Option.reason("The reason for your decision, which is stored with the run")
 
     let session: Session
 

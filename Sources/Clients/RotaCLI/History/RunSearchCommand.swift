@@ -14,12 +14,7 @@ struct RunSearchCommand: CommandHandler {
         "Only jobs that match this filter, as in job list"
     )
     static let node = Noun.node.option("Only runs on this node")
-    static let states = Option.repeated(
-        "state",
-        "STATE",
-        "Only runs in this state",
-        from: .choices(RunState.words)
-    )
+    static let states = Option.runStates(RunState.words)
     static let ignoreCase = Option.flag("ignore-case", short: "i", "Ignore case when matching")
 
     let session: Session

@@ -13,18 +13,8 @@ enum ContainerOptions {
         "HOST:PATH",
         "Mount a host path in the container; append :ro for read-only"
     )
-    private static let network = Option.text(
-        "network",
-        "KIND",
-        "The container's network; \(ContainerTask.ifNotGiven(\.network))",
-        from: .choices(ContainerTask.allowedValues(of: \.network))
-    )
-    private static let pull = Option.text(
-        "pull",
-        "WHEN",
-        "When the image is pulled; \(ContainerTask.ifNotGiven(\.pull))",
-        from: .choices(ContainerTask.allowedValues(of: \.pull))
-    )
+    private static let network = ContainerTask.option(\.network, "KIND", "The container's network")
+    private static let pull = ContainerTask.option(\.pull, "WHEN", "When the image is pulled")
 
     static let all = [image] + [mount, network, pull].map { $0.only(with: image.name) }
 

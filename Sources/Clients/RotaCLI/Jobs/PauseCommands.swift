@@ -11,15 +11,9 @@ internal import Vocabulary
 /// Pausing a job interrupts its chain, the jobs that run after one another for a scheduled time. A
 /// serial chain processes only one scheduled time at once.
 struct PauseCommands: CommandHandler {
-    static let reason = Option.text(
-        "reason",
-        "TEXT",
-        "The reason for the pause, shown to other users"
-    )
+    static let reason = Option.reason("The reason for the pause, shown to other users")
     static let term = PeriodOptions(allowsLaterStart: true)
-    static let onlyReason = Option.text(
-        "reason",
-        "TEXT",
+    static let onlyReason = Option.reason(
         "End only the pause with this reason, and keep any others"
     )
     static let planned = Option.flag("planned", "Cancel planned pauses that have not started yet")

@@ -8,11 +8,7 @@ internal import Vocabulary
 
 /// Builds the `spec` of a job.
 enum SpecDocument {
-    static let once = TimeOption(
-        "at",
-        looking: .forward,
-        "Run once at this time, such as tomorrow 06:00"
-    )
+    static let once = TimeOption.future("at", "Run once at this time, such as tomorrow 06:00")
     static let scheduleOption = Option.text(
         "schedule",
         "CRON",

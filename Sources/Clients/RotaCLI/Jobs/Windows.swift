@@ -13,7 +13,7 @@ struct Windows: CommandHandler {
         count: .several
     )
     private static let period = PeriodOptions(allowsLaterStart: true)
-    private static let reason = Option.text("reason", "TEXT", "The reason for the window")
+    private static let reason = Option.reason("The reason for the window")
     private static let catchUp = Option.flag(
         "catch-up",
         "Catch up the missed runs when the window ends"

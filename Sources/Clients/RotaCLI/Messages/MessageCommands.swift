@@ -8,11 +8,7 @@ internal import Vocabulary
 
 /// Commands about single messages.
 struct MessageCommands: CommandHandler {
-    static let channel = Argument(
-        "CHANNEL",
-        "The channel to send through",
-        from: Noun.object(.channel).source
-    )
+    static let channel = Noun.object(.channel).argument("The channel to send through")
     static let messageText = Argument("TEXT", "The text of the message")
     static let title = Option.text("title", "TEXT", "The message's title")
     static let key = Option.text(
@@ -22,12 +18,7 @@ struct MessageCommands: CommandHandler {
     )
     static let wait = Option.flag("wait", "Wait until the message is sent; exit 1 if it is not")
     static let search = Option.text("search", "TEXT", "Only messages that contain this text")
-    static let channelFilter = Option.text(
-        "channel",
-        "NAME",
-        "Only this channel's messages",
-        from: Noun.object(.channel).source
-    )
+    static let channelFilter = Noun.object(.channel).nameOption("Only this channel's messages")
     static let jobFilter = Noun.job.option("Only this job's messages")
     static let stateFilter = Option.state("Only messages in this state", among: Message.State.words)
     static let id = Noun.message.argument("The message's id")

@@ -10,7 +10,7 @@ struct Silences: CommandHandler {
     static let id = Noun.silence.argument("The silence's id, as shown by silence list")
     static let subject = Noun.job.argument("A job or node name; a trailing * matches any suffix")
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
-    static let reason = Option.text("reason", "TEXT", "The reason for silencing the alerts")
+    static let reason = Option.reason("The reason for silencing the alerts")
 
     let session: Session
 

@@ -57,6 +57,9 @@ package enum Noun: Hashable, Sendable {
         .text(word, word.uppercased(), summary, from: source)
     }
 
+    /// Returns an option such as `--pool NAME`, which takes a name of this kind.
+    func nameOption(_ summary: String) -> Option { .text(word, "NAME", summary, from: source) }
+
     func repeatedOption(_ summary: String) -> Option {
         .repeated(word, word.uppercased(), summary, from: source)
     }

@@ -1,5 +1,6 @@
 // Derives option help, choices and ranges from the field tables.
 
+internal import CommandTable
 internal import Fields
 internal import Vocabulary
 
@@ -23,6 +24,12 @@ extension Document {
     /// A field's default for a line of help: "10s if not given".
     static func ifNotGiven(_ path: PartialKeyPath<Self>) -> String {
         "\(field(path)?.defaultValue?.scalarText ?? "none") if not given"
+    }
+
+    /// Returns the option that has a field's name, choices and default.
+    static func option(_ path: PartialKeyPath<Self>, _ value: String, _ summary: String) -> Option {
+        let choices = ValueSource.choices(allowedValues(of: path))
+        return .text(name(of: path), value, "\(summary); \(ifNotGiven(path))", from: choices)
     }
 
     /// Returns the allowed range of an integer field.

@@ -6,14 +6,12 @@ internal import Vocabulary
 
 /// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
 struct BackfillCommand: CommandHandler {
-    static let start = TimeOption(
+    static let start = TimeOption.past(
         "from",
-        looking: .back,
         "The start of the period to backfill, as a time or a day"
     )
-    static let end = TimeOption(
+    static let end = TimeOption.past(
         "to",
-        looking: .back,
         "The end of the period to backfill, as a time or a day (meaning 00:00); now if not given"
     )
     static let parallel = Option.flag(

@@ -7,14 +7,11 @@ internal import Vocabulary
 /// Commands that read runs.
 struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
-    static let start = TimeOption("from", looking: .back, "The same as --since")
-    static let end = TimeOption("to", looking: .back, "Only runs due up to this time")
+    static let start = TimeOption.past("from", "The same as --since")
+    static let end = TimeOption.past("to", "Only runs due up to this time")
     static let jobs = Noun.job.repeatedOption("Only this job's runs")
-    static let states = Option.repeated(
-        "state",
-        "STATE",
-        "Only runs in this state",
-        from: .choices(RunState.words + [TriggerView.waiting, RunView.approvalWord])
+    static let states = Option.runStates(
+        RunState.words + [TriggerView.waiting, RunView.approvalWord]
     )
     static let failed = Option.flag("failed", "The same as --state failed,timed-out,lost")
     static let nodes = Noun.node.repeatedOption("Only runs on this node")

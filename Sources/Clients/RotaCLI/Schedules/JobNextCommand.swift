@@ -10,16 +10,11 @@ internal import Vocabulary
 
 /// The command `job next`.
 struct JobNextCommand: CommandHandler {
-    static let start = TimeOption(
+    static let start = TimeOption.future(
         "from",
-        looking: .forward,
         "List scheduled times from this time on, instead of from now"
     )
-    static let end = TimeOption(
-        "to",
-        looking: .forward,
-        "List scheduled times only up to this time"
-    )
+    static let end = TimeOption.future("to", "List scheduled times only up to this time")
     static let expressionOption = Option.text(
         "expr",
         short: "e",
@@ -34,11 +29,9 @@ struct JobNextCommand: CommandHandler {
         "The number of times to show; 10 if not given",
         in: 1...100_000
     )
-    static let batchFile = Option.text(
+    static let batchFile = Option.file(
         "batch",
-        "FILE",
-        "Evaluate a file of JSON queries, one per line; - for standard input",
-        from: .files
+        "Evaluate a file of JSON queries, one per line; - for standard input"
     )
     static let jobName = Noun.job.argument("The job's name", count: .optional)
     static let jitterOption = Option.duration(

@@ -6,16 +6,8 @@ internal import Vocabulary
 
 /// The commands `next` and `why`.
 struct Upcoming: CommandHandler {
-    static let end = TimeOption(
-        "until",
-        looking: .forward,
-        "Only starts up to this time, such as 06:00"
-    )
-    static let dueTime = TimeOption(
-        "at",
-        looking: .back,
-        "The scheduled time to explain, such as 06:00"
-    )
+    static let end = TimeOption.future("until", "Only starts up to this time, such as 06:00")
+    static let dueTime = TimeOption.past("at", "The scheduled time to explain, such as 06:00")
     static let matching = Option.repeated(
         "match",
         "TEXT",

@@ -12,30 +12,16 @@ enum GlobalOption {
         from: .choices(OutputFormat.allCases.map(\.rawValue) + RotaTable.graphFormats)
     )
     static let json = Option.flag("json", "The same as --output json")
-    static let context = Option.text(
-        "context",
-        "NAME",
-        "The context (saved cluster) to use",
-        from: Noun.context.source
-    )
+    static let context = Noun.context.nameOption("The context (saved cluster) to use")
     static let url = Option.text("url", "URL", "Master URLs to try in order, separated by commas")
-    static let tenant = Option.text(
-        "tenant",
-        "NAME",
-        "The tenant to act in",
-        from: Noun.tenant.source
-    )
-    static let tokenFile = Option.text(
+    static let tenant = Noun.tenant.nameOption("The tenant to act in")
+    static let tokenFile = Option.file(
         "token-file",
-        "FILE",
-        "Read the token from this file; - for standard input",
-        from: .files
+        "Read the token from this file; - for standard input"
     )
-    static let authorityFile = Option.text(
+    static let authorityFile = Option.file(
         "authority-file",
-        "FILE",
-        "Verify masters with this CA certificate",
-        from: .files
+        "Verify masters with this CA certificate"
     )
     static let zone = Option.text("zone", "ZONE", "Show times in this time zone")
     static let utc = Option.flag("utc", "Show times in UTC")
@@ -63,6 +49,18 @@ enum GlobalOption {
 extension Option {
     static func duration(_ name: String, _ summary: String) -> Self {
         .duration(name, "DURATION", summary)
+    }
+
+    static func file(_ name: String, _ summary: String) -> Self {
+        .text(name, "FILE", summary, from: .files)
+    }
+
+    /// Returns the option `--reason`, whose text is stored with a change.
+    static func reason(_ summary: String) -> Self { .text("reason", "TEXT", summary) }
+
+    /// Returns the repeatable option `--state` of the commands that filter runs.
+    static func runStates(_ states: [String]) -> Self {
+        .repeated("state", "STATE", "Only runs in this state", from: .choices(states))
     }
 
     /// Returns the option `--state`, which takes one of `states`.

@@ -29,13 +29,8 @@ extension RotaTable {
         )
         .only(with: "shell"),
         .repeated("argv", "WORD", "Run a program without a shell: its name, then each argument"),
-        .text(
-            "script",
-            "FILE",
-            "Store this script with the job and run it; needs a #! line",
-            from: .files
-        )
-        .excluding("shell", "argv", "image"),
+        .file("script", "Store this script with the job and run it; needs a #! line")
+            .excluding("shell", "argv", "image"),
         .text("dir", "PATH", "The working directory; a quoted '~' means the job user's home")
             .requiringCommand,
         .repeated("env", "KEY=VALUE", "Set an environment variable").requiringCommand,
@@ -58,12 +53,10 @@ extension RotaTable {
         ).requiringCommand,
         .repeated("success", "CODE", "An exit code that counts as success; 0 if not given")
             .requiringCommand,
-        .text(
-            "leftovers",
+        ShellTask.option(
+            \.leftovers,
             "POLICY",
-            "What to do with processes that outlive the command; "
-                + ShellTask.ifNotGiven(\.leftovers),
-            from: .choices(ShellTask.allowedValues(of: \.leftovers))
+            "What to do with processes that outlive the command"
         ).requiringHostCommand,
     ]
 
@@ -97,16 +90,14 @@ extension RotaTable {
         .repeated("secret", "NAME=PLACE", "Give the job a secret: DB=secret:db, or DB=file:PATH"),
     ]
 
-    static let overlapOption = Option.text(
-        "overlap",
-        "POLICY",
-        "What to do if the previous run is still running: \(JobSpec.listedValues(of: \.overlap))"
-    )
-    static let misfireOption = Option.text(
-        "misfire",
-        "POLICY",
-        "What to do with missed runs: \(JobSpec.listedValues(of: \.misfire))"
-    )
+    /// Returns the option for a policy field of a job, whose help lists the field's values.
+    private static func policy(_ path: PartialKeyPath<JobSpec>, _ summary: String) -> Option {
+        let name = JobSpec.name(of: path).replacing("_", with: "-")
+        return .text(name, "POLICY", "\(summary): \(JobSpec.listedValues(of: path))")
+    }
+
+    static let overlapOption = policy(\.overlap, "What to do if the previous run is still running")
+    static let misfireOption = policy(\.misfire, "What to do with missed runs")
     static let onTag = Option.repeated(
         "on-tag",
         "KEY=VALUE",
@@ -128,11 +119,7 @@ extension RotaTable {
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
         .duration("backoff", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
-        .text(
-            "node-loss",
-            "POLICY",
-            "What to do when a run's node dies: \(JobSpec.listedValues(of: \.nodeLoss))"
-        ),
+        policy(\.nodeLoss, "What to do when a run's node dies"),
         .text(
             "store-loss",
             "POLICY",
@@ -145,20 +132,11 @@ extension RotaTable {
         ),
         .duration("catch-up", "Do not catch up missed runs older than this"),
         onTag, onNode,
-        .text(
-            "route",
-            "POLICY",
-            "How to choose the node for a run: \(JobSpec.listedValues(of: \.route))"
-        ),
+        policy(\.route, "How to choose the node for a run"),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run the new job after JOB has succeeded", from: Noun.job.source),
         .text("shards", "N", "Start N shards per scheduled time; nodes means one per node"),
-        .text(
-            "pool",
-            "NAME",
-            "The pool whose limits the job shares with other jobs",
-            from: Noun.object(.pool).source
-        ),
+        Noun.object(.pool).nameOption("The pool whose limits the job shares with other jobs"),
         .text("owner", "TEXT", "Whom to ask about the job"),
         .repeated("label", "TEXT", "A label for finding and selecting the job"),
     ]

@@ -15,13 +15,12 @@ struct Timers: CommandHandler {
         "The timers' keys; or select timers with --state",
         count: .any
     )
-    static let time = TimeOption("at", looking: .forward, "When the timer is due, such as 18:00")
+    static let time = TimeOption.future("at", "When the timer is due, such as 18:00")
     static let delay = Option.duration("in", "The delay until the timer is due, instead of --at")
     static let payload = Option.text("payload", "JSON", "JSON data to pass to the task")
     static let replace = Option.flag("replace", "Replace an existing timer with this key")
-    static let latest = TimeOption(
+    static let latest = TimeOption.future(
         "not-after",
-        looking: .forward,
         "With --replace: the latest due time, which later replacements cannot extend"
     )
     static let state = Option.state("Only timers in this state", among: TimerState.words)

@@ -14,13 +14,18 @@ package struct TimeOption: Sendable {
     let option: Option
     let direction: TimeReader.Direction
 
-    init(_ name: String, looking direction: TimeReader.Direction, _ summary: String) {
-        option = .text(name, "TIME", summary, from: Self.source)
-        self.direction = direction
+    /// Returns an option for which `06:00` means the next 06:00, and `2h` means in two hours.
+    static func future(_ name: String, _ summary: String) -> Self {
+        Self(option: .text(name, "TIME", summary, from: source), direction: .forward)
+    }
+
+    /// Returns an option for which `06:00` means the last 06:00, and `2h` means two hours ago.
+    static func past(_ name: String, _ summary: String) -> Self {
+        Self(option: .text(name, "TIME", summary, from: source), direction: .back)
     }
 
     /// The option `--since` of a list.
-    static func since(_ summary: String) -> Self { Self("since", looking: .back, summary) }
+    static func since(_ summary: String) -> Self { past("since", summary) }
 }
 
 /// The two ways to say how long something lasts: `--for` and `--until`.
@@ -32,18 +37,16 @@ struct PeriodOptions: Sendable {
 
     /// Creates the options; `defaultValue` is the default duration, shown in help.
     init(defaultValue: String? = nil, allowsLaterStart: Bool = false) {
-        start =
-            allowsLaterStart
-            ? TimeOption(
-                "from",
-                looking: .forward,
-                "When the period starts, such as 22:00; now by default"
-            ) : nil
+        let from = TimeOption.future(
+            "from",
+            "When the period starts, such as 22:00; now by default"
+        )
+        start = allowsLaterStart ? from : nil
         length = .duration(
             "for",
             "How long the period lasts" + (defaultValue.map { " (default: \($0))" } ?? "")
         )
-        end = TimeOption("until", looking: .forward, "When the period ends, such as 06:00")
+        end = TimeOption.future("until", "When the period ends, such as 06:00")
     }
 
     var options: [Option] {
