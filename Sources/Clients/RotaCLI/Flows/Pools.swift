@@ -47,13 +47,13 @@ extension PoolSpec: CommandCustomizingSpec {
             throw .usage("LIMIT cannot be \(text.quoted). Expected a number")
         }
         let pool = session.invocation.value(noun.name)
-        let writer = ManifestWriter(kind: .pool)
+        let writer = session.writer(.pool, pool)
         let patch: Value = [name(of: \.limit): .of(limit)]
         let change =
             if let present = try await session.objectIfAny(.pool, pool) {
-                try await writer.patch(present, named: pool, with: patch, session)
+                try await writer.patch(present, with: patch)
             } else {
-                try await writer.add(patch, as: pool, session)
+                try await writer.add(patch)
             }
         session.report(noun.title(pool), "has the limit \(limit)", change)
     }

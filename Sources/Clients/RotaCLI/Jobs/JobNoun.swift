@@ -11,7 +11,6 @@ extension JobSpec: CommandCustomizingSpec {
         noun.name = RotaTable.jobName
         noun.example = ("etl/orders", ["timeout=20m", "retries.limit=3"])
         noun.selectors = [.label, .filter]
-        noun.writer = JobWriter()
         noun.ownVerbs = [
             listCommand.handled(by: JobReading.list),
             noun.showCommand.handled(by: JobReading.show),

@@ -74,16 +74,9 @@ struct ManifestCommands: CommandHandler {
         pruning query: ApplyQuery = ApplyQuery()
     ) async throws(Failure) -> Encoded<AppliedView> {
         if let refusal = ApplySize.refusal(of: items) { throw refusal }
-        try await session.requireSecrets(for: items)
         var query = query
         query.dryRun.isDryRun = true
-        let plan: Encoded<AppliedView>
-        do throws(Failure) {
-            let request = Endpoints.apply(query: query, body: ApplyRequest(items))
-            plan = try await api.change(request).response
-        } catch {
-            throw error.naming(items)
-        }
+        let plan = try await session.apply(items, query: query).response
         // Release 0.1.0 ignores unknown parameters, and would prune the jobs of all sets.
         guard plan.content.applySet == query.marking.applySet else {
             throw Failure(

@@ -10,7 +10,7 @@ extension ObjectNoun {
     func add(_ session: Session) async throws(Failure) {
         let new = try draft(session) { () throws(Failure) in try specOfEdits(session) }
         try await requireUnused(new.name, suggesting: .edit, session)
-        let change = try await ManifestWriter(kind: kind).add(new.spec, as: new.name, session)
+        let change = try await session.writer(kind, new.name).add(new.spec)
         session.report(title(new.name), "added", change)
     }
 
@@ -90,7 +90,7 @@ extension ObjectNoun {
         }
         try draft.checkResolved()
         do throws(Failure) {
-            let change = try await writer.replace(object, named: name, by: spec, session)
+            let change = try await session.writer(kind, name).replace(object, by: spec)
             draft.remove()
             session.report(title(name), "changed", change)
         } catch {
@@ -130,7 +130,7 @@ extension ObjectNoun {
             let object = now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen
             let own = kind == .job ? session.resolvingTimes(in: patch, of: object.spec) : patch
             let whole = patching.completing(own, by: edits, of: object.spec)
-            let change = try await writer.patch(object, named: name, with: whole, session)
+            let change = try await session.writer(kind, name).patch(object, with: whole)
             report.add(title(name), "changed", change)
             session.printWarnings(in: change.response.value, about: title(name))
             if kind == .job { session.warnOfDisplayZone(in: own, of: object.spec, named: name) }

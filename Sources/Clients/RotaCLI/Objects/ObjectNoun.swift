@@ -35,7 +35,6 @@ struct ObjectNoun: Sendable {
     var omittedVerbs: Set<CommonVerb> = []
     /// The options that select objects, in addition to names and patterns.
     var selectors: [ObjectSelector] = []
-    var writer: any ObjectWriter
     /// A hook that prints notes on one object, after `show` or `list`.
     var afterObject: @Sendable (Object, Session) async -> Void = { _, _ in }
     /// A hook that prints notes on the whole list, after `list`.
@@ -51,7 +50,6 @@ struct ObjectNoun: Sendable {
         name = Argument("NAME", "The \(kind.rawValue)'s name", from: Noun.object(kind).source)
         let spec = Manifest.Subject.object(kind).exampleSpec.object ?? [:]
         example = ("main", spec.map { "\($0)=\($1.scalarText ?? Wire.json($1))" }.sorted())
-        writer = ManifestWriter(kind: kind)
         (kind.specType as? any CommandCustomizingSpec.Type)?.describe(&self)
     }
 

@@ -116,12 +116,9 @@ extension SecretSpec: CommandCustomizingSpec {
         _ session: Session
     ) async throws(Failure) {
         let value = try value(for: secret, session)
-        let change = try await ManifestWriter(kind: .secret).save(
-            spec.with([name(of: \.value): .string(value)]),
-            as: secret,
-            basedOn: Version(present?.head.version ?? 0),
-            session
-        )
+        let spec = spec.with([name(of: \.value): .string(value)])
+        let version = Version(present?.head.version ?? 0)
+        let change = try await session.writer(.secret, secret).save(spec, basedOn: version)
         let done = present == nil ? "added; refer to it as secret:\(secret)" : "set"
         session.report(ObjectNoun(.secret).title(secret), done, change)
     }

@@ -25,6 +25,17 @@ extension Session {
         try await ifFound { try await object(kind, name) }
     }
 
+    func writer(_ kind: ManifestKind, _ name: String) -> ObjectWriter {
+        ObjectWriter(kind: kind, name: name, session: self)
+    }
+
+    /// Applies manifests; an error refers to them by name instead of by position.
+    func apply(_ items: [Value], query: ApplyQuery) async throws(Failure) -> Changed<AppliedView> {
+        try await requireSecrets(for: items)
+        let request = Endpoints.apply(query: query, body: ApplyRequest(items))
+        do { return try await api.change(request) } catch { throw error.naming(items) }
+    }
+
     /// Fetches the tenant that the command acts in, or returns `nil` if there is none yet.
     func ownTenant() async throws(Failure) -> (name: String, spec: SpecTree<TenantSpec>)? {
         var name = settings.cluster.tenant
