@@ -24,12 +24,11 @@ struct WorkerCommands: CommandHandler {
         let workers = try await api.list(Endpoints.workers(query: query))
         try session.list(
             workers,
-            as: { "worker/\($0.name)" },
+            in: Self.columns,
             ifEmpty: """
                 No workers are connected. Create a token for one: rota token create --role worker \
                 --app APP
-                """,
-            columns: Self.columns
+                """
         )
         for app in Set(workers.filter(\.isAppPaused).map(\.app.sanitized)).sorted() {
             session.printNote("The app \(app) is paused. To resume it: rota worker resume \(app)")
@@ -38,10 +37,7 @@ struct WorkerCommands: CommandHandler {
 
     func show() async throws(Failure) {
         let name = given.value(Self.worker)
-        let workers = try await api.list(Endpoints.workers())
-        guard let found = workers.first(where: { $0.name == name }) else {
-            throw Noun.worker.missing(name)
-        }
+        let found = try await api.find(.worker, name, in: Endpoints.workers())
         var facts = FactSheet(Self.columns, of: found.content)
         facts.add("slots", found.slots?.description)
         if found.isAppPaused {
@@ -83,4 +79,8 @@ struct WorkerCommands: CommandHandler {
             as: "worker/\(name)"
         )
     }
+}
+
+extension WorkerView: Titled {
+    var title: String { "worker/\(name)" }
 }

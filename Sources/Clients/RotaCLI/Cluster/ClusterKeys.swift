@@ -17,30 +17,27 @@ struct ClusterKeys: CommandHandler {
         let keys = ring.items.map(\.content)
         let titles = keys.map { "key/\($0.head.id)" }
         if session.printDocument(ring.value, as: titles) { return }
-        var table = TextTable([
-            .fixed("KEY"), .fixed("FINGERPRINT"), .fixed("STATE"), .fixed("ADDED"), .optional("BY"),
-            .fixed("HELD"), .elastic("LACKING"),
-        ])
-        table.rows = keys.map { row($0) }
-        session.print(table)
+        session.print(TextTable(columns, of: keys))
         if let next = nextStep(keys) { session.printNote("Next: \(next)") }
     }
 
-    private func row(_ key: KeyView) -> [Cell] {
-        let held = key.holders.count
-        let style: Styler.Style? =
-            switch key.head.state.known {
-            case .used: .good
-            case .waiting: .warning
-            case .retired, nil: .dim
-            }
-        return [
-            Cell("\(key.head.id)", .bold), Cell(key.head.fingerprint),
-            Cell(key.head.state.text, style),
-            Cell(key.added.map { times.iso($0) } ?? "-"),
-            Cell(key.author.isEmpty ? "-" : key.author),
-            Cell("\(held) of \(held + key.lacking.count)"),
-            Cell(names(key.lacking).joined(separator: ",")),
+    private var columns: [ListColumn<KeyView>] {
+        [
+            ListColumn(.fixed("KEY")) { Cell("\($0.head.id)", .bold) },
+            ListColumn(.fixed("FINGERPRINT")) { Cell($0.head.fingerprint) },
+            ListColumn(.fixed("STATE")) { key -> Cell in
+                let state = key.head.state
+                return Cell(
+                    state.text,
+                    state == .used ? .good : state == .waiting ? .warning : .dim
+                )
+            },
+            ListColumn(.fixed("ADDED")) { $0.added.map(times.iso) },
+            ListColumn(.optional("BY")) { $0.author },
+            ListColumn(.fixed("HELD")) {
+                "\($0.holders.count) of \($0.holders.count + $0.lacking.count)"
+            },
+            ListColumn(.elastic("LACKING")) { Cell(names($0.lacking).joined(separator: ",")) },
         ]
     }
 

@@ -17,19 +17,13 @@ struct Nodes: CommandHandler {
     func list() async throws(Failure) {
         // Machine-readable output prints no columns, so it can filter by all of them.
         let isWide = format == .wide || !format.isForPeople
-        try session.list(
-            try await api.list(Endpoints.nodes()),
-            as: \.title,
-            ifEmpty: "There are no nodes.",
-            columns: isWide ? MemberTable.allColumns : MemberTable.baseColumns
-        )
+        let columns = isWide ? MemberTable.allColumns : MemberTable.baseColumns
+        let nodes = try await api.list(Endpoints.nodes())
+        try session.list(nodes, in: columns, ifEmpty: "There are no nodes.")
     }
 
     func show() async throws(Failure) {
-        let nodes = try await api.list(Endpoints.nodes())
-        guard let node = nodes.first(where: { $0.name == name }) else {
-            throw Noun.node.missing(name.text)
-        }
+        let node = try await api.find(.node, name.text, in: Endpoints.nodes())
         var facts = FactSheet(MemberTable.allColumns, of: node.content)
         facts.add("deadline", node.deadline.map(times.inFull))
         for warning in node.incidents { facts.add("warning", warning) }
@@ -106,7 +100,7 @@ struct Nodes: CommandHandler {
     private var name: NodeName { NodeName(given.value(Self.node)) }
 }
 
-extension MemberView {
+extension MemberView: Titled {
     /// The name that `-o name` prints; masters use `node/` too, as node commands handle them.
     var title: String { "node/\(gossiped.name)" }
 }

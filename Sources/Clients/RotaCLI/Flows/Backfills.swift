@@ -28,9 +28,8 @@ struct Backfills: CommandHandler {
         let page = try await api.get(Endpoints.backfills(query: query))
         try session.list(
             page.items,
-            as: \.title,
-            ifEmpty: "There are no backfills.",
-            columns: columns(times.relative)
+            in: columns(times.relative),
+            ifEmpty: "There are no backfills."
         )
         if page.more.hasMore {
             session.printNote("Older backfills are not shown; raise --limit to list more.")
@@ -110,8 +109,7 @@ struct Backfills: CommandHandler {
     }
 }
 
-extension BackfillStatusView {
-    /// The name that `-o name` prints.
+extension BackfillStatusView: Titled {
     var title: String { "backfill/\(id)" }
 
     /// A progress summary, such as `12 of 30 succeeded, 1 running, 17 waiting`.

@@ -46,11 +46,8 @@ struct JobReading: CommandHandler {
         let isAll = queries == [JobsQuery()] && labels.isEmpty
         let first =
             "There are no jobs yet.\n  Try: rota job add hello --every 1m --shell 'echo hello'"
-        session.print(
-            Array(jobs.prefix(limit)),
-            as: \.title,
-            ifEmpty: isAll ? first : "No job matches."
-        ) { table($0) }
+        let none = isAll ? first : "No job matches."
+        session.print(Array(jobs.prefix(limit)), as: \.title, ifEmpty: none, table: table)
     }
 
     func show() async throws(Failure) {
@@ -59,33 +56,21 @@ struct JobReading: CommandHandler {
     }
 
     private func table(_ jobs: [JobView]) -> TextTable {
-        let isWide = format == .wide
-        var table = TextTable(
-            [.elastic("NAME"), .fixed("STATE"), .fixed("NEXT"), .fixed("LAST"), .elastic("WHEN")]
-                + (isWide
-                    ? [
-                        .fixed("SCHEDULE"), .fixed("ZONE"), .fixed("VERSION"), .fixed("REVISION"),
-                        .fixed("OWNER"),
-                    ] : [])
-        )
-        for job in jobs {
-            let status = job.status
-            var row = [
-                Cell(job.head.name, .bold), job.cell,
-                Cell(times.relative(status.next)),
-                Cell(times.relative(status.last?.claimed)),
-                Cell(job.scheduleText(session)),
-            ]
-            if isWide {
-                let spec = job.spec.read()
-                row += [
-                    Cell(spec.schedule ?? "-"), Cell(spec.timeZone), Cell("\(job.head.version)"),
-                    Cell(job.head.revision.description), Cell(spec.owner),
-                ]
-            }
-            table.rows.append(row)
-        }
-        return table
+        let columns: [ListColumn<JobView>] = [
+            ListColumn(.elastic("NAME")) { Cell($0.head.name, .bold) },
+            ListColumn(.fixed("STATE")) { $0.cell },
+            ListColumn(.fixed("NEXT")) { times.relative($0.status.next) },
+            ListColumn(.fixed("LAST")) { times.relative($0.status.last?.claimed) },
+            ListColumn(.elastic("WHEN")) { Cell($0.scheduleText(session)) },
+        ]
+        let wide: [ListColumn<JobView>] = [
+            ListColumn(.fixed("SCHEDULE")) { $0.spec.read().schedule },
+            ListColumn(.fixed("ZONE")) { Cell($0.spec.read().timeZone) },
+            ListColumn(.fixed("VERSION")) { "\($0.head.version)" },
+            ListColumn(.fixed("REVISION")) { $0.head.revision.description },
+            ListColumn(.fixed("OWNER")) { Cell($0.spec.read().owner) },
+        ]
+        return TextTable(format == .wide ? columns + wide : columns, of: jobs)
     }
 
     private func facts(_ job: JobView) -> FactSheet {
@@ -123,13 +108,12 @@ extension JobView {
         var text = spec.schedule
         if case .ping(let ping) = spec.task { text = ping.schedule }
         // The schedule string may override the spec's time zone.
-        let zone = text.map { text in
+        let parsed = text.flatMap { text in
             ifValid {
                 try Schedule(parsing: text, zone: spec.timeZone, in: session.zones, seed: "")
-            }?
-            .zoneName
-                ?? spec.timeZone
+            }
         }
+        let zone = text == nil ? nil : parsed?.zoneName ?? spec.timeZone
         return session.times.schedule(status.scheduleText, in: zone)
     }
 

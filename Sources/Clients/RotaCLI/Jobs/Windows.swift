@@ -55,16 +55,12 @@ struct Windows: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
-        try session.list(
-            try await api.list(Endpoints.windows()),
-            as: \.title,
-            ifEmpty: "No window is planned.",
-            columns: columns(times.relative)
-        )
+        let windows = try await api.list(Endpoints.windows())
+        try session.list(windows, in: columns(times.relative), ifEmpty: "No window is planned.")
     }
 
     func show() async throws(Failure) {
-        let window = try await find()
+        let window = try await api.find(.window, given.value(Self.id), in: Endpoints.windows())
         var facts = FactSheet(columns(times.inFull), of: window.content)
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
@@ -110,7 +106,7 @@ struct Windows: CommandHandler {
     }
 
     func remove() async throws(Failure) {
-        let window = try await find()
+        let window = try await api.find(.window, given.value(Self.id), in: Endpoints.windows())
         let question =
             switch window.state.known {
             case .open, .catchingUp: window.plan.catchesUp ? "End and catch up" : "End"
@@ -132,15 +128,6 @@ struct Windows: CommandHandler {
         }
     }
 
-    private func find() async throws(Failure) -> Encoded<WindowView> {
-        let id = given.value(Self.id)
-        let windows = try await api.list(Endpoints.windows())
-        guard let window = windows.first(where: { $0.id == id }) else {
-            throw Noun.window.missing(id)
-        }
-        return window
-    }
-
     private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<WindowView>] {
         [
             ListColumn(.fixed("WINDOW")) { $0.id },
@@ -156,7 +143,6 @@ struct Windows: CommandHandler {
     }
 }
 
-extension WindowView {
-    /// The name that `-o name` prints.
-    fileprivate var title: String { "window/\(id)" }
+extension WindowView: Titled {
+    var title: String { "window/\(id)" }
 }

@@ -4,6 +4,12 @@ internal import API
 internal import CommandTable
 internal import Vocabulary
 
+/// An item of a list that knows its own name.
+protocol Titled: Payload {
+    /// The name that `-o name` prints, such as `token/5f0c`.
+    var title: String { get }
+}
+
 extension Session {
     /// Prints and returns the items of `all` that `--filter` and `--limit` select.
     ///
@@ -31,13 +37,12 @@ extension Session {
     }
 
     /// Prints the items of an API response in `columns`, applying `--filter` and `--limit`.
-    func list<Item>(
+    func list<Item: Titled>(
         _ all: [Encoded<Item>],
-        as title: (Item) -> String,
-        ifEmpty none: String,
-        columns: [ListColumn<Item>]
+        in columns: [ListColumn<Item>],
+        ifEmpty none: String
     ) throws(Failure) {
-        try list(all, value: \.value, as: { title($0.content) }, ifEmpty: none) { items in
+        try list(all, value: \.value, as: \.content.title, ifEmpty: none) { items in
             TextTable(columns, of: items.map(\.content))
         }
     }

@@ -38,10 +38,9 @@ struct Incidents: CommandHandler {
         }
         try session.list(
             all.filter { $0.listedAs.map(ids.contains) != true },
-            as: \.title,
+            in: columns,
             ifEmpty: since == nil
-                ? "No incident is open." : "No open incident began after the time in --since.",
-            columns: columns
+                ? "No incident is open." : "No open incident began after the time in --since."
         )
     }
 
@@ -133,8 +132,8 @@ struct Incidents: CommandHandler {
     }
 }
 
-extension IncidentView {
-    fileprivate var title: String { "incident/\(id)" }
+extension IncidentView: Titled {
+    var title: String { "incident/\(id)" }
 }
 
 extension IncidentView.Listener {

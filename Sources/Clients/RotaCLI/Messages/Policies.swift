@@ -30,13 +30,14 @@ extension PolicySpec: CommandCustomizingSpec {
         let since = try session.time(start)
         let query = SimulationQuery { $0.age = since?.duration(to: session.times.now) }
         let simulation = try await session.api.get(Endpoints.simulatePolicies(query: query))
-        session.print(
-            simulation.items,
-            as: { "channel/\($0.channel)" },
-            under: ["CHANNEL", "ALERTS", "MESSAGES"],
-            ifEmpty: "0 messages would have been sent.",
-            row: { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
-        )
+        let none = "0 messages would have been sent."
+        session.print(simulation.items, as: { "channel/\($0.channel)" }, ifEmpty: none) { all in
+            let rows = all.map { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
+            return TextTable(
+                [.fixed("CHANNEL"), .fixed("ALERTS"), .elastic("MESSAGES")],
+                texts: rows
+            )
+        }
         let runs = simulation.runs.counted("run")
         session.printNote(
             "The simulation used the failed and lost runs among \(runs), assuming no "

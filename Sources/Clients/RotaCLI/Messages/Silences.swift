@@ -16,26 +16,14 @@ struct Silences: CommandHandler {
 
     func list() async throws(Failure) {
         let silences = try await api.list(Endpoints.silences())
-        try session.list(
-            silences,
-            as: \.title,
-            ifEmpty: "Nothing is silenced.",
-            columns: try await columns(for: silences, times.relative)
-        )
+        let columns = try await columns(for: silences, times.relative)
+        try session.list(silences, in: columns, ifEmpty: "Nothing is silenced.")
     }
 
     func show() async throws(Failure) {
-        let id = given.value(Self.id)
-        let silences = try await api.list(Endpoints.silences())
-        guard let silence = silences.first(where: { $0.id == id }) else {
-            throw Noun.silence.missing(id)
-        }
-        let columns = try await columns(for: [silence], times.inFull)
-        session.print(
-            silence.value,
-            as: silence.title,
-            facts: FactSheet(columns, of: silence.content)
-        )
+        let silence = try await api.find(.silence, given.value(Self.id), in: Endpoints.silences())
+        let facts = FactSheet(try await columns(for: [silence], times.inFull), of: silence.content)
+        session.print(silence.value, as: silence.title, facts: facts)
     }
 
     func add() async throws(Failure) {
@@ -117,7 +105,6 @@ struct Silences: CommandHandler {
     }
 }
 
-extension SilenceView {
-    /// The name that `-o name` prints.
+extension SilenceView: Titled {
     var title: String { "silence/\(id)" }
 }

@@ -14,12 +14,7 @@ struct Tenants: CommandHandler {
 
     func list() async throws(Failure) {
         let tenants = try await api.list(Endpoints.tenants())
-        try session.list(
-            tenants,
-            as: \.title,
-            ifEmpty: "You belong to no tenant.",
-            columns: columns(for: tenants)
-        )
+        try session.list(tenants, in: columns(for: tenants), ifEmpty: "You belong to no tenant.")
     }
 
     func show() async throws(Failure) {
@@ -97,8 +92,8 @@ struct Tenants: CommandHandler {
     }
 }
 
-extension TenantView {
-    fileprivate var title: String { "\(kind)/\(name)" }
+extension TenantView: Titled {
+    var title: String { "\(kind)/\(name)" }
 
     /// The tenant's defaults as written, including any that this release does not support.
     fileprivate var defaults: Value? { spec.value[TenantSpec.name(of: \.defaults)] }

@@ -43,12 +43,8 @@ struct Tokens: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
-        try session.list(
-            try await api.list(Endpoints.tokens()),
-            as: \.title,
-            ifEmpty: "There are no tokens.",
-            columns: columns(times.relative)
-        )
+        let tokens = try await api.list(Endpoints.tokens())
+        try session.list(tokens, in: columns(times.relative), ifEmpty: "There are no tokens.")
     }
 
     func show() async throws(Failure) {
@@ -103,6 +99,6 @@ struct Tokens: CommandHandler {
     }
 }
 
-extension TokenView {
-    fileprivate var title: String { "\(kind)/\(id)" }
+extension TokenView: Titled {
+    var title: String { "\(kind)/\(id)" }
 }

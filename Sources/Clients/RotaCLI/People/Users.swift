@@ -37,12 +37,8 @@ struct Users: CommandHandler {
     ]
 
     func list() async throws(Failure) {
-        try session.list(
-            try await api.list(Endpoints.users()),
-            as: { "\($0.kind)/\($0.name)" },
-            ifEmpty: "There are no users. Try: rota user add ada --role operator",
-            columns: Self.columns
-        )
+        let none = "There are no users. Try: rota user add ada --role operator"
+        try session.list(try await api.list(Endpoints.users()), in: Self.columns, ifEmpty: none)
     }
 
     func show() async throws(Failure) {
@@ -55,13 +51,11 @@ struct Users: CommandHandler {
     }
 
     func sessions() async throws(Failure) {
-        session.print(
-            try await api.get(Endpoints.user(name)).sessions ?? [],
-            as: { "session/\($0.id)" },
-            under: ["SINCE", "FROM", "BROWSER"],
-            ifEmpty: "No session is open.",
-            row: { [times.relative($0.created), $0.address, $0.browser] }
-        )
+        let sessions = try await api.get(Endpoints.user(name)).sessions ?? []
+        session.print(sessions, as: { "session/\($0.id)" }, ifEmpty: "No session is open.") { all in
+            let rows = all.map { [times.relative($0.created), $0.address, $0.browser] }
+            return TextTable([.fixed("SINCE"), .fixed("FROM"), .elastic("BROWSER")], texts: rows)
+        }
     }
 
     func add() async throws(Failure) {
@@ -184,4 +178,8 @@ extension RightsView {
         let all = (clusterRole.map { ["\($0.text) of the cluster"] } ?? []) + own
         return all.isEmpty ? "without a role" : all.joined(separator: ", ")
     }
+}
+
+extension UserView: Titled {
+    var title: String { "\(kind)/\(name)" }
 }

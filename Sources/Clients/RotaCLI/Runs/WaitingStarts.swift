@@ -31,11 +31,8 @@ struct WaitingStarts: CommandHandler {
         }
         var found: [Encoded<TriggerView>] = []
         for query in [TriggersQuery()].varying(\.job, over: given.texts(RunReading.jobs)) {
-            found += try await api.list(
-                Endpoints.triggers(query: query),
-                limit: limit,
-                keeping: filter
-            )
+            let request = Endpoints.triggers(query: query)
+            found += try await api.list(request, limit: limit, keeping: filter)
         }
         session.print(
             Array(found.prefix(limit)),
@@ -46,17 +43,14 @@ struct WaitingStarts: CommandHandler {
     }
 
     private func table(_ starts: [TriggerView]) -> TextTable {
-        var table = TextTable([
-            .fixed("START"), .elastic("JOB"), .fixed("DUE"), .elastic("CAUSE"), .elastic("WAITS"),
-        ])
-        table.rows = starts.map { start in
-            [
-                Cell("\(start.id)"), Cell(start.job, .bold),
-                Cell(times.relative(start.scheduledTime)),
-                Cell(start.origin.summary), Cell(start.waits),
-            ]
-        }
-        return table
+        let columns: [ListColumn<TriggerView>] = [
+            ListColumn(.fixed("START")) { "\($0.id)" },
+            ListColumn(.elastic("JOB")) { Cell($0.job, .bold) },
+            ListColumn(.fixed("DUE")) { times.relative($0.scheduledTime) },
+            ListColumn(.elastic("CAUSE")) { Cell($0.origin.summary) },
+            ListColumn(.elastic("WAITS")) { Cell($0.waits) },
+        ]
+        return TextTable(columns, of: starts)
     }
 
     /// Whether `text` looks like a start's id; run ids have 26 characters.

@@ -68,9 +68,9 @@ struct Upcoming: CommandHandler {
         guard !starts.isEmpty else { return }
         session.print("\n" + styler.apply(.bold, "NEXT") + "\n")
         let jobWidth = starts.map(\.job.sanitized.displayWidth).max() ?? 0
-        let timeWidth = starts.map { absolute($0.scheduledTime).displayWidth }.max() ?? 0
+        let timeWidth = starts.map { times.inList($0.scheduledTime).displayWidth }.max() ?? 0
         for start in starts {
-            var cells = [absolute(start.scheduledTime).rightPadded(to: timeWidth)]
+            var cells = [times.inList(start.scheduledTime).rightPadded(to: timeWidth)]
             if times.isRelative {
                 cells.append(times.relative(start.scheduledTime).rightPadded(to: 8))
             }
@@ -125,22 +125,18 @@ struct Upcoming: CommandHandler {
     }
 
     private func table(_ starts: [Start]) -> TextTable {
-        let isWide = format == .wide
-        var table = TextTable(
-            [.fixed("NEXT"), .fixed("LEFT"), .fixed("NODE")] + (isWide ? [.fixed("THEN")] : [])
-                + [.elastic("JOB"), .elastic("WHEN")]
-        )
-        for start in starts {
-            let others = start.nodes.dropFirst().map(\.text).joined(separator: ",")
-            var row = [
-                Cell(absolute(start.scheduledTime)),
-                Cell(TimeText.short(times.now.duration(to: start.scheduledTime))),
-                start.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning),
-            ]
-            if isWide { row.append(Cell(others.isEmpty ? "-" : others)) }
-            table.rows.append(row + [Cell(start.job, .bold), Cell(scheduleText(of: start))])
-        }
-        return table
+        var columns: [ListColumn<Start>] = [
+            ListColumn(.fixed("NEXT")) { times.inList($0.scheduledTime) },
+            ListColumn(.fixed("LEFT")) { times.left(until: $0.scheduledTime) },
+            ListColumn(.fixed("NODE")) {
+                $0.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning)
+            },
+            ListColumn(.fixed("THEN")) { $0.nodes.dropFirst().map(\.text).joined(separator: ",") },
+            ListColumn(.elastic("JOB")) { Cell($0.job, .bold) },
+            ListColumn(.elastic("WHEN")) { Cell(scheduleText(of: $0)) },
+        ]
+        if format != .wide { columns.removeAll { $0.column.heading == "THEN" } }
+        return TextTable(columns, of: starts)
     }
 
     private func printNextTimes(_ name: String) async throws(Failure) {
@@ -150,26 +146,21 @@ struct Upcoming: CommandHandler {
         let job = try await session.job(name)
         let due = try await api.get(Endpoints.scheduledTimesOfJob(name, query: query))
         if session.printDocument(due.value, as: ["job/\(name)"]) { return }
-        guard !due.items.isEmpty else {
-            session.printNote("Nothing is due.")
-            return
-        }
+        guard !due.items.isEmpty else { return session.printNote("Nothing is due.") }
         let times = session.times(in: job.spec.read().timeZone)
-        var table = TextTable([.fixed("NEXT"), .fixed("LEFT")])
-        table.rows = due.items.map { next in
-            [
-                Cell(session.times.isRelative ? times.withWeekday(next) : times.iso(next)),
-                Cell(TimeText.short(times.now.duration(to: next))),
-            ]
-        }
-        session.print(table)
+        let rows = due.items.map { [times.inList($0), times.left(until: $0)] }
+        session.print(TextTable([.fixed("NEXT"), .fixed("LEFT")], texts: rows))
     }
 
     private func scheduleText(of start: Start) -> String {
         times.schedule(start.scheduleDescription, in: start.timeZone)
     }
+}
 
-    private func absolute(_ time: Instant) -> String {
-        times.isRelative ? times.withWeekday(time) : times.iso(time)
+extension TimeText {
+    fileprivate func inList(_ time: Instant) -> String {
+        isRelative ? withWeekday(time) : iso(time)
     }
+
+    fileprivate func left(until time: Instant) -> String { Self.short(now.duration(to: time)) }
 }

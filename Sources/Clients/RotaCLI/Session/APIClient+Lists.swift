@@ -36,6 +36,17 @@ extension APIClient {
         return Array(items.prefix(limit))
     }
 
+    /// Returns the item titled `noun/name`, for lists that have no endpoint for a single item.
+    func find<Item: Titled, More>(
+        _ noun: Noun,
+        _ name: String,
+        in endpoint: EndpointRequest<Listing<Item, More>>
+    ) async throws(Failure) -> Encoded<Item> {
+        let item = try await list(endpoint).first { $0.content.title == "\(noun.word)/\(name)" }
+        guard let item else { throw noun.missing(name) }
+        return item
+    }
+
     /// Merges the results of `endpoints`, up to `limit` items each, removing duplicates by `id`.
     func list<Item, More, ID: Hashable>(
         each endpoints: [EndpointRequest<Listing<Item, More>>],

@@ -130,23 +130,6 @@ package struct Session: Sendable {
         return true
     }
 
-    /// Prints `items` in the machine-readable format, or as a table built by `row`.
-    func print<Item>(
-        _ items: [Encoded<Item>],
-        as title: (Item) -> String,
-        under headings: [String],
-        ifEmpty none: String,
-        row: (Item) -> [String]
-    ) {
-        print(items, as: title, ifEmpty: none) { items in
-            var table = TextTable(
-                headings.dropLast().map { .fixed($0) } + headings.suffix(1).map { .elastic($0) }
-            )
-            table.rows = items.map { row($0).map { Cell($0.isEmpty ? "-" : $0) } }
-            return table
-        }
-    }
-
     /// Prints `items` in the machine-readable format, or as their `table`.
     func print<Item>(
         _ items: [Encoded<Item>],

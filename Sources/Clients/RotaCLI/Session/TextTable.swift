@@ -48,8 +48,10 @@ package struct TextTable {
     package private(set) var columns: [Column]
     package var rows: [[Cell]] = []
 
-    package init(_ columns: [Column]) {
+    /// Creates a table with rows of plain `texts`, showing a dash for an empty one.
+    package init(_ columns: [Column], texts: [[String]] = []) {
         self.columns = columns
+        rows = texts.map { $0.map { Cell($0.isEmpty ? "-" : $0) } }
     }
 
     /// The table's lines; shortened to `width` columns, or whole for `nil`.
@@ -58,9 +60,8 @@ package struct TextTable {
             return narrower.text(styler: styler, width: width)
         }
         let widths = fittedWidths(to: width)
-        var text = line(columns.map { Cell($0.heading, .dim) }, widths, styler)
-        for row in rows { text += line(row, widths, styler) }
-        return text
+        let headings = columns.map { Cell($0.heading, .dim) }
+        return ([headings] + rows).map { line($0, widths, styler) }.joined()
     }
 
     /// The table without its last optional column, if it is too wide with it.

@@ -109,12 +109,7 @@ struct Timers: CommandHandler {
         let query = TimersQuery { $0.state = given.text(Self.state).map(OpenEnum.init(text:)) }
         let request = Endpoints.timers(given.value(Self.job), query: query)
         let timers = try await api.list(request, limit: given.number(RotaTable.limit) ?? 50)
-        try session.list(
-            timers,
-            as: \.key,
-            ifEmpty: "There are no such timers.",
-            columns: columns(times.relative)
-        )
+        try session.list(timers, in: columns(times.relative), ifEmpty: "There are no such timers.")
         guard format.isForPeople, !timers.isEmpty else { return }
         let counts = try await api.get(request.adding(PageQuery(limit: 1))).more.counts
         let summary = TimerState.words.compactMap { word in
@@ -248,4 +243,8 @@ extension TimerState: DisplayableState {
         case .failed: .bad
         }
     }
+}
+
+extension TimerView: Titled {
+    var title: String { key }
 }
