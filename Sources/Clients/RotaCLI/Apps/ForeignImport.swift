@@ -199,7 +199,7 @@ struct ForeignImport: CommandHandler {
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard let app = parts.last, AppName.isValid(app) else {
-                throw .usage("--app cannot be \(text.quoted). Expected a value such as 2=billing")
+                throw .invalid("--app", text, expected: "a value such as 2=billing")
             }
             options.apps[parts.count == 2 ? parts[0] : "*"] = app
         }

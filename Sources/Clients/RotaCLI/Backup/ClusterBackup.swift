@@ -138,10 +138,8 @@ struct ClusterBackup: CommandHandler {
                 error.code,
                 "The restore is not finished",
                 why: "\(error.what). \(error.why)",
-                next: remedy
-                    + """
-                    rota cluster restore \(path.sanitized) again; data already restored is kept
-                    """
+                next: "\(remedy)rota cluster restore \(path.sanitized) again; data already "
+                    + "restored is kept"
             )
         }
     }
@@ -169,9 +167,7 @@ struct ClusterBackup: CommandHandler {
         _ request: () async throws(Failure) -> Answer
     ) async throws(Failure) -> Answer {
         for _ in 1..<Self.attemptLimit {
-            do throws(Failure) { return try await request() } catch {
-                guard error.code == .unreachable else { throw error }
-            }
+            if let answer = try await ignoring(.unreachable, in: request) { return answer }
             await session.world.clock.wait(Self.retryDelay)
         }
         return try await request()

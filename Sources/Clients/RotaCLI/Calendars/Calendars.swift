@@ -51,7 +51,7 @@ struct Calendars: CommandHandler {
         }
         let reader = session.timeReader()
         guard let time = reader.parse(text, looking: .forward) else {
-            throw .usage("DATE cannot be \(text.quoted). Expected a day such as 2026-02-17")
+            throw .invalid("DATE", text, expected: "a day such as 2026-02-17")
         }
         return reader.date(at: time)
     }

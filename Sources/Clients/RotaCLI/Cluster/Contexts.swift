@@ -2,6 +2,7 @@
 
 internal import ClusterAccess
 internal import CommandTable
+internal import Platform
 internal import Vocabulary
 
 /// The `context` commands, which work on the local context file.
@@ -20,7 +21,7 @@ struct Contexts: CommandHandler {
             ListColumn(.fixed(" ")) { Cell($0.key == file.current ? "*" : " ", .good) },
             ListColumn(.fixed("NAME")) { Cell($0.key, .bold) },
             ListColumn(.fixed("TENANT")) { $0.value.tenant },
-            ListColumn(.fixed("SIGN-IN")) { credentialSource($0.value) },
+            ListColumn(.fixed("SIGN-IN")) { $0.value.token != nil ? "token" : $0.value.tokenFile },
             ListColumn(.elastic("MASTERS")) { $0.value.shownURLs.joined(separator: ",") },
         ]
         try session.list(
@@ -108,7 +109,7 @@ struct Contexts: CommandHandler {
             "context": name ?? "none", "masters": context.shownURLs.joined(separator: ", "),
             "tenant": context.tenant ?? "the token's tenant",
             "sign-in": hasToken ? "by token" : "no token",
-            "file": ContextFile.path(in: session.world),
+            "file": session.world.folders.contextFile,
         ])
         session.print(redacted(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
     }
@@ -136,9 +137,5 @@ struct Contexts: CommandHandler {
         members["name"] = .string(name)
         members["signs_in"] = .bool(context.token != nil || context.tokenFile != nil)
         return .object(members)
-    }
-
-    private func credentialSource(_ context: ClusterContext) -> String {
-        context.token != nil ? "token" : context.tokenFile ?? "-"
     }
 }

@@ -23,12 +23,8 @@ struct Doctor: CommandHandler {
             return try await session.longTimeoutAPI.get(Endpoints.checks()).items
         } catch {
             guard error.code == .unreachable else { throw error }
-            throw Failure(
-                .unreachable,
-                error.what,
-                why: error.why,
-                next: "on a member's host: rota doctor --local"
-            )
+            let next = "on a member's host: rota doctor --local"
+            throw Failure(.unreachable, error.what, why: error.why, next: next)
         }
     }
 

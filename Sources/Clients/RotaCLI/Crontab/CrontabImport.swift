@@ -101,9 +101,7 @@ struct CrontabImport: CommandHandler {
                 )
             }
             guard ShellTask.isUser(name) else {
-                throw .usage(
-                    "--user cannot be \(name.quoted). Expected a user name, such as backup"
-                )
+                throw .invalid("--user", name, expected: "a user name, such as backup")
             }
             return name
         }

@@ -44,7 +44,7 @@ extension PoolSpec: CommandCustomizingSpec {
             return try await noun.set(session)
         }
         guard let limit = Int(text) else {
-            throw .usage("LIMIT cannot be \(text.quoted). Expected a number")
+            throw .invalid("LIMIT", text, expected: "a number")
         }
         let pool = session.invocation.value(noun.name)
         let writer = session.writer(.pool, pool)

@@ -61,9 +61,7 @@ struct Repairs: CommandHandler {
         var body = MarkRequest()
         body.end = OpenEnum(text: given.value(Self.outcome))
         guard body.end?.known != nil else {
-            throw .usage(
-                "STATE cannot be \(given.value(Self.outcome).quoted). Expected succeeded or skipped"
-            )
+            throw .invalid("STATE", given.value(Self.outcome), expected: "succeeded or skipped")
         }
         body.job = given.text(Self.job)
         body.reason = given.text(Chains.reason)
@@ -87,7 +85,7 @@ extension Invocation {
         for word in texts(option) {
             guard let sign = word.firstIndex(of: "=") else {
                 let name = option.short.map { "-\($0)" } ?? "--\(option.name)"
-                throw .usage("\(name) cannot be \(word.quoted). Expected KEY=VALUE")
+                throw .invalid(name, word, expected: "KEY=VALUE")
             }
             values[String(word[..<sign])] = String(word[sign...].dropFirst())
         }

@@ -17,20 +17,14 @@ struct JobEditing: CommandHandler {
             try SpecDocument.make(session)
         }
         let body = ObjectRequest<JobSpec>(name: name, spec: SpecTree(spec))
-        let change: Changed<JobView>
-        do throws(Failure) {
-            change = try await api.change(Endpoints.addJob(body: body))
-        } catch {
-            // A token scoped to one app can use only the endpoints that address a job by name.
-            guard error.code == .notAllowed else { throw error }
-            change = try await api.create(Endpoints.replaceJob(name, body: body))
-        }
+        let request = Endpoints.addJob(body: body)
+        let added = try await ignoring(.notAllowed) { try await api.change(request) }
+        // A token scoped to one app can use only the endpoints that address a job by name.
+        let byName = Endpoints.replaceJob(name, body: body)
+        let change = if let added { added } else { try await api.create(byName) }
         let schedule = change.response.content.scheduleText(session)
-        session.report(
-            Self.noun.title(name),
-            schedule.isEmpty ? "added" : "added, \(schedule)",
-            change
-        )
+        let done = schedule.isEmpty ? "added" : "added, \(schedule)"
+        session.report(Self.noun.title(name), done, change)
         // With `-f`, the time options must stay unread, so that they are reported as unused.
         if !given.has(Self.noun.file) {
             warnAboutTimes(of: change.response.content, named: name)

@@ -68,9 +68,7 @@ extension ObjectSelector {
         var names: [String] = []
         for label in labels {
             let found = jobs.filter { $0.labels.contains(label) }.map(\.name)
-            guard !found.isEmpty else {
-                throw ObjectNoun(.job).noMatchFailure("No job has the label \(label.quoted)")
-            }
+            if found.isEmpty { throw Noun.job.notFound("No job has the label \(label.quoted)") }
             names += found
         }
         return names
@@ -101,9 +99,7 @@ extension ObjectSelector {
         }
         let query = JobsQuery { $0.search.filter = terms }
         let jobs = try await session.api.list(Endpoints.jobs(query: query))
-        guard !jobs.isEmpty else {
-            throw ObjectNoun(.job).noMatchFailure("No job matches \(terms.quoted)")
-        }
+        if jobs.isEmpty { throw Noun.job.notFound("No job matches \(terms.quoted)") }
         return jobs.map(\.head.name)
     }
 }

@@ -61,12 +61,8 @@ enum SpecDocument {
         for (option, path) in options {
             guard let text = given.text(option) else { continue }
             guard let word = JobSpec.field(path)?.shape.word(typedAs: text) else {
-                throw .usage(
-                    """
-                    --\(option) cannot be \(text.quoted). Expected one of \
-                    \(JobSpec.listedValues(of: path))
-                    """
-                )
+                let choices = JobSpec.listedValues(of: path)
+                throw .invalid("--\(option)", text, expected: "one of \(choices)")
             }
             policies[path] = .string(word)
         }
@@ -235,7 +231,7 @@ extension Invocation {
         var found: [String: Value] = [:]
         for text in texts(option) {
             guard let equals = text.firstIndex(of: "="), equals != text.startIndex else {
-                throw .usage("--\(option) cannot be \(text.quoted). Expected KEY=VALUE")
+                throw .invalid("--\(option)", text, expected: "KEY=VALUE")
             }
             found[String(text[..<equals])] = .string(String(text[text.index(after: equals)...]))
         }

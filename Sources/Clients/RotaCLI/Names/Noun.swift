@@ -97,9 +97,10 @@ package enum Noun: Hashable, Sendable {
     }
 
     /// Returns the not-found error for `name`.
-    func missing(_ name: String) -> Failure {
-        Failure(.notFound, "There is no \(word) \(name.quoted)", next: listCommand)
-    }
+    func missing(_ name: String) -> Failure { notFound("There is no \(word) \(name.quoted)") }
+
+    /// Returns the not-found error `what`, which suggests listing the objects of this kind.
+    func notFound(_ what: String) -> Failure { Failure(.notFound, what, next: listCommand) }
 
     /// Returns the names of this kind with short summaries; jobs must also contain `text`.
     func names(

@@ -35,22 +35,15 @@ package enum RunChoice: CaseIterable, Sendable {
         }
         guard let run = runs.first else {
             if await ifAvailable({ try await session.job(word) })?.spec.read().timers != nil {
+                let job = word.sanitized
                 throw Failure(
                     .notFound,
-                    "job/\(word.sanitized) is run by timers, so you must give a run id",
-                    next:
-                        """
-                        rota timer list \(word.sanitized), then rota timer show \(word.sanitized) \
-                        KEY
-                        """
+                    "job/\(job) is run by timers, so you must give a run id",
+                    next: "rota timer list \(job), then rota timer show \(job) KEY"
                 )
             }
             let run = self == .waiting ? "waiting run" : "run"
-            throw Failure(
-                .notFound,
-                "No \(run) found for job \(word.quoted)",
-                next: Noun.run.listCommand
-            )
+            throw Noun.run.notFound("No \(run) found for job \(word.quoted)")
         }
         guard runs.count == 1 else {
             let ids = runs.map(\.id.text).joined(separator: ", ")
@@ -80,12 +73,13 @@ package enum RunChoice: CaseIterable, Sendable {
         _ session: Session
     ) async throws(Failure) -> [Encoded<RunView>] {
         let limit = limit ?? (self == .waiting ? 5 : 1)
-        do throws(Failure) { return try await session.api.list(runs(of: job), limit: limit) } catch
-        {
-            // An app's token may use only the per-job endpoint, which does not find deleted jobs.
-            guard error.code == .notAllowed else { throw error }
-            return try await session.api.list(Endpoints.runsOfJob(job, query: filter), limit: limit)
+        let api = session.api
+        let all = try await ignoring(.notAllowed) {
+            try await api.list(runs(of: job), limit: limit)
         }
+        if let all { return all }
+        // An app's token may use only the per-job endpoint, which does not find deleted jobs.
+        return try await api.list(Endpoints.runsOfJob(job, query: filter), limit: limit)
     }
 
     /// Returns the last run of the job's latest scheduled time, if it failed and `newest` did not.

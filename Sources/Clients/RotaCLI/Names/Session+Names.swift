@@ -29,11 +29,10 @@ extension Session {
         // job commands strip it, for compatibility.
         let isOfJobs = invocation.path.first == Noun.job.word
         if NamePattern(name) != nil, !isOfJobs { return word }
-        do throws(Failure) { return try await matchesExistingName(word, noun) ? word : name } catch
-        {
-            guard [.notFound, .notAllowed].contains(error.code) else { throw error }
-            return name
+        let exists = try await ignoring(.notFound, .notAllowed) {
+            try await matchesExistingName(word, noun)
         }
+        return exists == true ? word : name
     }
 
     private func matchesExistingName(_ word: String, _ noun: Noun) async throws(Failure) -> Bool {

@@ -85,11 +85,6 @@ extension ObjectNoun {
     /// Formats `names` for a confirmation prompt, as in `job/a, job/b and 38 more`.
     func titles(_ names: [String]) -> String { names.map(title).listed(atMost: 20) }
 
-    /// Returns the error for a selection that matched nothing.
-    func noMatchFailure(_ what: String) -> Failure {
-        Failure(.notFound, what, next: "rota \(word) list")
-    }
-
     /// Returns the selected names without duplicates, in the order of `arguments`.
     ///
     /// - Throws: If nothing is named, or a pattern or selector matches no object.
@@ -107,20 +102,15 @@ extension ObjectNoun {
                 chosen.append(word)
                 continue
             }
-            let found = try await Noun.object(kind).names(with: pattern.literal, session).map(
-                \.word
-            ).filter(
-                pattern.matches
-            )
-            guard !found.isEmpty else {
-                throw noMatchFailure("No \(self.word) matches \(word.quoted)")
-            }
+            let noun = Noun.object(kind)
+            let alike = try await noun.names(with: pattern.literal, session)
+            let found = alike.map(\.word).filter(pattern.matches)
+            if found.isEmpty { throw noun.notFound("No \(noun.word) matches \(word.quoted)") }
             chosen += found
         }
         for selector in given {
             chosen += try await selector.names(session.invocation.texts(selector.option), session)
         }
-        var seen: Set<String> = []
-        return chosen.filter { seen.insert($0).inserted }
+        return chosen.withoutDuplicates
     }
 }

@@ -94,14 +94,9 @@ extension ObjectNoun {
             draft.remove()
             session.report(title(name), "changed", change)
         } catch {
-            throw Failure(
-                error.code,
-                error.what,
-                why: (error.why.isEmpty ? "" : "\(error.why) ")
-                    + "Your draft is saved in \(draft.path).",
-                next: draft.resumeCommand,
-                requestID: error.requestID
-            )
+            let saved = "Your draft is saved in \(draft.path)."
+            let why = error.why.isEmpty ? saved : "\(error.why) \(saved)"
+            throw error.reworded(why: why, next: draft.resumeCommand)
         }
     }
 

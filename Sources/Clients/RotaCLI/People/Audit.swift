@@ -41,13 +41,11 @@ struct Audit: CommandHandler {
         while given.has(Self.follow), !Task.isCancelled {
             query.after = Int(max(head, entries.first?.id ?? 0))
             await session.world.clock.wait(.seconds(1))
-            do throws(Failure) {
+            try await ignoring(.unreachable) {
                 let newest = try await newest()
                 entries = try await api.list(Endpoints.audit(query: query))
                 head = newest
                 print(entries)
-            } catch {
-                guard error.code == .unreachable else { throw error }
             }
         }
     }

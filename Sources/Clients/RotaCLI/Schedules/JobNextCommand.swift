@@ -208,9 +208,7 @@ struct JobNextCommand: CommandHandler {
     private func bound(_ option: Option) throws(Failure) -> ScheduleBounds.Bound? {
         guard let text = session.day(option) else { return nil }
         guard let bound = ScheduleBounds.Bound(text) else {
-            throw .usage(
-                "--\(option.name) cannot be \(text.quoted). Expected \(ScheduleBounds.Bound.form)"
-            )
+            throw .invalid("--\(option.name)", text, expected: ScheduleBounds.Bound.form)
         }
         return bound
     }

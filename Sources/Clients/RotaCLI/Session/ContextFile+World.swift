@@ -35,15 +35,11 @@ extension ClusterContext {
 }
 
 extension ContextFile {
-    package static func path(in world: World) -> String {
-        world.folders.contextFile
-    }
-
     /// The file's contexts; none if there is no file.
     ///
     /// A file that holds tokens and that others may read is refused.
     package static func read(in world: World) throws(Failure) -> Self {
-        let path = path(in: world)
+        let path = world.folders.contextFile
         guard let mode = world.files.mode(of: path) else { return Self() }
         let bytes = try Failure.wrapping { try world.files.read(path) }
         guard let file = Self(bytes) else {
@@ -54,12 +50,7 @@ extension ContextFile {
             )
         }
         guard mode & 0o077 == 0 || file.contexts.values.allSatisfy({ $0.token == nil }) else {
-            throw Failure(
-                .refused,
-                "\(path) holds tokens and is accessible to other users",
-                why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
-                next: "chmod 600 \(path)"
-            )
+            throw .exposed(path, holding: "tokens", mode: mode)
         }
         return file
     }
@@ -78,6 +69,8 @@ extension ContextFile {
     }
 
     package func write(in world: World) throws(Failure) {
-        try Failure.wrapping { try world.files.write(Self.path(in: world), bytes, mode: 0o600) }
+        try Failure.wrapping {
+            try world.files.write(world.folders.contextFile, bytes, mode: 0o600)
+        }
     }
 }

@@ -51,15 +51,15 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
 
 /// Why a command did not do what it was asked.
 package struct Failure: Error, Equatable, Sendable {
-    package let code: ExitCode
+    package private(set) var code: ExitCode
     /// The problem; `why` is its cause, and `next` is the suggested next step.
     package let what: String
-    package let why: String
-    package let next: String
+    package var why: String
+    package var next: String
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
-    package let requestID: String
+    package private(set) var requestID = ""
     /// The validation errors in the request, each with its location.
-    package let errors: [InvalidField]
+    package private(set) var errors: [InvalidField] = []
     /// Whether the command line itself is at fault.
     package private(set) var isUsage = false
     /// The tenant that the rejected request would have created.
@@ -79,20 +79,11 @@ package struct Failure: Error, Equatable, Sendable {
     private static let updateMasterHint =
         "update the master; its release does not support this command or option"
 
-    package init(
-        _ code: ExitCode,
-        _ what: String,
-        why: String = "",
-        next: String = "",
-        requestID: String = "",
-        errors: [InvalidField] = []
-    ) {
-        self.errors = errors
+    package init(_ code: ExitCode, _ what: String, why: String = "", next: String = "") {
         self.code = code
         self.what = what
         self.why = why
         self.next = next
-        self.requestID = requestID
     }
 
     /// Creates a failure with the general exit code, 1.
@@ -105,6 +96,18 @@ package struct Failure: Error, Equatable, Sendable {
         var failure = Self(.usage, what, next: next)
         failure.isUsage = true
         return failure
+    }
+
+    /// Returns the usage error for an option or argument `name` that was given a bad `value`.
+    static func invalid(_ name: String, _ value: String, expected: String) -> Self {
+        usage("\(name) cannot be \(value.quoted). Expected \(expected)")
+    }
+
+    /// Returns the refusal of a file that holds `secrets` and that other users can access.
+    static func exposed(_ path: String, holding secrets: String, mode: UInt32) -> Self {
+        let what = "\(path) holds \(secrets) and is accessible to other users"
+        let why = "Its mode is 0\(String(mode, radix: 8)); it must be 0600."
+        return Self(.refused, what, why: why, next: "chmod 600 \(path)")
     }
 
     /// Runs `work`, and turns its error into a failure with the same message.
@@ -129,14 +132,11 @@ package struct Failure: Error, Equatable, Sendable {
         let problem = ProblemView(lenient: document ?? .null)
         let title =
             problem.title.isEmpty ? "The master returned HTTP \(response.status)" : problem.title
-        self.init(
-            Self.code(ofStatus: response.status),
-            title.sanitized,
-            why: Self.reason(in: problem).sanitized,
-            next: Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized,
-            requestID: problem.requestID.sanitized,
-            errors: Self.errors(in: problem)
-        )
+        self.init(Self.code(ofStatus: response.status), title.sanitized)
+        why = Self.reason(in: problem).sanitized
+        next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized
+        requestID = problem.requestID.sanitized
+        errors = Self.errors(in: problem)
         newTenant = problem.newTenant
         if !problem.detail.isEmpty { self.response = document }
     }
@@ -150,12 +150,10 @@ package struct Failure: Error, Equatable, Sendable {
             else { return nil }
             return (index, OutputFormat.title(of: items[index]))
         }
-        var why = why
+        var named = withHint(next)
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
-            why = why.replacing("items/\(index)/", with: "\(title.sanitized): ")
+            named.why.replace("items/\(index)/", with: "\(title.sanitized): ")
         }
-        var named = Self(code, what, why: why, next: next, requestID: requestID, errors: errors)
-        named.response = response
         let field = ProblemView.name(of: \.errors)
         guard let written = response?[field]?.array else { return named }
         // Add the `object` field, to match the output of `apply --check`.
@@ -241,9 +239,17 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// Returns a copy with `next` as the suggested next step.
     func withHint(_ next: String) -> Self {
-        var advised = Self(code, what, why: why, next: next, requestID: requestID, errors: errors)
+        var advised = reworded(why: why, next: next)
+        advised.errors = errors
         advised.response = response
         return advised
+    }
+
+    /// Returns the same problem with another cause and next step, without the master's response.
+    func reworded(why: String, next: String) -> Self {
+        var failure = Self(code, what, why: why, next: next)
+        failure.requestID = requestID
+        return failure
     }
 
     /// Returns a copy whose suggested commands include `--tenant`, if `tenant` is set.
@@ -252,19 +258,27 @@ package struct Failure: Error, Equatable, Sendable {
     /// The failure with exit code 1 changed to 2, as in diff(1), where 1 means that inputs differ.
     package var withUsageExitCode: Self {
         guard code == .failed else { return self }
-        var failure = Self(.usage, what, why: why, next: next, requestID: requestID)
+        var failure = reworded(why: why, next: next)
+        failure.code = .usage
         failure.response = response
         return failure
     }
 }
 
-/// Returns the result of `request`, or `nil` if it fails with ``ExitCode/notFound``.
-func ifFound<Response>(_ request: () async throws -> Response) async throws(Failure) -> Response? {
+/// Returns the result of `request`, or `nil` if it fails with one of `codes`.
+func ignoring<Response>(
+    _ codes: ExitCode...,
+    in request: () async throws -> Response
+) async throws(Failure) -> Response? {
     do { return try await request() } catch {
         let failure = error as? Failure ?? Failure("\(error)".sanitized)
-        guard failure.code == .notFound else { throw failure }
+        guard codes.contains(failure.code) else { throw failure }
         return nil
     }
+}
+
+func ifFound<Response>(_ request: () async throws -> Response) async throws(Failure) -> Response? {
+    try await ignoring(.notFound, in: request)
 }
 
 /// How much output a command prints.

@@ -157,12 +157,7 @@ package struct Settings: Sendable {
     package static func token(in path: String, _ world: World) throws(Failure) -> String {
         let bytes = try world.input(path)
         if path != "-", let mode = world.files.mode(of: path), mode & 0o077 != 0 {
-            throw Failure(
-                .refused,
-                "\(path) holds a token and is accessible to other users",
-                why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
-                next: "chmod 600 \(path)"
-            )
+            throw .exposed(path, holding: "a token", mode: mode)
         }
         let token: String
         do throws(TextFileError) {

@@ -53,9 +53,7 @@ struct Timers: CommandHandler {
                         throw .usage("--payload has the field \(name.quoted) twice. Remove one")
                     }
                 }
-                throw .usage(
-                    "--payload cannot be \(text.quoted). Expected JSON, such as '{\"order\": 4711}'"
-                )
+                throw .invalid("--payload", text, expected: "JSON, such as '{\"order\": 4711}'")
             }
             body.payload = .verbatim(String(text.trimmingPrefix("\u{FEFF}")))
         }
