@@ -127,7 +127,7 @@ enum CronicleEvent {
     private static func readOverlap(_ it: inout Translation) {
         let isQueued = it["queue"]?.isOn == true
         it.set("overlap", "allow")
-        it.map("max_children", as: "overlap") { limit throws(Untranslatable) in
+        it.map("max_children", as: "overlap") { limit in
             switch try limit.wholeNumber(in: 0...1_000) {
             case 0: "allow"
             case 1: isQueued ? "queue" : "forbid"
@@ -284,7 +284,7 @@ enum CronicleEvent {
         if it["params.method"] == "POST" {
             it.map("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }
         }
-        it.map("params.headers", as: "http.headers") { text throws(Untranslatable) in
+        it.map("params.headers", as: "http.headers") { text in
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
             return .object(
                 try CommandParser.mapping(lines, by: ":").mapValues(Value.escapingBraces)

@@ -74,7 +74,7 @@ package enum DkronJob {
     private static func readSchedule(_ it: inout Translation) {
         it.map("timezone", as: SpecPath.timeZone) { $0 == "Local" ? .null : $0 }
         if it["parent_job"] == nil {
-            it.map("schedule", as: "schedule") { text throws(Untranslatable) in
+            it.map("schedule", as: "schedule") { text in
                 switch text.scalar ?? "" {
                 case "@manually": .null
                 case "@minutely": "0 * * * * *"
@@ -148,11 +148,11 @@ package enum DkronJob {
         } else if it[config + "shell"]?.isOn == true {
             it.map(config + "command", as: "shell.command")
         } else {
-            it.map(config + "command", as: "shell.argv") { line throws(Untranslatable) in
-                try CommandParser.argv(CommandParser.split(line.scalar ?? ""))
+            it.map(config + "command", as: "shell.argv") {
+                try CommandParser.argv(CommandParser.split($0.scalar ?? ""))
             }
         }
-        it.map(config + "env", as: "shell.environment") { list throws(Untranslatable) in
+        it.map(config + "env", as: "shell.environment") { list in
             let entries = (list.scalar ?? "").split(separator: ",")
             return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))
         }
@@ -163,7 +163,7 @@ package enum DkronJob {
         }
         it.map(config + "timeout", as: "timeout", Quantity.duration)
         it.map(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
-        it.map(config + "payload", as: "shell.input") { payload throws(Untranslatable) in
+        it.map(config + "payload", as: "shell.input") { payload in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
                 throw Untranslatable("write Base64-encoded UTF-8 text")
@@ -190,7 +190,7 @@ package enum DkronJob {
         it.map(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
         it.map(config + "url", as: "http.url", ForeignURL.template)
         it.map(config + "body", as: "http.body") { .escapingBraces($0.scalar ?? "") }
-        it.map(config + "headers", as: "http.headers") { text throws(Untranslatable) in
+        it.map(config + "headers", as: "http.headers") { text in
             guard let lines = JSON.parseIfValid(Array((text.scalar ?? "").utf8))?.array else {
                 throw Untranslatable(#"write a list such as ["Accept: text/plain"]"#)
             }

@@ -69,9 +69,7 @@ enum KubernetesCronJob {
             ["metadata.annotations", "spec.jobTemplate.metadata", job + "template.metadata"],
             "only Kubernetes tools use this field"
         )
-        it.map("spec.schedule", as: "schedule") { text throws(Untranslatable) in
-            .string(try GoSchedule.text(text.scalar ?? ""))
-        }
+        it.map("spec.schedule", as: "schedule") { .string(try GoSchedule.text($0.scalar ?? "")) }
         it.map("spec.timeZone", as: SpecPath.timeZone)
         it.set("overlap", "allow")
         it.map(
@@ -107,8 +105,8 @@ enum KubernetesCronJob {
         }
         it.markLost([job + "podFailurePolicy"], .outcome, "every failure is retried")
         it.markMapped(job + "completionMode", to: "shards")
-        it.map(job + "completions", as: "shards") { value throws(Untranslatable) in
-            try value.wholeNumber(in: 1...Sharding.limit) == 1 ? .null : value
+        it.map(job + "completions", as: "shards") {
+            try $0.wholeNumber(in: 1...Sharding.limit) == 1 ? .null : $0
         }
         it.markMapped(job + "parallelism", to: "shards")
         let atOnce = it[job + "parallelism"]?.integer ?? 1
@@ -254,7 +252,7 @@ enum KubernetesCronJob {
         let index = #"JOB_COMPLETION_INDEX=$((${ROTA_SHARD%/*} - 1)) exec "$@""#
         let prelude = it[job + "completionMode"] == "Indexed" ? ["/bin/sh", "-c", index, "sh"] : []
         it.markMapped(container + "args", to: "shell.argv")
-        it.map(container + "command", as: "shell.argv") { command throws(Untranslatable) in
+        it.map(container + "command", as: "shell.argv") { command in
             try CommandParser.argv(
                 prelude
                     + ((command.array ?? [command]) + arguments).map {

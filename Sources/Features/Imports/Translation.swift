@@ -40,18 +40,18 @@ struct Translation {
     mutating func map(
         _ path: String,
         as target: String,
-        _ convert: (Value) throws(Untranslatable) -> Value = { $0.scalar.map(Value.string) ?? $0 }
+        _ convert: (Value) throws -> Value = { $0.scalar.map(Value.string) ?? $0 }
     ) {
         guard let value = self[path] else { return }
         do {
             let converted = try convert(value)
             if converted != .null { set(target, converted) }
             job.fields[path] = .imported(target)
-        } catch { refuse(path, error.reason) }
+        } catch { refuse(path, (error as? Untranslatable)?.reason ?? "\(error)") }
     }
 
     mutating func map(_ path: String, as target: String, from choices: [String: Value]) {
-        map(path, as: target) { value throws(Untranslatable) in
+        map(path, as: target) { value in
             guard let word = choices[value.scalar ?? ""] else {
                 throw Untranslatable(value, write: choices.keys.sorted().joined(separator: ", "))
             }
@@ -61,7 +61,7 @@ struct Translation {
 
     /// Imports a number of seconds as a duration; zero leaves `target` unset.
     mutating func map(seconds path: String, as target: String) {
-        map(path, as: target) { value throws(Untranslatable) in
+        map(path, as: target) { value in
             let count = try value.wholeNumber(in: 0...366 * 86_400)
             return count == 0 ? .null : .string(DurationText.format(.seconds(count)))
         }
@@ -70,7 +70,7 @@ struct Translation {
     mutating func map(retries path: String) {
         let most = Limits.retries.upperBound
         var count = 0
-        map(path, as: "retries.limit") { value throws(Untranslatable) in
+        map(path, as: "retries.limit") { value in
             count = try value.wholeNumber(in: 0...Int(Int32.max))
             return count == 0 ? .null : .of(min(most, count))
         }

@@ -81,9 +81,7 @@ package enum XXLJob {
         let handler = source.text("executorHandler")
         let name = [ForeignName.slug(handler.lowercased()), id].filter { !$0.isEmpty }
         var it = Translation(source, title: "\(id) \(handler)", name: name.joined(separator: "-"))
-        it.map("id", as: "executor.id") { id throws(Untranslatable) in
-            .of(try id.wholeNumber(in: 1...Int(Int32.max)))
-        }
+        it.map("id", as: "executor.id") { .of(try $0.wholeNumber(in: 1...Int(Int32.max))) }
         let group = source.text(at: "jobGroup") ?? ""
         it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
         for path in ["jobGroup", "appname", "appName"] { it.markMapped(path, to: "executor.app") }
@@ -151,12 +149,10 @@ package enum XXLJob {
         case "NONE": it.ignore([path], "the job has no schedule")
         case _ where it[path] == nil: it.refuse(path, "this is missing")
         case "CRON":
-            it.map(path, as: "schedule") { text throws(Untranslatable) in
-                .string(try schedule(ofQuartz: text.scalar ?? ""))
-            }
+            it.map(path, as: "schedule") { .string(try schedule(ofQuartz: $0.scalar ?? "")) }
         case "FIX_RATE":
-            it.map(path, as: "schedule") { rate throws(Untranslatable) in
-                .string("@every \(try rate.wholeNumber(in: 1...366 * 86_400))s")
+            it.map(path, as: "schedule") {
+                .string("@every \(try $0.wholeNumber(in: 1...366 * 86_400))s")
             }
         case "FIX_DELAY":
             it.map(seconds: path, as: SpecPath.cooldown)

@@ -78,7 +78,7 @@ struct ServiceCommands {
     private mutating func readFiles(_ it: inout Translation, of unit: UnitName) {
         let user = it.job.spec.text(at: "shell.user") ?? "the task user"
         let target = "shell.command, which reads it on the node as \(user)"
-        it.map(Self.section + "EnvironmentFile", as: target) { lines throws(Untranslatable) in
+        it.map(Self.section + "EnvironmentFile", as: target) { lines in
             for line in lines.allStrings {
                 let path = try unit.expanding(String(line.trimmingPrefix("-")))
                 guard path.hasPrefix("/") else {
@@ -114,7 +114,7 @@ struct ServiceCommands {
 
     private mutating func read(_ step: String, _ it: inout Translation, of unit: UnitName) {
         let path = Self.section + step
-        it.map(path, as: "shell.command") { lines throws(Untranslatable) in
+        it.map(path, as: "shell.command") { lines in
             for line in lines.allStrings {
                 for part in try UnitTokenizer.split(line).split(whereSeparator: \.isSeparator) {
                     var argv = part.map(\.text)

@@ -19,8 +19,8 @@ enum SystemdService {
     private static func readUser(_ it: inout Translation, of unit: UnitName) {
         let path = section + "User"
         if it[path] != nil {
-            it.map(path, as: "shell.user") { name throws(Untranslatable) in
-                name == "0" ? "root" : .string(try unit.expanding(name.scalar ?? ""))
+            it.map(path, as: "shell.user") {
+                $0 == "0" ? "root" : .string(try unit.expanding($0.scalar ?? ""))
             }
         } else if unit.isUserUnit {
             it.markChanged(
@@ -55,8 +55,7 @@ enum SystemdService {
 
     private static func readProcessSettings(_ it: inout Translation, of unit: UnitName) {
         it.set("shell.directory", unit.isUserUnit ? "~" : "/")
-        it.map(section + "WorkingDirectory", as: "shell.directory") {
-            path throws(Untranslatable) in
+        it.map(section + "WorkingDirectory", as: "shell.directory") { path in
             let text = try unit.expanding(path.scalar ?? "")
             // The command itself changes into an optional directory.
             return text.hasPrefix("-") ? "/" : .string(text)
@@ -64,10 +63,8 @@ enum SystemdService {
         it.map(section + "UMask", as: "shell.umask") {
             .string(String(("00" + ($0.scalar ?? "")).suffix(3)))
         }
-        it.map(section + "Nice", as: "shell.nice") { nice throws(Untranslatable) in
-            .of(try nice.wholeNumber(in: -20...19))
-        }
-        it.map(section + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
+        it.map(section + "Nice", as: "shell.nice") { .of(try $0.wholeNumber(in: -20...19)) }
+        it.map(section + "Environment", as: "shell.environment") { lines in
             let entries = try lines.allStrings.map(UnitTokenizer.split).joined().map(\.text).map(
                 unit.expanding
             )
@@ -106,7 +103,7 @@ enum SystemdService {
         if let path = graces.first(where: { it[$0] != nil }) {
             let most = Limits.killGrace.upperBound
             var isCut = false
-            it.map(path, as: SpecPath.killGrace) { span throws(Untranslatable) in
+            it.map(path, as: SpecPath.killGrace) { span in
                 let length = try Quantity.duration(span).string.flatMap(DurationText.parse)
                 isCut = length.map { $0 > most } ?? true
                 return .string(DurationText.format(min(most, length ?? most)))

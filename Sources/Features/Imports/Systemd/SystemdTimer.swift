@@ -93,7 +93,7 @@ enum SystemdTimer {
 
     private static func readEvents(_ it: inout Translation, of unit: UnitName) -> [String] {
         var found: [(cron: String, zone: String?)] = []
-        it.map("Timer.OnCalendar", as: "schedule") { events throws(Untranslatable) in
+        it.map("Timer.OnCalendar", as: "schedule") { events in
             for event in events.allStrings {
                 found.append(try SystemdTime.schedule(unit.expanding(event)))
             }
@@ -109,7 +109,7 @@ enum SystemdTimer {
 
     private static func spans(at path: String, _ it: inout Translation) -> [String] {
         var found: [String] = []
-        it.map(path, as: "schedule") { lines throws(Untranslatable) in
+        it.map(path, as: "schedule") { lines in
             found = try (lines.array ?? []).map(Quantity.duration).compactMap(\.string)
             return .null
         }

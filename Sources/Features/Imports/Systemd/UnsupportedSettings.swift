@@ -4,129 +4,64 @@ internal import Vocabulary
 
 /// - SeeAlso: systemd.directives(7).
 enum UnsupportedSettings {
-    private struct Rule {
-        /// Space-separated key patterns, in which `*` is a wildcard.
-        let keys: String
-        /// The resulting difference, or `nil` if dropping these settings does not change behavior.
-        var kind: Difference?
-        let text: String
-        /// Whether the value `no` is equivalent to omitting the setting.
-        var isSwitch = false
+    /// The effect of dropping a setting, with its explanation for the user.
+    private enum Effect {
+        case ignored(String)
+        case lost(Difference, String)
+        /// Like `lost`, except that the value `no` is equivalent to omitting the setting.
+        case lostIfOn(Difference, String)
     }
 
-    /// The rules, of which the first match applies.
-    private static let rules = [
-        Rule(
-            keys: "Documentation X-*",
-            text: "it is only information for people and other programs"
-        ),
-        Rule(
-            keys: """
-                After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
-                StopWhenUnneeded RestartSec NotifyAccess
-                """,
-            text: "it only affects how systemd starts and stops units"
-        ),
-        Rule(
-            keys: "Syslog* LogLevelMax LogRateLimit* LogExtraFields",
-            text: "Rota keeps the output"
-        ),
-        Rule(
-            keys: "IOScheduling* CPUScheduling* CPUWeight IOWeight OOMScoreAdjust *Accounting",
-            text: "it runs at normal priority; see shell.nice"
-        ),
-        Rule(
-            keys: "RootDirectory RootImage",
-            kind: .image,
-            text: "the job sees the node's file system instead of this root"
-        ),
-        Rule(
-            keys: "Condition* Assert* Requisite RequiresMountsFor",
-            kind: .conditions,
-            text: "this condition is not checked; check it in the command, with shell.skip"
-        ),
-        Rule(
-            keys: "OnFailure",
-            kind: .chain,
-            text: "that unit is not started when the job fails; use an alert policy"
-        ),
-        Rule(
-            keys: "Wants Requires BindsTo Upholds Conflicts OnSuccess",
-            kind: .chain,
-            text: "no other unit is started or stopped with it"
-        ),
-        Rule(
-            keys: """
-                Protect* Private* Restrict* NoNewPrivileges LockPersonality MemoryDenyWriteExecute \
-                SystemCall* *Paths *Directories CapabilityBoundingSet Device* IPAddress* RemoveIPC \
-                ProcSubset KeyringMode TemporaryFileSystem
-                """,
-            kind: .sandbox,
-            text: "it is not sandboxed, and has all of its user's permissions",
-            isSwitch: true
-        ),
-        Rule(
-            keys: "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
-                + "ConfigurationDirectory*",
-            kind: .sandbox,
-            text: "this folder is not created"
-        ),
-        Rule(
-            keys: "Group SupplementaryGroups",
-            kind: .user,
-            text: "the job runs with its user's own groups instead of these"
-        ),
-        Rule(
-            keys: "DynamicUser",
-            kind: .user,
-            text: "no user is created for the job",
-            isSwitch: true
-        ),
-        Rule(
-            keys: "AmbientCapabilities PermissionsStartOnly PAMName",
-            kind: .user,
-            text: "every command has only its user's permissions",
-            isSwitch: true
-        ),
-        Rule(
-            keys: "PassEnvironment UnsetEnvironment *Credential *CredentialEncrypted",
-            kind: .variables,
-            text: "it is not imported; see shell.environment and secrets"
-        ),
-        Rule(
-            keys: "Limit* Memory* CPU* IO* Tasks* Slice",
-            kind: .limits,
-            text: "this limit is not applied"
-        ),
-        Rule(
-            keys: "StartLimit*",
-            kind: .limits,
-            text: "the job's starts are not rate-limited",
-            isSwitch: true
-        ),
-        Rule(
-            keys: "Restart",
-            kind: .outcome,
-            text: "the command is not restarted when it exits; set retries on the job",
-            isSwitch: true
-        ),
-        Rule(keys: "ExecStopPost", kind: .outcome, text: "this command does not run"),
-        Rule(
-            keys: "KillSignal SendSIG*",
-            kind: .outcome,
-            text: "Rota always stops a run with SIGTERM, and then SIGKILL"
-        ),
-        Rule(
-            keys: "StandardOutput StandardError",
-            kind: .outcome,
-            text: "the output goes to the run's log instead"
-        ),
-        Rule(
-            keys: "RemainAfterExit",
-            kind: .timing,
-            text: "the job runs every time it is due, not only once",
-            isSwitch: true
-        ),
+    /// The effects by space-separated key patterns; `*` is a wildcard, and the first match applies.
+    private static let rules: KeyValuePairs<String, Effect> = [
+        "Documentation X-*": .ignored("it is only information for people and other programs"),
+        """
+        After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
+        StopWhenUnneeded RestartSec NotifyAccess
+        """:
+            .ignored("it only affects how systemd starts and stops units"),
+        "Syslog* LogLevelMax LogRateLimit* LogExtraFields": .ignored("Rota keeps the output"),
+        "IOScheduling* CPUScheduling* CPUWeight IOWeight OOMScoreAdjust *Accounting":
+            .ignored("it runs at normal priority; see shell.nice"),
+        "RootDirectory RootImage":
+            .lost(.image, "the job sees the node's file system instead of this root"),
+        "Condition* Assert* Requisite RequiresMountsFor":
+            .lost(
+                .conditions,
+                "this condition is not checked; check it in the command, with shell.skip"
+            ),
+        "OnFailure":
+            .lost(.chain, "that unit is not started when the job fails; use an alert policy"),
+        "Wants Requires BindsTo Upholds Conflicts OnSuccess":
+            .lost(.chain, "no other unit is started or stopped with it"),
+        """
+        Protect* Private* Restrict* NoNewPrivileges LockPersonality MemoryDenyWriteExecute \
+        SystemCall* *Paths *Directories CapabilityBoundingSet Device* IPAddress* RemoveIPC \
+        ProcSubset KeyringMode TemporaryFileSystem
+        """:
+            .lostIfOn(.sandbox, "it is not sandboxed, and has all of its user's permissions"),
+        "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
+            + "ConfigurationDirectory*":
+            .lost(.sandbox, "this folder is not created"),
+        "Group SupplementaryGroups":
+            .lost(.user, "the job runs with its user's own groups instead of these"),
+        "DynamicUser": .lostIfOn(.user, "no user is created for the job"),
+        "AmbientCapabilities PermissionsStartOnly PAMName":
+            .lostIfOn(.user, "every command has only its user's permissions"),
+        "PassEnvironment UnsetEnvironment *Credential *CredentialEncrypted":
+            .lost(.variables, "it is not imported; see shell.environment and secrets"),
+        "Limit* Memory* CPU* IO* Tasks* Slice": .lost(.limits, "this limit is not applied"),
+        "StartLimit*": .lostIfOn(.limits, "the job's starts are not rate-limited"),
+        "Restart":
+            .lostIfOn(
+                .outcome,
+                "the command is not restarted when it exits; set retries on the job"
+            ),
+        "ExecStopPost": .lost(.outcome, "this command does not run"),
+        "KillSignal SendSIG*":
+            .lost(.outcome, "Rota always stops a run with SIGTERM, and then SIGKILL"),
+        "StandardOutput StandardError": .lost(.outcome, "the output goes to the run's log instead"),
+        "RemainAfterExit": .lostIfOn(.timing, "the job runs every time it is due, not only once"),
     ]
     /// Targets that a running node has already reached, or outlives.
     private static let reachedTargets: Set<Substring> = [
@@ -157,24 +92,21 @@ enum UnsupportedSettings {
             for key in (it[section]?.object ?? [:]).keys {
                 let path = "\(section).\(key)"
                 let rule = rules.first {
-                    $0.keys.split(separator: " ").contains { matches(key, $0) }
+                    $0.key.split(separator: " ").contains { matches(key, $0) }
                 }
-                guard let rule, let kind = rule.kind else {
-                    it.markLost([path], .unknown, Translation.unknown)
-                    if let rule { it.ignore([path], rule.text) }
-                    continue
+                let words = it.texts(at: path).flatMap { $0.split(separator: " ") }
+                let isReached = words.allSatisfy {
+                    reachedTargets.contains($0) || $0 == it.job.title
                 }
-                let text = it.texts(at: path).flatMap { $0.split(separator: " ") }
-                if kind == .chain,
-                    text.allSatisfy({ reachedTargets.contains($0) || $0 == it.job.title })
-                {
+                switch rule?.value {
+                case nil: it.markLost([path], .unknown, Translation.unknown)
+                case .ignored(let why): it.ignore([path], why)
+                case .lost(.chain, _) where isReached:
                     it.ignore([path], "a node has already booted when it starts a job")
-                } else if key.hasPrefix("Standard"), logs.contains(text.joined()) {
+                case _ where key.hasPrefix("Standard") && logs.contains(words.joined()):
                     it.ignore([path], "Rota keeps the output")
-                } else if rule.isSwitch {
-                    it.markLost(ifOn: [path], kind, rule.text)
-                } else {
-                    it.markLost([path], kind, rule.text)
+                case .lost(let kind, let how): it.markLost([path], kind, how)
+                case .lostIfOn(let kind, let how): it.markLost(ifOn: [path], kind, how)
                 }
             }
         }
