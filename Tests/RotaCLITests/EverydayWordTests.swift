@@ -2,9 +2,10 @@
 
 import CommandTable
 import CronEval
-import RotaCLI
 import Testing
 import Vocabulary
+
+@testable import RotaCLI
 
 @Suite struct `An everyday word` {
     @Test(arguments: [

@@ -1,9 +1,10 @@
 import CommandTable
 import CronEval
 import Platform
-import RotaCLI
 import Testing
 import Vocabulary
+
+@testable import RotaCLI
 
 @Suite struct `A typed time` {
     private func read(

@@ -4,9 +4,9 @@ internal import Vocabulary
 
 /// The state of reading one command line from left to right.
 struct CommandLineReader {
-    /// Why parsing ended early: `--help` or `--version` (the case `at`), or an error.
+    /// Why parsing ended early: `--help` or `--version`, or an error.
     private enum Stop: Error {
-        case at(Request)
+        case request(Request)
         case invalid(UsageError.Problem)
         case usage(UsageError)
     }
@@ -30,7 +30,7 @@ struct CommandLineReader {
             try parseAll()
         } catch {
             switch error {
-            case .at(let request): return request
+            case .request(let request): return request
             case .invalid(let problem): throw usageError(problem)
             case .usage(let error): throw error
             }
@@ -113,8 +113,8 @@ struct CommandLineReader {
 
     private func stopIfBuiltIn(_ option: String) throws(Stop) {
         switch option {
-        case "--help", "-h": throw .at(.help(for: path))
-        case "--version", "-V": throw .at(.version)
+        case "--help", "-h": throw .request(.help(for: path))
+        case "--version", "-V": throw .request(.version)
         default: return
         }
     }

@@ -72,16 +72,9 @@ package struct CommandTable: Equatable, Sendable {
 
     /// The words that may follow `path`, hidden commands left out, in the table's order.
     package func subcommands(after path: [String]) -> [(word: String, summary: String)] {
-        var found: [(word: String, summary: String)] = []
-        for command in commands
-        where command.visibility == .listed && command.path.count > path.count
-            && command.path.starts(with: path)
-        {
-            let word = command.path[path.count]
-            guard !found.contains(where: { $0.word == word }) else { continue }
-            found.append((word, summary(of: path + [word])))
-        }
-        return found
+        let below = commands.filter { $0.visibility == .listed && $0.path.starts(with: path) }
+        let words = below.compactMap { $0.path.dropFirst(path.count).first }
+        return words.withoutDuplicates.map { ($0, summary(of: path + [$0])) }
     }
 
     /// The first of `known` for which `word` is a synonym.

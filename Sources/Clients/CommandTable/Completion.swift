@@ -42,10 +42,8 @@ extension CommandTable {
         names lookUp: (String) -> [CompletionWord] = { _ in [] }
     ) -> Completion {
         var state = CompletionState(table: self)
-        var typed = words
-        let last = typed.popLast() ?? ""
-        for word in typed { state.consume(word) }
-        return state.finish(last, names: lookUp)
+        for word in words.dropLast() { state.consume(word) }
+        return state.finish(words.last ?? "", names: lookUp)
     }
 
     /// Returns a completion script for `shell` that calls the hidden command `__complete`.
@@ -154,60 +152,32 @@ private struct CompletionState {
     }
 
     func finish(_ typed: String, names lookUp: (String) -> [CompletionWord]) -> Completion {
-        if let pendingOption {
-            let prefix = typed == "=" ? "" : typed
-            return values(of: pendingOption.source, prefix: prefix, lead: "", names: lookUp)
+        func matching(_ all: [CompletionWord], _ prefix: String, lead: String = "") -> Completion {
+            let found = all.filter { $0.word.hasPrefix(prefix) }
+            return .words(found.map { CompletionWord(lead + $0.word, $0.summary) })
         }
+        func values(of source: ValueSource?, _ prefix: String, lead: String = "") -> Completion {
+            switch source {
+            case .anything, nil: .words([])
+            case .files: .files
+            case .choices(let all): matching(all.map { CompletionWord($0) }, prefix, lead: lead)
+            case .names(let kind): matching(lookUp(kind), prefix, lead: lead)
+            }
+        }
+        if let pendingOption { return values(of: pendingOption.source, typed == "=" ? "" : typed) }
         if mayBeOption, typed.hasPrefix("-") {
-            return finishOption(typed, names: lookUp)
-        }
-        guard let command else {
-            let words = table.subcommands(after: path).filter { $0.word.hasPrefix(typed) }
-            return .words(words.map { CompletionWord($0.word, $0.summary) })
-        }
-        let last = command.arguments.last
-        let argument =
-            argumentCount < command.arguments.count
-            ? command.arguments[argumentCount] : last?.takesRest == true ? last : nil
-        guard let argument else { return .words([]) }
-        return values(of: argument.source, prefix: typed, lead: "", names: lookUp)
-    }
-
-    private func finishOption(
-        _ typed: String,
-        names lookUp: (String) -> [CompletionWord]
-    ) -> Completion {
-        if let equals = typed.firstIndex(of: "=") {
+            guard let equals = typed.firstIndex(of: "=") else {
+                let all = options.map { CompletionWord("--\($0.name)", $0.summary) }
+                return matching(all + [CompletionWord("--help", "Show help")], typed)
+            }
             let name = typed[..<equals]
-            guard let option = options.first(where: { "--\($0.name)" == name }) else {
-                return .words([])
-            }
-            let prefix = String(typed[typed.index(after: equals)...])
-            return values(of: option.source, prefix: prefix, lead: "\(name)=", names: lookUp)
+            let source = options.first { "--\($0.name)" == name }?.source
+            return values(of: source, String(typed[equals...].dropFirst()), lead: "\(name)=")
         }
-        let all = options.map { CompletionWord("--\($0.name)", $0.summary) }
-        return .words(
-            (all + [CompletionWord("--help", "Show help")]).filter { $0.word.hasPrefix(typed) }
-        )
-    }
-
-    private func values(
-        of source: ValueSource,
-        prefix: String,
-        lead: String,
-        names lookUp: (String) -> [CompletionWord]
-    ) -> Completion {
-        let all: [CompletionWord]
-        switch source {
-        case .anything: return .words([])
-        case .files: return .files
-        case .choices(let choices): all = choices.map { CompletionWord($0) }
-        case .names(let kind): all = lookUp(kind)
+        guard let arguments = command?.arguments else {
+            return matching(table.subcommands(after: path).map(CompletionWord.init), typed)
         }
-        return .words(
-            all.filter { $0.word.hasPrefix(prefix) }.map {
-                CompletionWord(lead + $0.word, $0.summary)
-            }
-        )
+        let repeated = arguments.last?.takesRest == true ? arguments.last : nil
+        return values(of: (arguments.dropFirst(argumentCount).first ?? repeated)?.source, typed)
     }
 }

@@ -24,17 +24,15 @@ extension Invocation {
     ) -> Self {
         guard let command = table.command(at: path) else { return self }
         var (arguments, options) = (arguments, options)
+        func replace(_ words: inout [String]?, from source: ValueSource) {
+            guard case .names(let kind) = source else { return }
+            words = words?.map { name(NameArgument(kind: kind, word: $0)) }
+        }
         for argument in command.arguments {
-            guard case .names(let kind) = argument.source else { continue }
-            arguments[argument.name] = arguments[argument.name]?.map {
-                name(NameArgument(kind: kind, word: $0))
-            }
+            replace(&arguments[argument.name], from: argument.source)
         }
         for option in command.options + table.globalOptions {
-            guard case .names(let kind) = option.source else { continue }
-            options[option.name] = options[option.name]?.map {
-                name(NameArgument(kind: kind, word: $0))
-            }
+            replace(&options[option.name], from: option.source)
         }
         return Self(path: path, arguments: arguments, options: options, reads: reads)
     }

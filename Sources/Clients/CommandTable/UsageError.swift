@@ -70,9 +70,7 @@ extension UsageError: CustomStringConvertible {
     private var showsExample: Bool {
         switch problem {
         case .argumentMissing, .argumentUnexpected, .valueMissing, .other: true
-        case .commandMissing, .unknownCommand, .unknownOption, .valueUnexpected, .badValue,
-            .givenTwice:
-            false
+        default: false
         }
     }
 

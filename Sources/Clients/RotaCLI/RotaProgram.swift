@@ -28,38 +28,30 @@ package enum RotaProgram {
             return .usage
         }
         switch request {
-        case .help(let path):
-            world.print(RotaTable.table.help(for: path))
-            return .done
-        case .version:
-            world.print("rota \(rotaVersion)\n")
-            return .done
-        case .run(let invocation):
-            return await run(invocation, in: world)
+        case .help(let path): world.print(RotaTable.table.help(for: path))
+        case .version: world.print("rota \(rotaVersion)\n")
+        case .run(let invocation): return await run(invocation, in: world)
         }
+        return .done
     }
 
     private static func run(_ invocation: Invocation, in world: World) async -> ExitCode {
-        let path = invocation.path.joined(separator: " ")
-        switch path {
-        case "version":
-            world.print("rota \(rotaVersion)\n")
-            return .done
-        case "help":
-            return help(invocation.arguments("WORD"), in: world)
+        switch invocation.path.joined(separator: " ") {
+        case "version": world.print("rota \(rotaVersion)\n")
+        case "help": return help(invocation.arguments("WORD"), in: world)
         case "completion":
             let shell = invocation.argument("SHELL").flatMap(Shell.init(rawValue:)) ?? .bash
             world.print(RotaTable.table.completionScript(shell))
-            return .done
         case "schema":
             world.terminal.write(JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8, to: .output)
-            return .done
-        case "__complete":
-            await CompletionResponder.print(invocation.arguments("WORD"), in: world)
-            return .done
-        default:
-            break
+        case "__complete": await CompletionResponder.print(invocation.arguments("WORD"), in: world)
+        default: return await runInSession(invocation, in: world)
         }
+        return .done
+    }
+
+    private static func runInSession(_ invocation: Invocation, in world: World) async -> ExitCode {
+        let path = invocation.path.joined(separator: " ")
         let color = invocation.text(GlobalOption.color)
         let styler = Styler(option: color, world: world, stream: .errors)
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
@@ -84,7 +76,8 @@ package enum RotaProgram {
         } catch {
             let words =
                 error.isUsage
-                ? usage(error, of: path) : error.text(styler: styler, verbosity: verbosity)
+                ? usage(error, of: "rota \(path)")
+                : error.text(styler: styler, verbosity: verbosity)
             let width = world.terminal.isTerminal(.errors) ? world.terminal.width : nil
             let text =
                 error.document(in: OutputFormat(invocation)) ?? words.wrapped(to: width, indent: 2)
@@ -104,12 +97,9 @@ package enum RotaProgram {
     }
 
     /// Formats a command's usage error in the same way as the parser's errors.
-    private static func usage(_ failure: Failure, of path: String) -> String {
-        let error = UsageError(
-            command: "rota \(path)",
-            problem: .other(failure.what),
-            example: failure.next.isEmpty ? nil : failure.next
-        )
+    private static func usage(_ failure: Failure, of command: String) -> String {
+        let example = failure.next.isEmpty ? nil : failure.next
+        let error = UsageError(command: command, problem: .other(failure.what), example: example)
         return "\(error)\n"
     }
 
@@ -126,12 +116,8 @@ package enum RotaProgram {
             let topics = HelpTopic.allCases.map(\.rawValue)
             let known = table.subcommands(after: []).map(\.word) + topics
             let near = words[0].nearest(among: known).map { ". Did you mean \"\($0)\"?" } ?? ""
-            let text =
-                """
-                rota help: there is no command or topic \
-                \(words.joined(separator: " ").quoted)\(near)\n
-                """
-            world.printError(text)
+            let typed = words.joined(separator: " ").quoted
+            world.printError("rota help: there is no command or topic \(typed)\(near)\n")
             return .usage
         }
         world.print(table.help(for: words))

@@ -23,7 +23,7 @@ enum CommandNaming {
     /// - Complexity: O(bytes of all lines).
     static func names(for lines: [Line], prefix: String) -> [String] {
         let commands = lines.map { ParsedCommand(of: $0.command) }
-        let stems = commands.map { sanitized(prefix + sanitized($0.program)) }
+        let stems = commands.map { stem(of: $0.program, prefix: prefix) }
         let programs = counts(stems)
         var names = zip(stems, commands).map { stem, reading in
             programs[stem] == 1 ? stem : joined(stem, sanitized(reading.subject, orElse: ""))
@@ -49,6 +49,10 @@ enum CommandNaming {
         }
     }
 
+    static func stem(of program: String, prefix: String) -> String {
+        sanitized(prefix + sanitized(program))
+    }
+
     /// `name` with a digest of `line` appended to make it unique.
     static func name(_ name: String, distinguishedBy line: Line) -> String {
         joined(name, digest(of: line.command + "\n" + line.schedule))
@@ -65,9 +69,7 @@ enum CommandNaming {
     }
 
     private static func digest(of text: String) -> String {
-        var hash = StableHash()
-        hash.add(text)
-        return String(String(hash.value, radix: 16).suffix(6))
+        String(String(StableHash.of(text), radix: 16).suffix(6))
     }
 
     /// Lowercases `text` and turns invalid characters into hyphens, never doubled or at either end.

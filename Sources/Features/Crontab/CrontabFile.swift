@@ -61,12 +61,8 @@ package struct CrontabFile: Equatable, Sendable {
                 if line.decodingError == nil { comments.append(body) } else { comments.reset() }
                 continue
             }
-            let content: Content
-            if let encodingError = line.decodingError {
-                content = reader.refuse(body, because: "\(encodingError)")
-            } else {
-                content = reader.content(of: body, under: comments.description)
-            }
+            let refusal = line.decodingError.map { reader.refuse(body, because: "\($0)") }
+            let content = refusal ?? reader.content(of: body, under: comments.description)
             comments.reset()
             let read = Line(number: line.number, text: String(body), content: content)
             guard isAccepted(read) else { break }

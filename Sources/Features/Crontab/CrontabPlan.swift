@@ -67,7 +67,7 @@ package struct CrontabPlan: Sendable {
     /// - Complexity: O(bytes of the file and of the jobs).
     package init(_ file: CrontabFile, _ options: CrontabOptions, zones: ZoneCatalog) {
         self.options = options
-        var writer = CrontabSpecWriter(options)
+        var writer = CrontabSpecWriter(options: options)
         /// The line number and value of the last `CRON_TZ` that named an unknown zone.
         var unknown: (number: Int, zone: String)?
         for line in file.lines {
@@ -100,23 +100,20 @@ package struct CrontabPlan: Sendable {
         _ writer: inout CrontabSpecWriter,
         _ zones: ZoneCatalog
     ) -> Outcome {
+        let zone = entry.settings.zone ?? options.zone ?? "UTC"
         let schedule: Schedule
-        do throws(ScheduleError) {
+        let spec: Value
+        do {
             schedule = try Schedule(
                 parsing: entry.schedule,
-                zone: entry.settings.zone ?? options.zone ?? "UTC",
+                zone: zone,
                 in: zones,
                 seed: entry.command
             )
-        } catch {
-            return .refused(error.description)
-        }
-        if schedule.neverFires { return .refused("it is never due: no such date exists") }
-        let spec: Value
-        do throws(CrontabError) {
+            if schedule.neverFires { return .refused("it is never due: no such date exists") }
             spec = try writer.spec(of: entry)
         } catch {
-            return .refused(error.reason)
+            return .refused((error as? CrontabError)?.reason ?? "\(error)")
         }
         jobs.append(Job(name: "", entry: entry, spec: spec, lineIndex: lines.count))
         let who = entry.user.map { ["runs as \($0)"] } ?? []
@@ -156,15 +153,11 @@ package struct CrontabPlan: Sendable {
 private struct CrontabSpecWriter {
     private static let path = "/usr/bin:/bin"
 
-    private let options: CrontabOptions
+    let options: CrontabOptions
     /// The previous job's environment, cached for reuse.
     ///
     /// Many lines share the same variables, and a copy for each would cost lines times variables.
-    private var last: (source: [String: String], user: String, value: Value)?
-
-    init(_ options: CrontabOptions) {
-        self.options = options
-    }
+    private(set) var last: (source: [String: String], user: String, value: Value)?
 
     mutating func spec(of entry: CrontabEntry) throws(CrontabError) -> Value {
         guard entry.command.utf8.count <= ShellTask.Limits.commandBytes else {

@@ -80,7 +80,8 @@ struct CrontabReader {
         var rest = schedule.rest
         var user: String?
         if layout == .system { user = try takeUser(&rest, schedule) }
-        try takeFlags(&rest, &notes)
+        // Skip OpenBSD's flags before the command; no program name begins with a dash.
+        while rest.first == "-" { notes.append(try Self.note(onFlags: rest.takeWord())) }
         try checkCommandStart(rest, schedule)
         if let (code, column) = CrontabTokens.lookalikeSpace(in: rest) {
             notes.append("column \(column) has \(code), which a shell does not treat as a space")
@@ -124,20 +125,13 @@ struct CrontabReader {
         return String(word)
     }
 
-    /// Skips OpenBSD's flags before the command; no program name begins with a dash.
-    private func takeFlags(
-        _ rest: inout Substring,
-        _ notes: inout [String]
-    ) throws(CrontabError) {
-        while rest.first == "-" {
-            let flags = rest.takeWord()
-            guard flags.count > 1, flags.dropFirst().allSatisfy({ "nqs".contains($0) }) else {
-                throw CrontabError(
-                    "\(flags.quoted) is not a command: commands do not begin with a dash"
-                )
-            }
-            notes.append("\(flags), a flag of OpenBSD's cron, is ignored")
+    private static func note(onFlags flags: Substring) throws(CrontabError) -> String {
+        guard flags.count > 1, flags.dropFirst().allSatisfy({ "nqs".contains($0) }) else {
+            throw CrontabError(
+                "\(flags.quoted) is not a command: commands do not begin with a dash"
+            )
         }
+        return "\(flags), a flag of OpenBSD's cron, is ignored"
     }
 
     /// Rejects a first word that cannot be, or is unlikely to be, the start of a command.
@@ -198,18 +192,13 @@ struct CrontabReader {
         var isEscaped = false
         // Iterate by scalar, because cron does not combine an accent with the preceding character.
         for character in text.unicodeScalars {
-            if character == "%" {
-                if isEscaped {
-                    parts[parts.count - 1].unicodeScalars.removeLast()
-                    parts[parts.count - 1].append("%")
-                } else {
-                    parts.append("")
-                }
-                isEscaped = false
+            if character == "%", !isEscaped {
+                parts.append("")
             } else {
+                if character == "%" { parts[parts.count - 1].unicodeScalars.removeLast() }
                 parts[parts.count - 1].unicodeScalars.append(character)
-                isEscaped = character == "\\" && !isEscaped
             }
+            isEscaped = character == "\\" && !isEscaped
         }
         var command = parts[0]
         while let last = command.last, last == " " || last == "\t" { command.removeLast() }

@@ -42,7 +42,7 @@ struct CrontabSchedule {
             rest = remainder
             try readMacro(words[0])
         } else {
-            try Self.refuseAnacron(period: words[0], rest)
+            try Self.refuseAnacron(rest)
             guard !words.contains("") else {
                 throw CrontabError("the line is incomplete: expected five fields and a command")
             }
@@ -62,7 +62,7 @@ struct CrontabSchedule {
                 "@reboot has no equivalent: a cluster does not boot. Start it with systemd instead"
             )
         case _ where Self.macros.contains(macro):
-            try Self.refuseAnacron(period: word, macro + " " + rest)
+            try Self.refuseAnacron("\(macro) \(rest)")
             text = macro
         case "@every_minute": text = "* * * * *"
         case "@every_second": text = "@every 1s"
@@ -84,12 +84,9 @@ struct CrontabSchedule {
     /// Rejects an anacrontab line, which has a period, a delay in minutes, a name and a command.
     ///
     /// - SeeAlso: anacrontab(5).
-    private static func refuseAnacron(
-        period: Substring,
-        _ line: some StringProtocol
-    ) throws(CrontabError) {
-        var rest = Substring(line)
-        _ = rest.takeWord()
+    private static func refuseAnacron(_ line: Substring) throws(CrontabError) {
+        var rest = line
+        let period = rest.takeWord()
         let (delay, name) = (rest.takeWord(), rest.takeWord())
         // A day-of-month field never has three letters.
         guard CrontabTokens.isNumber(delay), name.count(where: \.isLetter) > 2, !rest.isEmpty,
@@ -107,21 +104,12 @@ struct CrontabSchedule {
 
 /// Five cron fields translated to Rota's syntax, with notes on differences from cron's behavior.
 struct CrontabFields {
-    private struct Field {
-        let range: ClosedRange<Int>
-        var names: [String] = []
-    }
+    /// The values of each of the five fields, and the names of those values by number.
+    private typealias Field = (range: ClosedRange<Int>, names: [String])
 
-    private static let fields = [
-        Field(range: 0...59), Field(range: 0...23), Field(range: 1...31),
-        Field(
-            range: 1...12,
-            names: [
-                "", "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov",
-                "dec",
-            ]
-        ),
-        Field(range: 0...7, names: ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]),
+    private static let fields: [Field] = [
+        (0...59, []), (0...23, []), (1...31, []), (1...12, [""] + CrontabTokens.months),
+        (0...7, CrontabTokens.weekdays),
     ]
 
     private(set) var text = ""

@@ -3,10 +3,11 @@
 internal import Vocabulary
 
 enum CrontabTokens {
-    private static let names: Set = [
+    static let months = [
         "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
-        "sun", "mon", "tue", "wed", "thu", "fri", "sat",
     ]
+    static let weekdays = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
+    private static let names = Set(months + weekdays)
 
     /// Whether a word looks like a schedule field rather than a command.
     ///

@@ -43,15 +43,10 @@ package struct EarlierImport {
             // Skip jobs that were imported from another crontab.
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }
-            return Job(
-                name: listing[.name]?.string ?? "",
-                version: listing[.version]?.integer,
-                line: CommandNaming.Line(
-                    command: command,
-                    schedule: listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
-                ),
-                isLabelled: isLabelled
-            )
+            let schedule = listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
+            let line = CommandNaming.Line(command: command, schedule: schedule)
+            let (name, version) = (listing[.name]?.string ?? "", listing[.version]?.integer)
+            return Job(name: name, version: version, line: line, isLabelled: isLabelled)
         }.sorted { $0.name < $1.name }
     }
 
@@ -101,10 +96,7 @@ package struct EarlierImport {
     /// An unlabelled job may have been created manually, so it also needs an import-style name.
     private func isSame(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
         let program = ParsedCommand(of: line.entry.command).program
-        return job.isLabelled
-            || job.name.hasPrefix(
-                CommandNaming.sanitized(prefix + CommandNaming.sanitized(program))
-            )
+        return job.isLabelled || job.name.hasPrefix(CommandNaming.stem(of: program, prefix: prefix))
     }
 
     /// The line's command, and the `runuser` form that older releases generated for a line with a

@@ -25,11 +25,11 @@ enum CronicleEvent {
     static func translate(_ events: [Value], plugins: [Value], categories: [Value]) -> [ImportedJob]
     {
         func settings(of id: Value?, among all: [Value]) -> Value {
-            let notes = [
+            let metadata = [
                 "id", "title", "description", "username", "created", "modified", "color", "params",
             ]
             return .object(
-                (all.first { $0["id"] == id }?.object ?? [:]).filter { !notes.contains($0.key) }
+                (all.first { $0["id"] == id }?.object ?? [:]).filter { !metadata.contains($0.key) }
             )
         }
         var jobs = events.map { event in
@@ -89,8 +89,8 @@ enum CronicleEvent {
         }
         if source["timing"] == [:] { it.set("schedule", "* * * * *") }
         it.map("timing", as: "schedule", schedule)
-        let odd = Set((source["timing"]?.object ?? [:]).keys).subtracting(timingFields)
-        it.markLost(odd.map { "timing." + $0 }, .unknown, Translation.unknown)
+        let others = Set((source["timing"]?.object ?? [:]).keys).subtracting(timingFields)
+        it.markLost(others.map { "timing." + $0 }, .unknown, Translation.unknown)
         it.map("timezone", as: SpecPath.timeZone)
         it.map(seconds: "timeout", as: "timeout")
         it.map(retries: "retries")
@@ -276,7 +276,7 @@ enum CronicleEvent {
         if it["params.url"] == nil { it.refuse("params.url", "this is missing") }
         it.map("params.method", as: "http.method")
         it.map("params.url", as: "http.url", ForeignURL.template)
-        it.ignore(["params.data"], "only a POST has a body")
+        it.ignore(["params.data"], "Cronicle sends this data only with a POST")
         it.ignore(
             ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
             "an HTTP task starts no process, so this setting does not apply"
@@ -286,9 +286,8 @@ enum CronicleEvent {
         }
         it.map("params.headers", as: "http.headers") { text in
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
-            return .object(
-                try CommandParser.mapping(lines, by: ":").mapValues(Value.escapingBraces)
-            )
+            let headers = try CommandParser.mapping(lines, by: ":")
+            return .object(headers.mapValues(Value.escapingBraces))
         }
         let ofEvent = it.job.spec.duration("timeout")
         it.map(seconds: "params.timeout", as: "timeout")

@@ -12,6 +12,8 @@ extension DkronJob {
         let isCrontab = fields.count == 5 && fields[0].first != "@"
         let count = spec["shards"] == "nodes" ? "" : ":\(spec.count("shards") ?? 1)"
         let labels = spec.texts("labels").filter { $0.contains("=") }
+        let metadata = ifValid { try CommandParser.mapping(labels, by: "=") } ?? [:]
+        let tags = spec["where"]?["tags"]?.object ?? [:]
         return [
             "name": .string(name), "displayname": .string(spec.text("description")),
             "owner": .string(spec.text("owner")), "timezone": .string(spec.text(SpecPath.timeZone)),
@@ -23,16 +25,8 @@ extension DkronJob {
             "parent_job": .string(spec.texts("after").first ?? ""),
             "retries": spec["retries"]?["limit"] ?? spec["retries"] ?? 0,
             "concurrency": spec.text("overlap").hasPrefix("allow") ? "allow" : "forbid",
-            "tags": .object(
-                (spec["where"]?["tags"]?.object ?? [:]).mapValues {
-                    .string(($0.scalar ?? "") + count)
-                }
-            ),
-            "metadata": .object(
-                (ifValid { try CommandParser.mapping(labels, by: "=") } ?? [:]).mapValues(
-                    Value.string
-                )
-            ),
+            "tags": .object(tags.mapValues { .string(($0.scalar ?? "") + count) }),
+            "metadata": .object(metadata.mapValues(Value.string)),
             "executor": spec["http"] == nil ? "shell" : "http",
             "executor_config": .sparse(spec["http"] == nil ? shellConfig(spec) : httpConfig(spec)),
         ]

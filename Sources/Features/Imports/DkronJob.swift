@@ -166,7 +166,7 @@ package enum DkronJob {
         it.map(config + "payload", as: "shell.input") { payload in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
-                throw Untranslatable("write Base64-encoded UTF-8 text")
+                throw Untranslatable("the payload must be Base64-encoded UTF-8 text")
             }
             return .string(text)
         }

@@ -4,7 +4,7 @@ package import CronEval
 internal import Documents
 package import Vocabulary
 
-/// Reads what a scheduler exports; `docs/start/imports.md` says how each file is made.
+/// A scheduler whose exported jobs can be imported; see `docs/start/imports.md` for the formats.
 package enum ImportKind: String, CaseIterable, Sendable {
     case systemd, kubernetes, dkron, cronicle
     case xxlJob = "xxl-job"
@@ -110,11 +110,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
         let bytes = Array(text.utf8)
         let limit = 64 << 20
         let lines = bytes.split(separator: 0x0A).lazy.filter { $0 != [0x0D] }
-        if lines.allSatisfy({ JSON.parseIfValid(Array($0), limit: limit) != nil }) {
-            return lines.compactMap { JSON.parseIfValid(Array($0), limit: limit) }.flatMap(
-                unwrapped
-            )
-        }
+        let values = lines.map { JSON.parseIfValid(Array($0), limit: limit) }
+        if values.allSatisfy({ $0 != nil }) { return values.flatMap { unwrapped($0 ?? .null) } }
         do throws(DocumentError) {
             let isJSON = text.trimmed.hasPrefix("{") || text.trimmed.hasPrefix("[")
             return try

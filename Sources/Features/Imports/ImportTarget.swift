@@ -34,7 +34,9 @@ package struct ImportTarget {
         if let id = job.spec["executor"]?.count("id"), let other = namesByExecutorID[id],
             other != job.name
         {
-            job.fields["id"] = .refused("job/\(other) has this id; import into another tenant")
+            job.fields["id"] = .refused(
+                "job/\(other) already has this XXL-JOB id; use another tenant"
+            )
         }
         for name in Set(defaults.keys).subtracting(job.dropped)
         where job.spec[name] == nil && (present == nil || present?.spec[name] != nil) {

@@ -107,7 +107,7 @@ extension [ImportedJob] {
         var refused = Set(map(\.name)).subtracting(names)
         for index in order
         where self[index].refusal == nil && self[index].parent.map(refused.contains) == true {
-            self[index].fields["after"] = .refused("its upstream job was refused")
+            self[index].fields["after"] = .refused("the job that it runs after cannot be imported")
             refused.insert(self[index].name)
         }
     }

@@ -39,15 +39,11 @@ extension KubernetesCronJob {
     }
 
     /// Translates the Pod's container into a container task.
-    static func readImage(
-        _ it: inout Translation,
-        _ environment: [String: String],
-        _ expansion: inout KubernetesExpansion
-    ) {
+    static func readImage(_ it: inout Translation, _ expansion: inout KubernetesExpansion) {
         it.map(container + "image", as: "container.image")
         for (path, target) in [("command", "entrypoint"), ("args", "argv")] {
             it.map(container + path, as: "container." + target) { words in
-                .of((words.array ?? []).map { expansion.text(of: $0, by: environment) })
+                .of((words.array ?? []).map { expansion.text(of: $0) })
             }
         }
         let image = ImageName(it[container + "image"]?.string ?? "")

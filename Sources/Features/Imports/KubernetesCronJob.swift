@@ -6,6 +6,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Kubernetes API reference, batch/v1 CronJob.
 enum KubernetesCronJob {
+    /// The prefixes of the paths of the Job's, the Pod's and the first container's fields.
     static let job = "spec.jobTemplate.spec."
     static let pod = job + "template.spec."
     static let container = pod + "containers.0."
@@ -103,7 +104,7 @@ enum KubernetesCronJob {
                 "the deadline now limits each attempt, not all attempts together"
             )
         }
-        it.markLost([job + "podFailurePolicy"], .outcome, "every failure is retried")
+        it.markLost([job + "podFailurePolicy"], .outcome, "Rota retries every kind of failure")
         it.markMapped(job + "completionMode", to: "shards")
         it.map(job + "completions", as: "shards") {
             try $0.wholeNumber(in: 1...Sharding.limit) == 1 ? .null : $0
@@ -159,18 +160,12 @@ enum KubernetesCronJob {
         let task = keepingImage ? "container" : "shell"
         it.map(container + "workingDir", as: task + ".directory")
         var expansion = KubernetesExpansion()
-        let (environment, missing) = readVariables(&it, &expansion, into: task + ".environment")
-        if keepingImage {
-            readImage(&it, environment, &expansion)
-        } else {
-            readCommand(&it, environment, &expansion)
-        }
+        let missing = readVariables(&it, &expansion, into: task + ".environment")
+        if keepingImage { readImage(&it, &expansion) } else { readCommand(&it, &expansion) }
         if let reason = expansion.refusal { it.refuse(container + "env", reason) }
         let command = ["command", "args"].map { container + $0 }
-        for path in command {
-            guard let words = it[path], words.array?.count != it.texts(at: path).count else {
-                continue
-            }
+        for path in command
+        where it[path] != nil && it[path]?.array?.count != it.texts(at: path).count {
             it.refuse(path, "write a list of strings, with numbers in quotes")
         }
         it.refuse(command + [container + "workingDir"], naming: missing)
@@ -190,7 +185,7 @@ enum KubernetesCronJob {
         _ it: inout Translation,
         _ expansion: inout KubernetesExpansion,
         into target: String
-    ) -> (environment: [String: String], missing: MissingVariables) {
+    ) -> MissingVariables {
         it.markLost(
             [container + "envFrom"],
             .image,
@@ -201,44 +196,41 @@ enum KubernetesCronJob {
             ($0.text("prefix"), "envFrom")
         }
         if it[job + "completionMode"] == "Indexed" { missing.kept = ["JOB_COMPLETION_INDEX"] }
-        var environment: [String: String] = [:]
         var valued: [(path: String, text: String)] = []
         for (index, entry) in (it[container + "env"]?.array ?? []).enumerated() {
             let path = container + "env.\(index)"
             let name = entry.text("name")
             guard entry["valueFrom"] ?? .null == .null else {
-                it.markChanged(path, .image, "put \(name) into secrets")
-                environment[name] = nil
+                it.markChanged(path, .image, "\(name) is not imported; add it as a secret")
+                expansion.environment[name] = nil
                 missing.names.insert(name)
                 missing.kept.remove(name)
                 continue
             }
-            let text = expansion.text(of: entry["value"], by: environment)
+            let text = expansion.text(of: entry["value"])
             it.markMapped(path, to: target)
             if let value = it[path + ".value"], value.scalar == nil {
-                it.refuse(path, "write its value in quotes")
+                it.refuse(path, "the variable's value is not a string; write it in quotes")
             }
             let others = Set((entry.object ?? [:]).keys).subtracting(["name", "value"])
             it.markLost(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
             // Kubernetes expands references to the variables defined before this one.
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
             valued.append((path, text))
-            environment[name] = text
+            expansion.environment[name] = text
             missing.kept.insert(name)
         }
         // A shell that evaluates the value also sees the variables defined after it.
         for (path, text) in valued {
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
         }
-        if !environment.isEmpty {
-            it.set(target, .object(environment.mapValues(Value.string)))
-        }
-        return (environment, missing)
+        let values = expansion.environment.mapValues(Value.string)
+        if !values.isEmpty { it.set(target, .object(values)) }
+        return missing
     }
 
     private static func readCommand(
         _ it: inout Translation,
-        _ environment: [String: String],
         _ expansion: inout KubernetesExpansion
     ) {
         guard it[container + "command"] != nil else {
@@ -253,12 +245,8 @@ enum KubernetesCronJob {
         let prelude = it[job + "completionMode"] == "Indexed" ? ["/bin/sh", "-c", index, "sh"] : []
         it.markMapped(container + "args", to: "shell.argv")
         it.map(container + "command", as: "shell.argv") { command in
-            try CommandParser.argv(
-                prelude
-                    + ((command.array ?? [command]) + arguments).map {
-                        expansion.text(of: $0, by: environment)
-                    }
-            )
+            let words = (command.array ?? [command]) + arguments
+            return try CommandParser.argv(prelude + words.map { expansion.text(of: $0) })
         }
     }
 }

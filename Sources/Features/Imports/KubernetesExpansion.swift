@@ -13,6 +13,8 @@ struct KubernetesExpansion {
     private static let byteLimit = 1 << 20
     private static let dollar = UInt8(ascii: "$")
 
+    /// The container's variables that are defined so far.
+    var environment: [String: String] = [:]
     private var filledBytes = 0
 
     /// The error if expansion exceeded the limit and its results must not be used, or else `nil`.
@@ -21,7 +23,7 @@ struct KubernetesExpansion {
         return "the expanded variables exceed \(Self.byteLimit) bytes; put them into a file"
     }
 
-    mutating func text(of value: Value?, by environment: [String: String]) -> String {
+    mutating func text(of value: Value?) -> String {
         var rest = Array((value?.scalar ?? "").utf8)[...]
         let lastClosing = rest.lastIndex(of: UInt8(ascii: ")")) ?? 0
         var filled: [UInt8] = []

@@ -124,7 +124,7 @@ struct Translation {
     /// Records a difference for each of `paths` that is present and not zero or off.
     mutating func markLost(ifOn paths: [String], _ kind: Difference, _ how: String) {
         markLost(paths, kind, how)
-        ignore(paths.filter { self[$0]?.isOff == true }, "it is off")
+        ignore(paths.filter { self[$0]?.isOff == true }, "this setting is turned off")
     }
 
     /// Records a difference at `path`, even if the field is absent; never overwrites a refusal.

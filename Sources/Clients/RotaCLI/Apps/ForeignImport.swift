@@ -33,7 +33,7 @@ struct ForeignImport: CommandHandler {
         }
         var code = ExitCode.done
         if isPlan {
-            session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? "")
+            session.print(format.text(ofAll: manifests) ?? "")
             session.printPreviews(ofPlanned: manifests)
         } else {
             let account = ["jobs": Value.array(plan.jobs.map(\.report))]
@@ -63,12 +63,9 @@ struct ForeignImport: CommandHandler {
         for job in try await api.list(Endpoints.jobs(query: query)) {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
+        let overwrites = given.has(RotaTable.confirmed)
         for index in jobs.indices {
-            target.checkConflicts(
-                &jobs[index],
-                of: kind,
-                overwrites: given.has(RotaTable.confirmed)
-            )
+            target.checkConflicts(&jobs[index], of: kind, overwrites: overwrites)
         }
         jobs.refuseOrphans()
         try await checkByDryRun(about: &jobs)
@@ -131,13 +128,8 @@ struct ForeignImport: CommandHandler {
         let plan: ImportKind.Plan
         do {
             let text = try bytes.map { try TextFileDecoder.read($0) }
-            plan = try kind.plan(
-                of: text,
-                at: absolutePath(path),
-                among: files,
-                options,
-                zones: session.zones
-            )
+            let source = absolutePath(path)
+            plan = try kind.plan(of: text, at: source, among: files, options, zones: session.zones)
         } catch {
             let why = (error as? Problem)?.detail ?? "\(error)"
             throw Failure("\(shown) cannot be read", why: why.sanitized)
@@ -174,19 +166,15 @@ struct ForeignImport: CommandHandler {
             // systemd timers run on this machine; the other schedulers run on remote servers.
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
-            options.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
+            let zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
+            options.zone = zone
             session.printNote(
-                """
-                Schedules use the time zone \(options.zone ?? "UTC") by default; set another with \
-                --tz.
-                """
+                "Schedules use the time zone \(zone) by default; set another with --tz."
             )
         }
-        for word in given.texts(Self.acceptOption.name) {
-            options.accepted.formUnion(
-                Difference.allCases.filter { [$0.rawValue, "all"].contains(word) }
-            )
-        }
+        let accepted = given.texts(Self.acceptOption)
+        options.accepted = Set(accepted.compactMap(Difference.init))
+        if accepted.contains("all") { options.accepted = Set(Difference.allCases) }
         if given.flag("without-image") { options.accepted.insert(.image) }
         if given.flag("container") { options.form = .container }
         if let cluster = given.text("cluster") {

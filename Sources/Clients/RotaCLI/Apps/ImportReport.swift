@@ -54,11 +54,8 @@ struct ImportReport {
     private var totals: String {
         let importable = importable
         let changed = importable.filter { !$0.differences.isEmpty }
-        let start =
-            """
-            \(importable.count.counted("job")) to import, \(plan.jobs.count - importable.count) \
-            refused
-            """
+        let refused = plan.jobs.count - importable.count
+        let start = "\(importable.count.counted("job")) to import, \(refused) refused"
         guard !changed.isEmpty else { return start + "; no changes." }
         let changes = changed.flatMap(\.differences).count.counted("change")
         let paused = changed.count { !$0.unaccepted.isEmpty }
@@ -68,17 +65,13 @@ struct ImportReport {
 
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
         let fields = job.fields.compactMap { path, outcome -> (Int, String, String)? in
-            switch outcome {
-            case .refused(let why):
-                (0, path.sanitized, styler.apply(.bad, "refused: ") + why.sanitized)
+            let path = path.sanitized
+            return switch outcome {
+            case .refused(let why): (0, path, styler.apply(.bad, "refused: ") + why.sanitized)
             case .changed(let kind, let how):
-                (
-                    1, path.sanitized,
-                    styler.apply(.bad, "changes \(kind.rawValue): ") + how.sanitized
-                )
-            case .ignored(let why): (2, path.sanitized, "no effect: " + why.sanitized)
-            case .imported(let target):
-                showsAllFields ? (3, path.sanitized, "→ " + target.sanitized) : nil
+                (1, path, styler.apply(.bad, "changes \(kind.rawValue): ") + how.sanitized)
+            case .ignored(let why): (2, path, "no effect: " + why.sanitized)
+            case .imported(let target): showsAllFields ? (3, path, "→ " + target.sanitized) : nil
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }

@@ -115,7 +115,7 @@ struct BackupReader {
     private mutating func checkPages() throws(Failure) {
         var checksum = Checksum()
         checksum.add(BackupFile.firstLine)
-        var list: [Int] = []
+        var jobs: [Int] = []
         var timers: [Int] = []
         while true {
             let (offset, line) = (file.offset, try line())
@@ -126,7 +126,7 @@ struct BackupReader {
                 guard line == checksum.lastLine, try self.line().isEmpty else {
                     throw damaged("Its checksum does not match its contents.")
                 }
-                return offsets += list + timers
+                return offsets += jobs + timers
             }
             checksum.add(line)
             let page = BackupPage(lenient: tree)
@@ -138,7 +138,7 @@ struct BackupReader {
             if head.value == .null {
                 head = Encoded(reading: tree)
             } else if contents.objects != nil {
-                list.append(offset)
+                jobs.append(offset)
             } else if contents.timers != nil {
                 timers.append(offset)
             } else {

@@ -39,7 +39,7 @@ struct BackupSummary {
         let timers = counts["timers"].map { [$0.counted("timer")] } ?? []
         let held =
             objects + timers + Self.historyKinds.map { counts[$0 + "s", default: 0].counted($0) }
-        let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
+        let expired = counts["logs_expired"].map { " (\($0) more logs were already deleted)" }
         return held.joined(separator: ", ") + (expired ?? "")
     }
 
@@ -80,10 +80,9 @@ struct BackupSummary {
             "missing": .array(missing.map(\.value)),
         ]
         for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
-        for name in Self.historyKinds.map({ $0 + "s" }) + [
-            "timers", "skips", "logs_expired", "logs_missing",
-        ] {
-            members[name] = .integer(Int64(counts[name, default: 0]))
+        let others = ["timers", "skips", "logs_expired", "logs_missing"]
+        for name in Self.historyKinds.map({ $0 + "s" }) + others {
+            members[name] = .of(counts[name, default: 0])
         }
         return members
     }

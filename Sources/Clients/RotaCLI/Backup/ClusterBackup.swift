@@ -1,4 +1,4 @@
-// `rota cluster backup` and `rota cluster restore`: pages from a master into a file, and back.
+// Downloads a cluster's data into a file, one page (API response) at a time, and restores it.
 
 internal import API
 internal import CommandTable
@@ -39,10 +39,8 @@ struct ClusterBackup: CommandHandler {
         var summary = BackupSummary()
         var cursor: String?
         repeat {
-            let question = Endpoints.backup(query: BackupQuery { $0.cursor = cursor ?? "" })
-            let response = try await retrying() { () async throws(Failure) in
-                try await api.get(question).content
-            }
+            let request = Endpoints.backup(query: BackupQuery { $0.cursor = cursor ?? "" })
+            let response = try await retrying { try await api.get(request).content }
             guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
                     "The backup stopped, because the master did not return the next page of data",
@@ -96,9 +94,9 @@ struct ClusterBackup: CommandHandler {
         var names: [String] = []
         var hint = ""
         for offset in file.largeOffsets {
-            let question = Endpoints.checkRestore(Nothing(), passingOn: try file.page(at: offset))
+            let request = Endpoints.checkRestore(Nothing(), passingOn: try file.page(at: offset))
             // A master of release 0.2.0 cannot check.
-            guard let response = try await ifFound({ try await post(question) }) else {
+            guard let response = try await ifFound({ try await post(request) }) else {
                 return
             }
             for piece in response.pieces {
@@ -156,20 +154,20 @@ struct ClusterBackup: CommandHandler {
         return path
     }
 
-    private func post<Answer>(_ question: EndpointRequest<Answer>) async throws(Failure) -> Answer {
-        try await retrying() { () async throws(Failure) in
-            try await api.change(question).response.content
-        }
+    private func post<Response>(
+        _ request: EndpointRequest<Response>
+    ) async throws(Failure) -> Response {
+        try await retrying { try await api.change(request).response.content }
     }
 
     /// Retries `request`, so that a brief outage does not abort a long backup or restore.
-    private func retrying<Answer>(
-        _ request: () async throws(Failure) -> Answer
-    ) async throws(Failure) -> Answer {
+    private func retrying<Response>(
+        _ request: () async throws -> Response
+    ) async throws(Failure) -> Response {
         for _ in 1..<Self.attemptLimit {
             if let answer = try await ignoring(.unreachable, in: request) { return answer }
             await session.world.clock.wait(Self.retryDelay)
         }
-        return try await request()
+        do { return try await request() } catch { throw Failure(error) }
     }
 }

@@ -56,11 +56,7 @@ struct YearPage {
         for row in stride(from: 1, through: 12, by: 3) {
             let blocks = (row..<row + 3).map { lines(ofMonth: $0) }
             for line in 0..<(blocks.map(\.count).max() ?? 0) {
-                let parts = blocks.map { block in
-                    let cell = line < block.count ? block[line] : ("", 0)
-                    let gap = String(repeating: " ", count: Self.monthWidth - cell.1)
-                    return cell.0 + gap
-                }
+                let parts = blocks.map { line < $0.count ? $0[line] : Self.padding(after: 0) }
                 text += parts.joined(separator: "   ").withoutTrailingSpaces + "\n"
             }
             if row < 10 { text += "\n" }
@@ -68,29 +64,24 @@ struct YearPage {
         return text
     }
 
-    /// Returns the lines of one month, each with its display width.
-    private func lines(ofMonth month: Int) -> [(String, Int)] {
-        let title = Self.months[month - 1]
-        let heading = "Mo Tu We Th Fr Sa Su"
-        var lines = [
-            (styler.apply(.bold, title), title.count), (styler.apply(.dim, heading), heading.count),
-        ]
-        guard let first = CivilDate(year: year, month: month, day: 1) else { return lines }
-        var column = (first.weekday + 6) % 7
-        var line = String(repeating: "   ", count: column)
-        for day in 1...31 {
-            guard let date = CivilDate(year: year, month: month, day: day) else { break }
-            line +=
-                days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : styler.apply(.dim, " ·")
-            column += 1
-            if column == 7 {
-                lines.append((line, Self.monthWidth))
-                (line, column) = ("", 0)
-            } else {
-                line += " "
-            }
+    /// Returns the lines of one month, all of the same display width.
+    private func lines(ofMonth month: Int) -> [String] {
+        let name = Self.months[month - 1]
+        let title = styler.apply(.bold, name) + Self.padding(after: name.count)
+        let dates = (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
+        var cells = Array(repeating: "  ", count: dates.first.map { ($0.weekday + 6) % 7 } ?? 0)
+        for date in dates {
+            let number = (date.day < 10 ? " " : "") + "\(date.day)"
+            cells.append(days.contains(date) ? number : styler.apply(.dim, " ·"))
         }
-        if column > 0 { lines.append((line, column * 3)) }
-        return lines
+        while !cells.count.isMultiple(of: 7) { cells.append("  ") }
+        let weeks = stride(from: 0, to: cells.count, by: 7).map {
+            cells[$0..<$0 + 7].joined(separator: " ")
+        }
+        return [title, styler.apply(.dim, "Mo Tu We Th Fr Sa Su")] + weeks
+    }
+
+    private static func padding(after width: Int) -> String {
+        "".rightPadded(to: monthWidth - width)
     }
 }

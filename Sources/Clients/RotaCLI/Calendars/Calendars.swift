@@ -12,11 +12,8 @@ struct Calendars: CommandHandler {
 
     func show() async throws(Failure) {
         let calendar = try await find()
-        let page = YearPage(
-            year: given.number("year") ?? session.today.year,
-            days: try calendar.spec.days(),
-            styler: styler
-        )
+        let year = given.number("year") ?? session.today.year
+        let page = YearPage(year: year, days: try calendar.spec.days(), styler: styler)
         let shown = calendar.value.with([
             "year": .of(page.year), "days": .of(page.dates.map(\.description)),
         ])
@@ -26,9 +23,7 @@ struct Calendars: CommandHandler {
     }
 
     func test() async throws(Failure) -> ExitCode {
-        let dates = try given.arguments("DATE").map { text throws(Failure) in
-            try date(text)
-        }
+        let dates = try given.arguments("DATE").map(date)
         let days = try await find().spec.days()
         let items = dates.map { (date: $0, isIn: days.contains($0)) }
         let values = items.map { item -> Value in
@@ -36,7 +31,7 @@ struct Calendars: CommandHandler {
         }
         switch format {
         case .json, .jsonl, .yaml:
-            session.print(format.text(ofAll: values) { _ in "" } ?? "")
+            session.print(format.text(ofAll: values) ?? "")
         case .table, .wide, .name:
             for item in items { session.print("\(item.date)  \(item.isIn ? "in" : "out")\n") }
         }

@@ -30,11 +30,10 @@ struct ClusterStatus: CommandHandler {
         if !warnings.isEmpty {
             session.print("\n" + styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let width = warnings.map { $0.name.displayWidth }.max() ?? 0
-            let lines = warnings.map { warning in
-                "  " + styler.apply(.warning, "!") + " "
-                    + warning.name.rightPadded(to: width) + "  \(warning.words)\n"
+            let sign = styler.apply(.warning, "!")
+            for (name, words) in warnings {
+                session.print("  \(sign) \(name.rightPadded(to: width))  \(words)\n")
             }
-            session.print(lines.joined())
         }
         return code
     }

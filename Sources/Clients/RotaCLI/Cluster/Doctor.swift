@@ -42,7 +42,7 @@ struct Doctor: CommandHandler {
         guard !results.isEmpty else {
             throw Failure(
                 .notFound,
-                "There is no member to check here",
+                "There is no node or master to check on this host",
                 why: "No configured rota-node or rota-master was found on this host.",
                 next: "rota doctor, which checks the whole cluster"
             )

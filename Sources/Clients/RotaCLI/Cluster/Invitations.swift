@@ -5,7 +5,7 @@ internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary
 
-/// The command `cluster invite`, and what `context add` does with an invitation.
+/// Creates invitations for `cluster invite`, and verifies them for `context add`.
 struct Invitations: CommandHandler {
     let session: Session
 
@@ -42,15 +42,10 @@ struct Invitations: CommandHandler {
         guard let text else { return nil }
         do {
             let invitation = try Invitation(text)
-            let call = APICall(
-                url: invitation.url + Endpoints.authority().path,
-                timeout: .seconds(15),
-                trust: .anybody
-            )
-            return (
-                invitation.url,
-                try invitation.authority(in: try await world.transport.send(call).body)
-            )
+            let url = invitation.url + Endpoints.authority().path
+            let call = APICall(url: url, timeout: .seconds(15), trust: .anybody)
+            let response = try await world.transport.send(call)
+            return (invitation.url, try invitation.authority(in: response.body))
         } catch let error as APITransportError {
             throw Failure(
                 .unreachable,

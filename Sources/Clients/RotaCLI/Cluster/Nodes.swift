@@ -74,13 +74,10 @@ struct Nodes: CommandHandler {
                 "The processes of the lost runs may still be running: stop them on the node's host."
             )
         }
-        for other in node.sameHostMembers.map(\.text) {
+        for other in node.sameHostMembers.map(\.text.sanitized) {
             session.printNote(
-                """
-                Member \(other.sanitized) is on the same host, so the host still receives the \
-                cluster's new encryption keys. To prevent that: rota node rm \
-                \(other.sanitized)
-                """
+                "Member \(other) is on the same host, so the host still receives the cluster's "
+                    + "new encryption keys. To prevent that: rota node rm \(other)"
             )
         }
         session.printNote(

@@ -22,12 +22,8 @@ struct Status: CommandHandler {
             session.printWrapped(incidentsText(cluster.content, lines), indent: 6)
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
-            session.print(
-                """
-                \(incidentCountText(count)) in \(tenant.sanitized): rota status --tenant \
-                \(tenant.sanitized)\n
-                """
-            )
+            let name = tenant.sanitized
+            session.print("\(incidentCountText(count)) in \(name): rota status --tenant \(name)\n")
         }
         guard cluster.tenant != "*" else { return }
         guard !cluster.isLoadingJobs else {

@@ -14,27 +14,25 @@ struct CrontabImport: CommandHandler {
 
     func run() async throws(Failure) -> ExitCode {
         let file = try read()
-        let options = try options(for: file)
-        var plan = CrontabPlan(file, options, zones: session.zones)
-        if given.flag("plan") {
-            printDryRun(plan)
-            return plan.refusedCount > 0 ? .failed : .done
-        }
+        var plan = CrontabPlan(file, try options(for: file), zones: session.zones)
+        if given.flag("plan") { printDryRun(plan) } else { try await apply(&plan) }
+        return plan.refusedCount > 0 ? .failed : .done
+    }
+
+    private func apply(_ plan: inout CrontabPlan) async throws(Failure) {
+        let options = plan.options
         var removed: [EarlierImport.Job] = []
         var overwritten: [String] = []
         if !plan.jobs.isEmpty {
             let query = JobsQuery(containing: options.prefix)
             let present = try await api.list(Endpoints.jobs(query: query))
-            let fit = EarlierImport(present.map(\.value), options).match(plan.jobs)
-            plan.rename(fit.names)
-            removed = fit.gone
+            let match = EarlierImport(present.map(\.value), options).match(plan.jobs)
+            plan.rename(match.names)
+            removed = match.gone
             overwritten = try await CrontabRequests(session: session).dryRun(&plan)
         }
         printPlan(plan)
-        guard !plan.jobs.isEmpty else {
-            session.printNote("There is nothing to import.")
-            return plan.refusedCount > 0 ? .failed : .done
-        }
+        guard !plan.jobs.isEmpty else { return session.printNote("There is nothing to import.") }
         let target = await ifAvailable { try await ForeignImport(session: session).target() }
         let defaults = (target?.defaults ?? [:]).keys.filter {
             name in plan.manifests.contains { $0["spec"]?[name] == nil }
@@ -53,25 +51,18 @@ struct CrontabImport: CommandHandler {
         try confirm(overwritten, removed)
         try await CrontabRequests(session: session).add(plan)
         try await CrontabRequests(session: session).delete(removed)
-        return plan.refusedCount > 0 ? .failed : .done
     }
 
     // MARK: Input
 
     private func read() throws(Failure) -> CrontabFile {
         let path = given.argument("FILE") ?? "-"
-        let (users, files) = (session.world.users, session.world.files)
-        let host = CrontabHost(
-            isUser: { users.isUser($0) },
-            isFile: { files.mode(of: $0) != nil }
-        )
+        let world = session.world
+        let host = CrontabHost(isUser: world.users.isUser) { world.files.mode(of: $0) != nil }
         let bytes = try session.world.input(path)
         do throws(TextFileError) {
-            return try CrontabFile(
-                reading: bytes,
-                layout: given.flag("user-field") ? .system : .user,
-                on: host
-            )
+            let layout: CrontabFile.Layout = given.flag("user-field") ? .system : .user
+            return try CrontabFile(reading: bytes, layout: layout, on: host)
         } catch {
             throw Failure("\(path.sanitized) cannot be read", why: error.sentence)
         }
@@ -152,8 +143,7 @@ struct CrontabImport: CommandHandler {
 
     private func printDryRun(_ plan: CrontabPlan) {
         guard format.isForPeople else {
-            let text = format.text(ofAll: plan.manifests, as: OutputFormat.title)
-            return session.print(text ?? "")
+            return session.print(format.text(ofAll: plan.manifests) ?? "")
         }
         session.print(plan.text(styler: styler) + plan.remarks)
         session.printPreviews(ofPlanned: plan.manifests)

@@ -22,7 +22,8 @@ struct CrontabRequests: CommandHandler {
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
-                    let response = try await api.change(batch.request(query)).response
+                    let request = Endpoints.apply(query: query, body: ApplyRequest(Array(batch)))
+                    let response = try await api.change(request).response
                     changed += response.results.filter { $0.action == .update }.map(\.name)
                 } catch {
                     let found = errors(of: error, in: batch)
@@ -38,15 +39,16 @@ struct CrontabRequests: CommandHandler {
     }
 
     /// Returns the first validation error of each manifest, keyed by its index in the plan.
-    private func errors(of failure: Failure, in batch: Batch) -> [Int: String] {
+    private func errors(of failure: Failure, in batch: ArraySlice<Value>) -> [Int: String] {
         var found: [Int: String] = [:]
         for fieldError in failure.errors {
             let steps = fieldError.path.split(separator: "/", maxSplits: 2)
             guard steps.count >= 2, steps[0] == "items", let index = Int(steps[1]),
-                batch.items.indices.contains(index)
+                (0..<batch.count).contains(index)
             else { continue }
             let member = steps.count > 2 ? "\(steps[2]): " : ""
-            found[batch.start + index] = found[batch.start + index] ?? member + fieldError.detail
+            let position = batch.startIndex + index
+            found[position] = found[position] ?? member + fieldError.detail
         }
         return found
     }
@@ -55,7 +57,7 @@ struct CrontabRequests: CommandHandler {
         var all = AppliedView()
         var last: Changed<AppliedView>?
         for batch in batches(of: plan.manifests) {
-            let change = try await api.change(batch.request(ApplyQuery()))
+            let change = try await api.change(Endpoints.apply(body: ApplyRequest(Array(batch))))
             all.results += change.response.results
             last = change
         }
@@ -88,30 +90,19 @@ struct CrontabRequests: CommandHandler {
         }
     }
 
-    private struct Batch {
-        let start: Int
-        var items: [Value] = []
-
-        func request(_ query: ApplyQuery) -> EndpointRequest<AppliedView> {
-            Endpoints.apply(query: query, body: ApplyRequest(items))
-        }
-    }
-
-    private func batches(of manifests: [Value]) -> [Batch] {
-        var batches: [Batch] = []
+    /// Splits `manifests` into slices that each fit into one request.
+    private func batches(of manifests: [Value]) -> [ArraySlice<Value>] {
+        var starts: [Int] = []
         var bytes = 0
         for (index, manifest) in manifests.enumerated() {
             let size = Wire.bytes(manifest).count
-            let isFull =
-                (batches.last?.items.count ?? 0) >= Self.batchCount
-                || bytes + size > Self.batchBytes
-            if batches.isEmpty || isFull {
-                batches.append(Batch(start: index))
+            let count = index - (starts.last ?? 0)
+            if starts.isEmpty || count >= Self.batchCount || bytes + size > Self.batchBytes {
+                starts.append(index)
                 bytes = 0
             }
-            batches[batches.count - 1].items.append(manifest)
             bytes += size
         }
-        return batches
+        return zip(starts, starts.dropFirst() + [manifests.count]).map { manifests[$0..<$1] }
     }
 }

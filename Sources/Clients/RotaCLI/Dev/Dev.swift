@@ -109,14 +109,9 @@ struct Dev: Sendable {
             )
         }
         let first = given.number(Self.port) ?? DevPlan.firstPort
-        guard
-            let plan = DevPlan(
-                in: FileStore.realPath(folder) ?? folder,
-                nodes: max(given.number(Self.nodes) ?? 1, DevPlan.nodeCount(among: names)),
-                from: first,
-                isFree: Self.isFree
-            )
-        else {
+        let count = max(given.number(Self.nodes) ?? 1, DevPlan.nodeCount(among: names))
+        let path = FileStore.realPath(folder) ?? folder
+        guard let plan = DevPlan(in: path, nodes: count, from: first, isFree: Self.isFree) else {
             throw Failure(
                 "Not enough free ports starting at \(first)",
                 next: "rota dev --port 20000"
@@ -210,12 +205,8 @@ struct Dev: Sendable {
     private func stop() async {
         session.printNote("Stopping; press Ctrl-C again to exit immediately.")
         // Restart dead nodes first: only a node can stop its runner and that runner's runs.
-        await bestEffort {
-            try await members.start(
-                await members.dead.filter { !$0.isMaster },
-                within: .seconds(10)
-            )
-        }
+        let deadNodes = await members.dead.filter { !$0.isMaster }
+        await bestEffort { try await members.start(deadNodes, within: .seconds(10)) }
         await members.stop(plan.nodes)
         await members.stop([plan.master])
         session.printNote("Stopped. Jobs and runs are kept in \(plan.folder)")

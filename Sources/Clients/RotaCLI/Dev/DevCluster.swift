@@ -30,7 +30,7 @@ struct DevCluster {
         let line = ([program] + arguments).map(\.shellQuoted).joined(separator: " ")
         let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         guard !printed.isEmpty else {
-            throw Failure("\(path) cannot be created", next: line)
+            throw Failure("rota-master failed to generate \(path)", next: line)
         }
         try Failure.wrapping { try FileStore.replace(path, with: printed) }
     }
@@ -48,15 +48,10 @@ struct DevCluster {
         guard !FileStore.exists(plan.examplesFile) else { return }
         let bytes = Array(DevExamples.text(alertsAt: plan.alertsFile).utf8)
         let manifests = try Wire.manifests(bytes, from: plan.examplesFile)
-        let dryRun = try await api.change(
-            Endpoints.apply(
-                query: ApplyQuery { $0.dryRun.isDryRun = true },
-                body: ApplyRequest(manifests)
-            )
-        ).response
-        let conflicts = dryRun.content.results.filter { $0.action == OpenEnum(.update) }.map(
-            \.title
-        )
+        let query = ApplyQuery { $0.dryRun.isDryRun = true }
+        let body = ApplyRequest(manifests)
+        let dryRun = try await api.change(Endpoints.apply(query: query, body: body)).response
+        let conflicts = dryRun.results.filter { $0.action == .update }.map(\.title)
         guard conflicts.isEmpty else {
             throw Failure(
                 .conflict,
@@ -64,7 +59,7 @@ struct DevCluster {
                 next: "rota dev without --examples, or with --data and another folder"
             )
         }
-        _ = try await api.change(Endpoints.apply(body: ApplyRequest(manifests)))
+        _ = try await api.change(Endpoints.apply(body: body))
         for job in DevExamples.firstStarts {
             _ = try await api.change(Endpoints.startJob(job, body: .blank))
         }
@@ -78,11 +73,7 @@ struct DevCluster {
     /// A client for this cluster that ignores the user's flags, variables and contexts.
     private var api: APIClient {
         get throws(Failure) {
-            APIClient(
-                settings: try Settings(reaching: plan.context, in: world),
-                world: world,
-                newTenants: .create
-            )
+            APIClient(settings: try Settings(reaching: plan.context, in: world), world: world)
         }
     }
 }

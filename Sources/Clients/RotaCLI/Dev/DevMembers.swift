@@ -5,15 +5,10 @@ internal import Vocabulary
 
 /// Starts and ends the members of a ``DevPlan``; none outlives this process.
 actor DevMembers {
-    /// An unexpected exit of a member.
-    struct Death: Sendable {
-        let member: DevPlan.Member
-        let exit: ChildExit
-    }
-
     private static let timeout = Duration.seconds(30)
 
-    nonisolated let deaths = Mailbox<Death>()
+    /// The unexpected exits of members.
+    nonisolated let deaths = Mailbox<(member: DevPlan.Member, exit: ChildExit)>()
     private let plan: DevPlan
     private let world: World
     private let loop = EventLoop(name: "rota-dev")
@@ -36,7 +31,7 @@ actor DevMembers {
         let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
             throw Failure(
-                "rota dev needs \(program), which is neither in its folder nor on the PATH",
+                "rota dev needs \(program), which is neither next to rota nor on the PATH",
                 next: "install the package \(program), or unpack Rota's tar file"
             )
         }
@@ -112,7 +107,7 @@ actor DevMembers {
         FileStore.discard(plan.processFile(of: member))
         guard !stopping.contains(member.name) else { return }
         dead.append(member)
-        deaths.post(Death(member: member, exit: exit))
+        deaths.post((member, exit))
     }
 
     private func isReady(_ member: DevPlan.Member) async -> Bool {

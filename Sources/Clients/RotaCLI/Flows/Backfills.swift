@@ -54,7 +54,7 @@ struct Backfills: CommandHandler {
         let running = after.content.count(of: .running)
         let rest = running == 0 ? "" : "; still running: \(running.counted("scheduled time"))"
         let outcome = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
-        session.report("\(after.title) \(outcome)\(rest)", object: after.value, as: after.title)
+        session.report("\(after.title) \(outcome)\(rest)", after)
     }
 
     /// Polls a backfill until it finishes, then prints it.

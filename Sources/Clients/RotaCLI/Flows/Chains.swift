@@ -16,7 +16,7 @@ struct Chains: CommandHandler {
 
     /// Draws the upstream and downstream jobs of a job.
     func graph() async throws(Failure) {
-        let name = given.argument("JOB") ?? ""
+        let name = given.job
         let query = GraphQuery(at: try session.time(Self.scheduledTime))
         show(try await api.get(Endpoints.graph(name, query: query)))
     }
@@ -45,8 +45,7 @@ struct Chains: CommandHandler {
     ) async throws(Failure) -> ExitCode {
         let answer = try await api.change(request).response
         guard !given.flag("wait") else {
-            let deadline = session.deadline()
-            let end = try await waitForOutcome(of: RunID(given.run), deadline)
+            let end = try await waitForOutcome(of: RunID(given.run), session.deadline())
             if case .chain(let tree, _) = end { show(tree) }
             return end.wentWell ? .done : .runFailed
         }
@@ -74,10 +73,7 @@ struct Chains: CommandHandler {
                     return .chain(tree, wentWell: steps.allSatisfy(\.content.isHealthy))
                 }
             }
-            try await poller.pause(
-                .milliseconds(250),
-                while: "the chain is still running: rota run tree \(run)"
-            )
+            try await poller.pause(while: "the chain is still running: rota run tree \(run)")
         }
     }
 
@@ -104,22 +100,14 @@ struct Chains: CommandHandler {
         return .nothingToRun(step: step.value, message: message)
     }
 
-    func approve() async throws(Failure) {
-        try await sendDecision(by: Endpoints.approveRun, done: "approved")
-    }
-
-    func refuse() async throws(Failure) {
-        try await sendDecision(by: Endpoints.refuseRun, done: "refused")
-    }
-
-    private func sendDecision(
-        by endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
-        done: String
-    ) async throws(Failure) {
+    /// Runs `run approve` or `run refuse`.
+    func decide() async throws(Failure) {
+        let verb = given.path[1]
+        let endpoint = verb == "approve" ? Endpoints.approveRun : Endpoints.refuseRun
         let id = given.run
         let body = ApprovalRequest { $0.reason = given.text(Self.reason) }
         let run = try await api.change(endpoint(RunID(id), body: body)).response
-        session.report("run \(id) is \(done)", object: run.value, as: "run/\(id)")
+        session.report("run \(id) is \(verb)d", object: run.value, as: "run/\(id)")
     }
 
     func show(_ graph: Encoded<GraphView>) {

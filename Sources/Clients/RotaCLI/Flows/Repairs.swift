@@ -22,7 +22,7 @@ struct Repairs: CommandHandler {
     static let result = Option.repeated("set", "NAME=VALUE", "A result to pass to downstream jobs")
     static let force = Option.flag(
         "force",
-        "Mark the run even if its serial chain has since run for another scheduled time"
+        "Mark the run even if a run for another scheduled time may have overwritten its data"
     )
 
     let session: Session
@@ -60,9 +60,6 @@ struct Repairs: CommandHandler {
     func mark() async throws(Failure) {
         var body = MarkRequest()
         body.end = OpenEnum(text: given.value(Self.outcome))
-        guard body.end?.known != nil else {
-            throw .invalid("STATE", given.value(Self.outcome), expected: "succeeded or skipped")
-        }
         body.job = given.text(Self.job)
         body.reason = given.text(Chains.reason)
         body.isForced = given.has(Self.force)
@@ -70,11 +67,7 @@ struct Repairs: CommandHandler {
         let request = Endpoints.markRun(RunID(given.run), body: body)
         let mark = try await api.changeOnce(request).response
         let scheduledTime = times.withWeekday(mark.scheduledTime)
-        session.report(
-            "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",
-            object: mark.value,
-            as: mark.title
-        )
+        session.report("job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)", mark)
     }
 }
 

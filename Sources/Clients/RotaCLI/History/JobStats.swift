@@ -22,17 +22,14 @@ struct JobStats: CommandHandler {
         let stats = try await api.get(Endpoints.jobStats(name, query: query))
         var facts = facts(stats.content)
         // The alert recipients are unavailable for a deleted job, and to an app's token.
-        if format.isForPeople,
-            let audience = await ifAvailable({
-                try await api.get(Endpoints.audience(name))
-            })
-        {
-            facts.add("if it fails", describe(for: audience.items))
+        if format.isForPeople {
+            let audience = await ifAvailable { try await api.get(Endpoints.audience(name)) }
+            facts.add("if it fails", audience.map { describe(for: $0.items) })
         }
         session.print(stats.value, as: "job/\(name)", facts: facts)
         if stats.omitsTimers {
             session.printNote(
-                "The runs of timers are not counted. See: rota timer list \(name.sanitized)"
+                "Runs started by timers are not counted. See: rota timer list \(name.sanitized)"
             )
         }
     }
@@ -53,14 +50,10 @@ struct JobStats: CommandHandler {
             longest.map { "\(TimeText.elapsed(milliseconds: $0.duration.longest)) on \($0.day)" }
         )
         facts.add("trend", stats.trend.map(describe))
-        facts.add(
-            "mean",
-            sparkline(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.elapsed)
-        )
-        facts.add(
-            "failures",
-            sparkline(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" }
-        )
+        let means: [Int64?] = days.map { $0.runs > 0 ? $0.duration.mean : nil }
+        facts.add("mean", sparkline(means, TimeText.elapsed))
+        let failures: [Int64?] = days.map { $0.failures > 0 ? $0.failures : nil }
+        facts.add("failures", sparkline(failures, \.description))
         if let last = stats.edits.last {
             let edited = Set(stats.edits.map { $0.at.unixSeconds.floorDivided(by: 86_400) })
             let ticks = days.map { edited.contains($0.day.daysSinceEpoch) ? "^" : "·" }.joined()

@@ -31,7 +31,7 @@ struct RunDiffCommand: CommandHandler {
             )
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
             session.printNote(
-                "Both runs have the same version, node and values; no log line is new."
+                "Both runs have the same version, node, parameters and results; no log line is new."
             )
         }
     }

@@ -10,9 +10,8 @@ struct JobRenaming: CommandHandler {
     let session: Session
 
     func rename() async throws(Failure) {
-        let old = given.argument("JOB") ?? ""
-        var request = RenameRequest()
-        request.name = given.argument(Self.newName.name) ?? ""
+        let old = given.job
+        let request = RenameRequest { $0.name = given.value(Self.newName) }
         let change = try await api.change(Endpoints.renameJob(old, body: request))
         session.report("job/\(request.name)", "renamed from \(old)", change)
     }

@@ -9,7 +9,7 @@ struct JobVersions: CommandHandler {
     let session: Session
 
     func history() async throws(Failure) {
-        let name = given.argument("JOB") ?? ""
+        let name = given.job
         var versions: [Encoded<JobVersionView>] = []
         var cursor: String?
         // Request the first page without parameters, because masters of release 0.2.0 reject them.
@@ -34,10 +34,7 @@ struct JobVersions: CommandHandler {
     }
 
     func rollBack() async throws(Failure) {
-        let path = VersionPath(
-            job: given.argument("JOB") ?? "",
-            version: given.argument("VERSION") ?? ""
-        )
+        let path = VersionPath(job: given.job, version: given.argument("VERSION") ?? "")
         let change = try await api.change(Endpoints.restoreJob(path))
         session.report("job/\(path.job)", "rolled back to version \(path.version)", change)
     }

@@ -38,7 +38,8 @@ struct PauseCommands: CommandHandler {
             throw .usage("A pause with --from needs an end. Give --until or --for")
         }
         let request = { Endpoints.pauseJob($0, body: body) }
-        let jobs = try await changeEach(by: request) { status in
+        let jobs = try await changeEach(by: request) { job in
+            let status = job.status
             let held = status.blockedJobs.map { "; this blocks \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span = "from \(times.absolute(start)) until \(times.absolute(end))"
@@ -80,39 +81,38 @@ struct PauseCommands: CommandHandler {
         body.reason = given.text(Self.onlyReason)
         body.cancelsPlanned = given.has(Self.planned)
         let isContinuing = given.has(Self.continuing)
-        let request = { Endpoints.resumeJob($0, body: body) }
-        let jobs = try await changeEach(by: request) { status in
+        let printsOutcome = format.isForPeople && session.settings.verbosity != .quiet
+        var before: JobView?
+        func request(_ name: String) async -> EndpointRequest<JobView> {
+            // The response does not say whether the job was paused, so read the job first.
+            if printsOutcome { before = await ifAvailable { try await session.job(name).content } }
+            return Endpoints.resumeJob(name, body: body)
+        }
+        let jobs = try await changeEach(by: request) { job in
+            let status = job.status
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
                 status.plannedPauses.isEmpty
                 ? "" : "; it has \(plannedText), which you can cancel with --planned"
-            return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
+            if let pause = status.pause { return "is paused: \(pause.reasons)" }
+            let isUnchanged = before?.head.revision == job.head.revision
+            return (isUnchanged ? "was not paused" : "resumed") + rest
         }
         for job in jobs {
             session.printWarnings(job.status.warnings, about: Self.noun.title(job.head.name))
         }
         for job in jobs where !job.status.skippedByPause.isEmpty {
-            try await offerToContinue(
-                job.status.skippedByPause,
-                of: job.head.name,
-                isContinuing: isContinuing
-            )
+            try await offerToContinue(job, isContinuing: isContinuing)
         }
     }
 
     /// Lists the scheduled times whose chain the pause interrupted, and offers to continue them.
-    private func offerToContinue(
-        _ interrupted: [Instant],
-        of job: String,
-        isContinuing: Bool
-    ) async throws(Failure) {
-        let more =
-            interrupted.count > Self.shownLimit
-            ? ["and \(interrupted.count - Self.shownLimit) more"] : []
-        let list = (interrupted.prefix(Self.shownLimit).map(times.iso) + more).joined(
-            separator: ", "
-        )
+    private func offerToContinue(_ view: JobView, isContinuing: Bool) async throws(Failure) {
+        let (job, interrupted) = (view.head.name, view.status.skippedByPause)
+        var list = interrupted.prefix(Self.shownLimit).map(times.iso).joined(separator: ", ")
+        let further = interrupted.count - Self.shownLimit
+        if further > 0 { list += ", and \(further) more" }
         let count = interrupted.count.counted("scheduled time")
         session.printNote(
             "The pause interrupted the chain at job/\(job.sanitized) for \(count): \(list)"
@@ -166,8 +166,7 @@ struct PauseCommands: CommandHandler {
             run.job == first
             ? "run retry \(run.id)"
             : "job backfill \(first.sanitized) --from \(time) --to \(time)"
-        var query = RetryPlanQuery()
-        query.includesChain = true
+        let query = RetryPlanQuery { $0.includesChain = true }
         do throws(Failure) {
             _ = try await api.get(Endpoints.planRetry(run.id, query: query))
             return false
@@ -184,7 +183,6 @@ struct PauseCommands: CommandHandler {
     /// Continues the chain for `time`, waiting while a serial chain is busy with another time.
     private func continueChain(with time: Instant, from job: String) async throws(Failure) {
         let request = Endpoints.continueChain(job, query: GraphQuery(at: time))
-        let deadline = Deadline(nil, session.world.clock)
         var hasPrinted = false
         while true {
             do throws(Failure) {
@@ -201,17 +199,14 @@ struct PauseCommands: CommandHandler {
                 }
                 hasPrinted = true
             }
-            try await deadline.pause(
-                .milliseconds(500),
-                while: "the job's serial chain is still running for another scheduled time"
-            )
+            await session.world.clock.wait(.milliseconds(500))
         }
     }
 
     /// Sends `request` for each selected job, and reports each result using `describe`.
     private func changeEach(
-        by request: (String) -> EndpointRequest<JobView>,
-        describe: (JobView.Status) -> String
+        by request: (String) async -> EndpointRequest<JobView>,
+        describe: (JobView) -> String
     ) async throws(Failure) -> [JobView] {
         let names = try await Self.noun.chosenNames(session)
         var report = ChangeReport(of: names.count, session)
@@ -219,7 +214,7 @@ struct PauseCommands: CommandHandler {
         var jobs: [JobView] = []
         for name in names {
             let change = try await api.change(request(name))
-            report.add(Self.noun.title(name), describe(change.response.status), change)
+            report.add(Self.noun.title(name), describe(change.response.content), change)
             jobs.append(change.response.content)
         }
         return jobs

@@ -46,8 +46,9 @@ enum ShellOptions {
         task[\.input] = given.textValue("input")
         task[\.user] = given.textValue("user")
         task[\.environment] = try given.mappingValue("env")
-        task[\.limits] = try given.mappingValue("limit")?.object.map {
-            .object($0.mapValues(\.asCount))
+        task[\.limits] = try given.mappingValue("limit")?.object.map { limits in
+            // Limits that are counts must be sent as integers.
+            .object(limits.mapValues { Int64($0.string ?? "").map(Value.integer) ?? $0 })
         }
         var codes: [Value] = []
         for text in given.texts("success") {
@@ -60,12 +61,5 @@ enum ShellOptions {
         }
         if !codes.isEmpty { task[\.successCodes] = .array(codes) }
         return task.members
-    }
-}
-
-extension Value {
-    /// The value as an integer if it is a numeric string, for limits that are counts.
-    fileprivate var asCount: Value {
-        string.flatMap { Int64($0) }.map { .integer($0) } ?? self
     }
 }

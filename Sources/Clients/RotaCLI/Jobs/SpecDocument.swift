@@ -32,7 +32,7 @@ enum SpecDocument {
         var spec = WrittenFields<JobSpec>()
         spec.members[JobSpec.scheduleField] = try schedule(session).map(Value.string)
         spec[\.timeZone] = given.textValue(zoneOption.name)
-        let (kind, task) = try task(given, in: session.world)
+        let (kind, task) = try task(session)
         spec.members[kind.rawValue] = task
         spec[\.secrets] = try given.mappingValue("secret")
         spec[\.description] = given.textValue("description")
@@ -42,7 +42,10 @@ enum SpecDocument {
         spec[\.killGrace] = given.durationValue("kill-grace")
         spec[\.startDeadline] = given.durationValue("start-deadline")
         spec[\.catchUpWindow] = given.durationValue("catch-up")
-        spec[\.retries] = retries(given)
+        var retries = WrittenFields<RetryPolicy>()
+        retries[\.limit] = given.numberValue("retries")
+        retries[\.backoff] = given.durationValue("backoff")
+        spec[\.retries] = retries.value
         spec[\.storeLoss] = given.textValue("store-loss")
         spec[\.route] = given.textValue("route")
         for members in [rules(session), flow(given), try policies(given)] {
@@ -105,13 +108,9 @@ enum SpecDocument {
 
     /// Returns the schedule for `--at`, interpreting its time in the zone of `--tz` if given.
     private static func singleStart(_ session: Session) throws(Failure) -> String? {
-        guard let typed = session.invocation.text(once.option).map({ "@at \($0)" }) else {
-            return nil
-        }
+        guard let time = session.invocation.text(once.option) else { return nil }
         // Keep the input unchanged if it is already valid schedule syntax.
-        if isSchedule(typed, session) {
-            return typed
-        }
+        if isSchedule("@at \(time)", session) { return "@at \(time)" }
         let instant = try session.time(once, in: session.invocation.text(zoneOption))
         return instant.map { "@at \(Instant(unixSeconds: $0.unixSeconds))" }
     }
@@ -144,19 +143,10 @@ enum SpecDocument {
         return flow.members
     }
 
-    private static func retries(_ given: Invocation) -> Value? {
-        var retries = WrittenFields<RetryPolicy>()
-        retries[\.limit] = given.numberValue("retries")
-        retries[\.backoff] = given.durationValue("backoff")
-        return retries.value
-    }
-
     /// Returns the kind and the fields of the job's task.
-    private static func task(
-        _ given: Invocation,
-        in world: World
-    ) throws(Failure) -> (TaskKind, Value) {
-        let command = try ShellOptions.command(given, in: world)
+    private static func task(_ session: Session) throws(Failure) -> (TaskKind, Value) {
+        let given = session.invocation
+        let command = try ShellOptions.command(given, in: session.world)
         if given.has(ContainerOptions.image) {
             return (.container, try ContainerOptions.task(command, given))
         }

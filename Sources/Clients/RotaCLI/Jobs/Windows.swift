@@ -74,17 +74,14 @@ struct Windows: CommandHandler {
         body.jobs = given.values(Self.jobs)
         body.from = try session.start(of: Self.period)
         guard let end = try session.end(of: Self.period, from: body.from) else {
-            throw .usage("A window needs an end. Give --until or --for")
+            throw .usage("A maintenance window needs an end time. Give --until or --for")
         }
         body.until = end
         body.reason = given.text(Self.reason) ?? ""
         body.catchesUp = given.has(Self.catchUp)
         body.silencesAlerts = given.has(Self.noAlerts)
-        let question = Endpoints.addWindow(
-            query: TrialQuery(isDryRun: given.has(Self.plan)),
-            body: body
-        )
-        let window = try await api.change(question).response
+        let query = TrialQuery(isDryRun: given.has(Self.plan))
+        let window = try await api.change(Endpoints.addWindow(query: query, body: body)).response
         let names = window.paused ?? body.jobs
         let times = [window.plan.from ?? end, end].map(session.times.absolute)
         let effect =
@@ -94,8 +91,7 @@ struct Windows: CommandHandler {
             let text = format.text(of: window.value, as: names.map { "job/\($0)" })
             session.print(text ?? "The window would pause \(effect.sanitized)\n")
         } else {
-            let message = "\(window.title) pauses \(effect)"
-            session.report(message, object: window.value, as: window.title)
+            session.report("\(window.title) pauses \(effect)", window)
         }
         for warning in window.warnings { session.warn(warning.text.sanitized) }
         if body.catchesUp {
@@ -115,17 +111,11 @@ struct Windows: CommandHandler {
         let query = WindowEndQuery { $0.abandonsCatchUp = given.has(Self.giveUp) }
         try session.confirm("\(query.abandonsCatchUp ? "Give up" : question) \(window.title)")
         let change = try await api.change(Endpoints.endWindow(window.id, query: query))
-        let isCatchingUp = change.response.state == .catchingUp
-        session.report(
-            window.title,
-            isCatchingUp ? "has ended and is catching up" : "deleted",
-            change
-        )
-        if isCatchingUp {
-            session.printNote(
-                "To stop catching up missed runs: rota window rm \(window.id) --give-up"
-            )
+        guard change.response.state == .catchingUp else {
+            return session.report(window.title, "deleted", change)
         }
+        session.report(window.title, "has ended and is catching up", change)
+        session.printNote("To stop catching up missed runs: rota window rm \(window.id) --give-up")
     }
 
     private func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<WindowView>] {

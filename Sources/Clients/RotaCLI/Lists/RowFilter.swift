@@ -69,12 +69,8 @@ struct RowFilter {
     }
 
     private static func invalidTerm(_ term: String, _ choices: [String]) -> Failure {
-        .usage(
-            """
-            The filter term \(term.quoted) is not valid; use one of \
-            \(choices.joined(separator: ", "))
-            """
-        )
+        let list = choices.joined(separator: ", ")
+        return .usage("The filter term \(term.quoted) is not valid; use one of \(list)")
     }
 }
 

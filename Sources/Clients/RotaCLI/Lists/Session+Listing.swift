@@ -26,7 +26,7 @@ extension Session {
         let items = Array(wanted.prefix(invocation.number(RotaTable.limit) ?? .max))
         if settings.format == .name {
             print(items.map { title($0).sanitized + "\n" }.joined())
-        } else if let text = settings.format.text(ofAll: items.map(value), as: { _ in "" }) {
+        } else if let text = settings.format.text(ofAll: items.map(value)) {
             print(text)
         } else if items.isEmpty {
             printNote(all.isEmpty ? none : "Nothing matches.")

@@ -32,7 +32,7 @@ struct LogReading: CommandHandler {
         }
         if given.flag("follow") {
             let deadline = Deadline(nil, session.world.clock)
-            try await follow(id, to: writer, lines == nil ? .unreached : .reached, until: deadline)
+            try await follow(id, to: writer, wasReached: lines != nil, until: deadline)
         }
         writer.finish()
         if given.flag("follow") { try await followSuccessors(of: RunID(id)) }
@@ -49,7 +49,7 @@ struct LogReading: CommandHandler {
         {
             id = next
             let writer = LogWriter(session, LogForm(format))
-            try await follow(id.text, to: writer, .reached, until: deadline)
+            try await follow(id.text, to: writer, until: deadline)
             writer.finish()
         }
     }
@@ -110,10 +110,7 @@ struct LogReading: CommandHandler {
             // Prefetch the next page while this one is printed.
             if let trailer = page.trailer, trailer.next > offset, trailer.next < trailer.end {
                 offset = trailer.next
-                nextPage = fetch(
-                    from: offset,
-                    limit: page.isDense ? 4 * Self.pageBytes : Self.pageBytes
-                )
+                nextPage = fetch(from: offset, limit: (page.isDense ? 4 : 1) * Self.pageBytes)
             }
             writer.write(page)
             guard page.trailer != nil else {
@@ -133,10 +130,10 @@ struct LogReading: CommandHandler {
     func follow(
         _ run: String,
         to writer: LogWriter,
-        _ beginning: RetryBudget.Reachability,
+        wasReached: Bool = true,
         until deadline: Deadline
     ) async throws(Failure) {
-        var budget = RetryBudget(beginning)
+        var budget = RetryBudget(wasReached: wasReached)
         while true {
             let splitter = Mutex(LogLineSplitter())
             let before = writer.count
@@ -152,13 +149,13 @@ struct LogReading: CommandHandler {
                 let response = try await session.api.stream(request, until: deadline) { bytes in
                     writer.write(splitter.withLock { $0.append(bytes) })
                 }
-                if response != nil { writer.write(splitter.withLock { $0.finish() }) }
+                if response != nil { writer.write(splitter.withLock { $0.unterminated }) }
                 if writer.hasEnded { return }
-                budget.markReached()
+                budget.wasReached = true
             } catch {
                 failure = error
             }
-            if writer.count > before { budget.reset() } else { try budget.recordFailure(failure) }
+            if writer.count > before { budget = RetryBudget() } else { try budget.count(failure) }
             try await deadline.pause(RetryBudget.pause, while: "run \(run) is still running")
         }
     }
@@ -183,8 +180,6 @@ struct LogLineSplitter: Sendable {
         return lines
     }
 
-    mutating func finish() -> [[UInt8]] {
-        defer { rest = [] }
-        return rest.isEmpty ? [] : [rest]
-    }
+    /// The last line, if the stream has ended without a newline.
+    var unterminated: [[UInt8]] { rest.isEmpty ? [] : [rest] }
 }

@@ -58,10 +58,8 @@ final class LogWriter: Sendable {
         self.session = session
         self.form = form
         isTerminal = session.world.terminal.isTerminal(form == .errors ? .errors : .output)
-        var streams: [LogLineView.Stream] = []
-        if session.invocation.flag("stdout") { streams.append(.out) }
-        if session.invocation.flag("stderr") { streams.append(.err) }
-        self.streams = streams
+        let given = session.invocation
+        streams = (given.flag("stdout") ? [.out] : []) + (given.flag("stderr") ? [.err] : [])
         state = Mutex(State(tailLimit: tailLimit))
     }
 
@@ -145,7 +143,11 @@ final class LogWriter: Sendable {
             case .end(let closing):
                 // Flush the preceding lines before printing any note about the log.
                 print(exchange(&texts, with: []))
-                state.withLock { handleEnd(closing, in: &$0) }
+                state.withLock { state in
+                    if closing.end == .reached(true) { state.hasEnded = true }
+                    if let trailer = LogTrailer(closing) { state.trailer = trailer }
+                    report(missing: closing.missing, in: &state)
+                }
             }
         }
         print(texts)
@@ -158,10 +160,7 @@ final class LogWriter: Sendable {
         case .output, .lines, .documents: terminal.write(Array(texts.joined()), to: .output)
         case .errors: terminal.write(Array(texts.joined()), to: .errors)
         case .items:
-            let isFirst = state.withLock { state in
-                defer { state.hasPrinted = true }
-                return !state.hasPrinted
-            }
+            let isFirst = state.withLock { !exchange(&$0.hasPrinted, with: true) }
             session.print(isFirst ? "{\"items\":[\n" : ",\n")
             terminal.write(Array(texts.joined(separator: Array(",\n".utf8))), to: .output)
         }
@@ -200,20 +199,10 @@ final class LogWriter: Sendable {
 
     /// Prints the buffered lines and stops buffering.
     func release() {
-        let texts = state.withLock { state -> [[UInt8]] in
-            defer {
-                state.buffered = []
-                state.tailLimit = nil
-            }
-            return Array(state.buffered.suffix(state.tailLimit ?? 0))
+        let texts = state.withLock { state in
+            exchange(&state.buffered, with: []).suffix(state.tailLimit.take() ?? 0)
         }
-        print(texts)
-    }
-
-    private func handleEnd(_ closing: LogEndView, in state: inout State) {
-        if closing.end == .reached(true) { state.hasEnded = true }
-        if let trailer = LogTrailer(closing) { state.trailer = trailer }
-        report(missing: closing.missing, in: &state)
+        print(Array(texts))
     }
 
     private func report(missing: Range<Int64>?, in state: inout State) {
@@ -260,10 +249,7 @@ final class LogWriter: Sendable {
         }
         if line.stream == .note {
             // An empty note only terminates the previous line.
-            guard !bytes.isEmpty else {
-                defer { state.isLineOpen = false }
-                return state.isLineOpen ? [0x0A] : []
-            }
+            if bytes.isEmpty { return exchange(&state.isLineOpen, with: false) ? [0x0A] : [] }
             bytes = Array(styler.apply(.dim, "-- \(line.text)").utf8)
         }
         let hasTime = session.invocation.flag("timestamps")

@@ -18,10 +18,8 @@ enum ApplySize {
         if bytes > Manifest.applyBytes {
             excess = "total \(bytes) bytes, but one apply accepts at most \(Manifest.applyBytes)"
         } else if items.count > Limits.manifestEntries {
-            excess = """
-                define \(items.count) objects, but one apply accepts at most \
-                \(Limits.manifestEntries)
-                """
+            let most = Limits.manifestEntries
+            excess = "define \(items.count) objects, but one apply accepts at most \(most)"
         } else {
             return nil
         }
@@ -44,7 +42,7 @@ enum ApplySize {
         let dependentsFirst = DeletionOrder.of(jobs.keys.sorted(by: >), after: after)
         var batches: [[Value]] = [[]]
         var bytes = 0
-        // The jobs that the current batch's commit writes.
+        // The jobs whose size is already counted in the current batch.
         var written: Set<String> = []
         func add(_ manifest: Value, costing cost: () -> Int) {
             if bytes + cost() > batchBytes {

@@ -13,26 +13,14 @@ struct AttachedFiles {
     /// Top-level folders from which no file is attached, though a manifest may be read from them.
     private static let systemFolders = ["dev", "proc"]
 
-    private let manifest: String
-    private let files: any CommandFiles
+    /// The manifest's path, or `-` for standard input.
+    let manifest: String
+    let files: any CommandFiles
     /// The paths of the files read, with the same folder prefix as the manifest's path.
     private(set) var paths: Set<String> = []
 
-    /// Creates a reader for the manifest at the path `manifest`, or `-` for standard input.
-    init(beside manifest: String, in world: World) {
-        self.manifest = manifest
-        files = world.files
-    }
-
-    /// Returns a job's `spec` with each file reference replaced by the file's contents.
-    mutating func resolve(_ spec: Value) throws(Failure) -> Value {
-        let (filled, failures) = tryResolve(spec)
-        if let first = failures.first { throw first }
-        return filled
-    }
-
     /// Resolves file references and collects all errors; after any, the spec may only be validated.
-    mutating func tryResolve(_ spec: Value) -> (spec: Value, failures: [Failure]) {
+    mutating func resolve(_ spec: Value) -> (spec: Value, failures: [Failure]) {
         var remainingBytes = TaskFile.Limits.bytes
         var failures: [Failure] = []
         let filled = FileReference.resolving(in: spec) { reference in

@@ -49,16 +49,14 @@ struct ManifestCheckReport {
                 next: "rota apply --check -f jobs/"
             )
         }
-        let report = Self(
-            try ManifestFiles.load(session),
-            try ApplyQuery(session.invocation),
-            session
-        )
+        let report = try Self(session)
         report.print(session)
         return report.errors.isEmpty ? .done : .failed
     }
 
-    private init(_ files: ManifestFiles, _ query: ApplyQuery, _ session: Session) {
+    private init(_ session: Session) throws(Failure) {
+        let files = try ManifestFiles.load(session)
+        let query = try ApplyQuery(session.invocation)
         let check = ManifestCheck(
             files.manifests,
             for: session.settings.isTenantNamed ? session.settings.cluster.tenant : nil,
@@ -94,7 +92,7 @@ struct ManifestCheckReport {
             unchecked.append("whether the cluster has the secrets of \(named)")
         }
         unchecked.append(
-            "permissions, quotas, the size of the commit, and conflicts with existing objects"
+            "permissions, quotas, the store's size limit, and conflicts with existing objects"
         )
     }
 
@@ -109,9 +107,11 @@ struct ManifestCheckReport {
             session.report("\(count) checked, no errors", object: value, as: titles)
         } else {
             let sign = session.settings.styler.apply(.bad, "✕")
-            session.print(errors.map { "\(sign) \($0.line)\n" }.joined())
+            session.printWrapped(errors.map { "\(sign) \($0.line)\n" }.joined(), indent: 2)
             session.printNote("\(errors.count.counted("error")); \(count) read.")
         }
-        for check in unchecked { session.printNote("Not checked: \(check.sanitized).") }
+        for check in unchecked {
+            session.printWrappedNote("Not checked: \(check.sanitized).", indent: 2)
+        }
     }
 }

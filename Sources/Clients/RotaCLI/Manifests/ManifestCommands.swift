@@ -31,9 +31,7 @@ struct ManifestCommands: CommandHandler {
         let query = try ApplyQuery(given)
         let plan = try await dryRun(items, pruning: query)
         if given.flag("plan") { return show(plan) }
-        if format.isForPeople {
-            session.print(plan.content.text(styler))
-        }
+        if format.isForPeople { session.printWrapped(plan.content.text(styler), indent: 6) }
         plan.content.printWarnings(session)
         let count = plan.content.changed.count
         guard count > 0 else {
@@ -90,7 +88,9 @@ struct ManifestCommands: CommandHandler {
     /// Prints a plan, and returns exit code 1 if anything would change or 0 otherwise.
     private func show(_ plan: Encoded<AppliedView>) -> ExitCode {
         let changed = plan.content.changed
-        session.print(format.text(of: plan.value, as: changed) ?? plan.content.text(styler))
+        if !session.printDocument(plan.value, as: changed) {
+            session.printWrapped(plan.content.text(styler), indent: 6)
+        }
         plan.content.printWarnings(session)
         session.printPreviews(in: plan.content)
         return changed.isEmpty ? .done : .failed

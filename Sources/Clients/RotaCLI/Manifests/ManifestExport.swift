@@ -49,7 +49,7 @@ struct ManifestExport {
             return
         }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
-        session.print(format.text(ofAll: written, as: OutputFormat.title) ?? "")
+        session.print(format.text(ofAll: written) ?? "")
         if format != .name, let refusal = ApplySize.refusal(of: written) {
             session.warn(
                 """
@@ -62,7 +62,7 @@ struct ManifestExport {
 
     /// Writes each batch to a file in `folder`, with names that sort in apply order.
     private func write(_ batches: [[Value]], into folder: String) throws(Failure) {
-        guard !folder.isEmpty else { throw .usage("--split needs a folder name, such as parts") }
+        guard !folder.isEmpty else { throw .usage("--split needs a folder name, such as export/") }
         let files = session.world.files
         // Treat an unreadable folder as not empty.
         guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
@@ -74,7 +74,7 @@ struct ManifestExport {
         }
         let width = String(batches.count).count
         for (number, batch) in zip(1..., batches) {
-            let text = OutputFormat.yaml.text(ofAll: batch, as: OutputFormat.title) ?? ""
+            let text = OutputFormat.yaml.text(ofAll: batch) ?? ""
             try session.write(text, to: "\(folder)/part-\(number.padded(to: width)).yaml")
         }
         session.printNote(

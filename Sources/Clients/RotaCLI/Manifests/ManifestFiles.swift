@@ -10,7 +10,7 @@ struct ManifestFiles {
     /// The maximum number of paths that a note lists.
     private static let shownNames = 10
 
-    private let session: Session
+    let session: Session
     /// The manifests read; they may be incomplete, and must not be sent, if there are ``refusals``.
     private(set) var manifests: [Value] = []
     /// The file of each of ``manifests``, and its position in that file, starting at 1.
@@ -41,11 +41,9 @@ struct ManifestFiles {
                 next: "rota apply -f jobs/"
             )
         }
-        var files = Self(session)
+        var files = Self(session: session)
         for path in paths {
-            do throws(Failure) { try files.add(path) } catch {
-                files.refusals.append((path, error))
-            }
+            do { try files.add(path) } catch { files.refusals.append((path, error)) }
         }
         files.refuseAttachedManifests()
         files.dropAttachedFileErrors(except: paths)
@@ -53,16 +51,10 @@ struct ManifestFiles {
         return files
     }
 
-    private init(_ session: Session) {
-        self.session = session
-    }
-
     private mutating func add(_ path: String) throws(Failure) {
         let before = manifests.count + refusals.count
         for file in try files(under: path) {
-            do throws(Failure) { try readManifests(in: file) } catch {
-                refusals.append((file, error))
-            }
+            do { try readManifests(in: file) } catch { refusals.append((file, error)) }
         }
         // Accidentally empty input must not be taken as a request for an empty job list.
         guard manifests.count + refusals.count > before else { throw noManifestsFailure(in: path) }
@@ -106,17 +98,15 @@ struct ManifestFiles {
         }
         let title = OutputFormat.title(of: manifest)
         if let earlier = sources[title] {
-            throw Failure("\(title) is in \(earlier) and again in \(path)".sanitized)
+            throw Failure("\(title) is defined in \(earlier) and again in \(path)".sanitized)
         }
         sources[title] = path
-        var beside = AttachedFiles(beside: path, in: session.world)
-        let (spec, failures) = beside.tryResolve(manifest[.spec] ?? .null)
+        var beside = AttachedFiles(manifest: path, files: session.world.files)
+        let (spec, failures) = beside.resolve(manifest[.spec] ?? .null)
         attached.formUnion(beside.paths)
-        for failure in failures {
-            let what = "\(title.sanitized): \(failure.what)"
-            refusals.append(
-                (path, Failure(failure.code, what, why: failure.why, next: failure.next))
-            )
+        for var failure in failures {
+            failure.what = "\(title.sanitized): \(failure.what)"
+            refusals.append((path, failure))
         }
         manifests.append(manifest.with([Manifest.Key.spec.rawValue: spec]))
         origins.append((path, document))
@@ -158,7 +148,7 @@ struct ManifestFiles {
             name.unicodeScalars.contains { $0 != " " && $0.isInvisible }
         }
         guard let odd else {
-            return "Its fields belong under spec, as in {name: hello, spec: {shell: echo hello}}."
+            return "It needs a name and a spec, as in {name: hello, spec: {shell: echo hello}}."
         }
         return "The field name \(odd.quoted) contains an invisible character that is not a space. "
             + "Indent with ordinary spaces."

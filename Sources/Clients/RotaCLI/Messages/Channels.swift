@@ -167,12 +167,7 @@ struct Channels: CommandHandler {
         let body = ApplyRequest(manifests.map(\.encoded))
         let change = try await api.change(Endpoints.apply(body: body))
         let titles = manifests.map(\.title)
-        session.report(
-            titles.joined(separator: " and ") + " saved",
-            revision: change.revision,
-            object: change.response.value,
-            as: titles
-        )
+        session.report(titles.joined(separator: " and ") + " saved", change, as: titles)
         change.response.content.printWarnings(session)
         session.printNote(next)
     }

@@ -98,19 +98,16 @@ struct Incidents: CommandHandler {
     private func facts(of incident: IncidentView) -> FactSheet {
         var facts = FactSheet(columns(times.inFull), of: incident)
         facts.add("silenced until", (incident.silence?.until).map(times.inFull))
-        facts.add(
-            "unstable",
-            incident.isUnstable ? "the incident keeps resolving and reopening" : nil
-        )
+        if incident.isUnstable {
+            facts.add("unstable", "the incident keeps resolving and reopening")
+        }
         facts.add("healthy since", incident.healthySince.map(times.inFull))
-        facts.add(
-            "paused",
-            incident.isPaused ? "no reminders are sent, and it does not escalate" : nil
-        )
-        facts.add(
-            "explained by",
-            incident.cause.map { "incident/\($0), whose alert covers this one" }
-        )
+        if incident.isPaused {
+            facts.add("paused", "no reminders are sent, and it does not escalate")
+        }
+        if let cause = incident.cause {
+            facts.add("explained by", "incident/\(cause), whose alert covers this one")
+        }
         facts.add("in a row", "\(incident.count)")
         for (name, value) in incident.facts.sorted(by: { $0.key < $1.key })
         where name != Incident.reasonFact {

@@ -94,12 +94,8 @@ struct MessageCommands: CommandHandler {
             if let name = query.channel { _ = try await session.object(.channel, name) }
             if let name = query.job { _ = try await session.object(.job, name) }
         }
-        session.print(
-            messages,
-            as: { "message/\($0.id)" },
-            ifEmpty: "There are no such messages.",
-            table: table
-        )
+        let none = "There are no such messages."
+        session.print(messages, as: { "message/\($0.id)" }, ifEmpty: none, table: table)
     }
 
     private var columns: [ListColumn<MessageView>] {

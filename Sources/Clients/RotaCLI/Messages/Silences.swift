@@ -39,11 +39,7 @@ struct Silences: CommandHandler {
         let silence = try await api.change(Endpoints.addSilence(body: body)).response
         let end = times.inFull(silence.until)
         let start = silence.start.map { "from \(times.inFull($0)) " } ?? ""
-        session.report(
-            "\(silence.title) of \(body.subject) lasts \(start)until \(end)",
-            object: silence.value,
-            as: silence.title
-        )
+        session.report("\(silence.title) of \(body.subject) lasts \(start)until \(end)", silence)
         if !matchesAnything {
             session.warn("No job or node currently matches \(body.subject.quoted).")
         }
@@ -69,14 +65,9 @@ struct Silences: CommandHandler {
     /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
     private func matchesAnything(_ subject: String) async throws(Failure) -> Bool {
         if Incident.storeSubject.matchesPattern(subject) { return true }
-        let alike = Endpoints.jobs(
-            query: JobsQuery(containing: String(subject.prefix { $0 != "*" }))
-        )
-        let jobs = try await api.list(
-            alike,
-            limit: 1,
-            keeping: { $0.head.name.matchesPattern(subject) }
-        )
+        let query = JobsQuery(containing: String(subject.prefix { $0 != "*" }))
+        let matches = { (job: JobView) in job.head.name.matchesPattern(subject) }
+        let jobs = try await api.list(Endpoints.jobs(query: query), limit: 1, keeping: matches)
         guard jobs.isEmpty else { return true }
         // Not every token may list nodes, and an incident may outlive its subject.
         let nodes =

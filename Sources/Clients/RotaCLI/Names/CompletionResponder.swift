@@ -46,11 +46,8 @@ enum CompletionResponder {
         else { return [] }
         // Complete contexts without a session, so that the user can switch away from a broken one.
         guard noun != .context else { return try Contexts.names(in: world) }
-        return try await noun.names(
-            with: words.last ?? "",
-            limit: limit,
-            Session(plain, world: world)
-        )
+        let session = try Session(plain, world: world)
+        return try await noun.names(with: words.last ?? "", limit: limit, session)
     }
 
     /// Returns the `--tenant`, `--context` and `--url` options in `words`, with their values.

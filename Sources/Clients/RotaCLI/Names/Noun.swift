@@ -35,9 +35,7 @@ package enum Noun: Hashable, Sendable {
         switch self {
         case .object(let kind): kind.rawValue
         case .runOrJob: "run"
-        case .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill, .window:
-            "\(self)"
+        default: "\(self)"
         }
     }
 
@@ -70,9 +68,7 @@ package enum Noun: Hashable, Sendable {
         case .runOrJob: [word, WaitingStarts.word, Self.job.word]
         case .incident: [word, Self.job.word]
         case .host: [Self.worker.word]
-        case .object, .node, .key, .worker, .app, .message, .silence, .tenant, .user, .token,
-            .context, .backfill, .window:
-            [word]
+        default: [word]
         }
     }
 
@@ -80,9 +76,7 @@ package enum Noun: Hashable, Sendable {
     var hasChosenNames: Bool {
         switch self {
         case .object, .node, .app, .tenant, .user, .context: true
-        case .runOrJob, .key, .worker, .host, .message, .incident, .silence, .token, .backfill,
-            .window:
-            false
+        default: false
         }
     }
 
@@ -90,9 +84,7 @@ package enum Noun: Hashable, Sendable {
         switch self {
         case .key: "rota cluster key list"
         case .host, .app: Self.worker.listCommand
-        case .object, .runOrJob, .node, .worker, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill, .window:
-            "rota \(word) list"
+        default: "rota \(word) list"
         }
     }
 
@@ -111,38 +103,38 @@ package enum Noun: Hashable, Sendable {
         let api = session.api
         func names<Item, More>(
             _ request: EndpointRequest<Listing<Item, More>>,
-            limit: Int,
+            atMost count: Int? = nil,
             _ name: (Item) -> (String, String)
         ) async throws(Failure) -> [CompletionWord] {
-            try await api.list(request, limit: limit).map { name($0.content) }.map(
-                CompletionWord.init
-            )
+            let items = try await api.list(request, limit: count ?? limit)
+            return items.map { name($0.content) }.map(CompletionWord.init)
         }
         switch self {
         case .object(.job):
             let alike = Endpoints.jobs(query: JobsQuery(containing: text))
-            return try await names(alike, limit: limit) { ($0.head.name, $0.status.scheduleText) }
+            return try await names(alike) { ($0.head.name, $0.status.scheduleText) }
         case .object(let kind):
             let all = Endpoints.objects(of: kind).list()
-            return try await names(all, limit: limit) { ($0.head.name, $0.purpose) }
+            return try await names(all) { ($0.head.name, $0.purpose) }
         case .runOrJob(let choice):
-            let runs = try await names(choice.runs(of: nil), limit: Self.recentLimit) { run in
+            let runs = try await names(choice.runs(of: nil), atMost: Self.recentLimit) { run in
                 (run.id.text, "\(run.job) \(run.state.text)")
             }
             return try await runs + Self.job.names(with: text, limit: limit, session)
-        case .node:
-            return try await names(Endpoints.nodes(), limit: limit) {
-                ($0.name.text, $0.state.text)
-            }
+        case .node: return try await names(Endpoints.nodes()) { ($0.name.text, $0.state.text) }
         case .key:
             let keys = try await api.get(Endpoints.keys()).items
             return keys.map { CompletionWord("\($0.head.id)", $0.head.state.text) }
-        case .worker, .host, .app:
-            return try await api.list(Endpoints.workers(), limit: limit).map {
-                name(of: $0.content)
+        case .worker: return try await names(Endpoints.workers()) { ($0.name, $0.app) }
+        case .app: return try await names(Endpoints.workers()) { ($0.app, "") }
+        case .host:
+            // A worker's name is HOST/PROCESS/…; an executor's address serves as its host.
+            return try await names(Endpoints.workers()) { worker in
+                let host = String(worker.name.prefix { $0 != "/" })
+                return (worker.kind == .worker ? host : worker.name, worker.app)
             }
         case .message:
-            return try await names(Endpoints.messages(), limit: Self.recentLimit) {
+            return try await names(Endpoints.messages(), atMost: Self.recentLimit) {
                 ($0.id, $0.title)
             }
         case .incident:
@@ -151,35 +143,15 @@ package enum Noun: Hashable, Sendable {
                     CompletionWord($0, "\(incident.subject) \(incident.kind.text)")
                 }
             }
-        case .silence:
-            return try await names(Endpoints.silences(), limit: limit) { ($0.id, $0.subject ?? "") }
+        case .silence: return try await names(Endpoints.silences()) { ($0.id, $0.subject ?? "") }
         case .backfill:
             let backfills = try await api.get(Endpoints.backfills()).items
             return backfills.map { CompletionWord($0.id, "\($0.job) \($0.state.text)") }
-        case .window:
-            return try await names(Endpoints.windows(), limit: limit) { ($0.id, $0.plan.reason) }
-        case .tenant:
-            return try await names(Endpoints.tenants(), limit: limit) { ($0.name, "") }
-        case .user:
-            return try await names(Endpoints.users(), limit: limit) { ($0.name, $0.mail ?? "") }
-        case .token:
-            return try await names(Endpoints.tokens(), limit: limit) { ($0.id, $0.name ?? "") }
+        case .window: return try await names(Endpoints.windows()) { ($0.id, $0.plan.reason) }
+        case .tenant: return try await names(Endpoints.tenants()) { ($0.name, "") }
+        case .user: return try await names(Endpoints.users()) { ($0.name, $0.mail ?? "") }
+        case .token: return try await names(Endpoints.tokens()) { ($0.id, $0.name ?? "") }
         case .context: return try Contexts.names(in: session.world)
         }
     }
-
-    private func name(of worker: WorkerView) -> CompletionWord {
-        if self == .app { return CompletionWord(worker.app) }
-        // A worker's name is HOST/PROCESS/…; an executor's address serves as its host.
-        let hasHost = self == .host && worker.kind == .worker
-        return CompletionWord(
-            hasHost ? String(worker.name.prefix { $0 != "/" }) : worker.name,
-            worker.app
-        )
-    }
-}
-
-extension NameArgument {
-    /// The kind of resource that the argument names; `nil` if it is a field name or a time.
-    var noun: Noun? { Noun(.names(of: kind)) }
 }

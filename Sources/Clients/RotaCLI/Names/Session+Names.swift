@@ -14,7 +14,11 @@ extension Session {
                     try await choice.id(for: given.word, self)
                 } else { try await bareName(given.word, of: noun) }
         }
-        return with(invocation.mappingNames(in: RotaTable.table) { resolved[$0] ?? $0.word })
+        var session = self
+        session.invocation = invocation.mappingNames(in: RotaTable.table) {
+            resolved[$0] ?? $0.word
+        }
+        return session
     }
 
     /// Returns `word` without the kind prefix that `-o name` adds, as in `job/etl/orders`.
@@ -81,7 +85,7 @@ extension Session {
         invocation.nameArguments(in: RotaTable.table).sorted {
             ($0.kind, $0.word) < ($1.kind, $1.word)
         }
-        .compactMap { word in word.noun.map { (word, $0) } }
+        .compactMap { word in Noun(.names(of: word.kind)).map { (word, $0) } }
     }
 
     private static func withoutPrefix(_ word: String, of noun: Noun) -> String? {

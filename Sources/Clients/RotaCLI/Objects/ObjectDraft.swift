@@ -36,10 +36,9 @@ struct ObjectDraft {
     /// Loads the draft that was kept after a failed save.
     init(keptFor name: String, of kind: ManifestKind, _ session: Session) throws(Failure) {
         self.init(kind, name, base: .null, session)
-        guard session.world.files.mode(of: path) != nil,
-            let kept = ifSuccessful({ try session.world.files.read(basePath) }).flatMap({
-                Wire.value($0)
-            }),
+        let files = session.world.files
+        guard files.mode(of: path) != nil,
+            let kept = ifSuccessful({ Wire.value(try files.read(basePath)) }),
             kept["name"]?.string == name, kept["cluster"]?.string == session.settings.cluster.key,
             let base = kept["base"]
         else {
@@ -111,10 +110,8 @@ struct ObjectDraft {
             text += line + "\n"
         }
         for conflict in merge.conflicts {
-            text +=
-                """
-                \(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n
-                """
+            text += Self.conflictMarker + conflict.describe(author)
+            text += " Decide, then delete this line.\n"
         }
         // Write the draft first: if the base is not updated, the same merge is simply repeated.
         try session.write(text + Wire.yaml(["spec": merged]), to: path)
@@ -207,12 +204,8 @@ struct SpecMerge {
         }
         var members: [String: Value] = [:]
         for key in Set(own.keys).union(others.keys).sorted() {
-            members[key] = merge(
-                base: old[key],
-                mine: own[key],
-                theirs: others[key],
-                path: path.isEmpty ? key : "\(path).\(key)"
-            )
+            let inner = path.isEmpty ? key : "\(path).\(key)"
+            members[key] = merge(base: old[key], mine: own[key], theirs: others[key], path: inner)
         }
         return .object(members)
     }

@@ -44,12 +44,11 @@ extension ObjectNoun {
                     """
                 )
             }
-            var attachments = AttachedFiles(beside: path, in: session.world)
-            let written = try attachments.resolve(manifest[.spec] ?? .null)
-            let patch = try SpecPatch(of: self).make(
-                session.invocation.values(edits),
-                warn: session.warn
-            )
+            var attachments = AttachedFiles(manifest: path, files: session.world.files)
+            let (written, failures) = attachments.resolve(manifest[.spec] ?? .null)
+            if let first = failures.first { throw first }
+            let edits = session.invocation.values(edits)
+            let patch = try SpecPatch(of: self).make(edits, warn: session.warn)
             spec = patch == [:] ? written : written.patched(by: patch)
         } else {
             spec = try typed()

@@ -58,12 +58,21 @@ extension ObjectNoun {
         case .show: showCommand.handled(by: show)
         case .add: addCommand.handled(by: add)
         case .edit: editCommand.handled(by: edit)
-        case .set: setCommand.handled(by: set)
+        case .set:
+            setCommand(examples: [Example(exampleLine(.set, exampleEdits.suffix(2)))]).handled(
+                by: set
+            )
         case .remove: removeCommand.handled(by: remove)
         }
     }
 
-    private var exampleEdits: [String] { example.fields.map(\.asShellWord) }
+    /// The example's `KEY=VALUE`s as they are typed, with quotes where a shell needs them.
+    private var exampleEdits: [String] {
+        example.fields.map { edit in
+            let key = edit.prefix { $0 != "=" }
+            return "\(key)=\(String(edit.dropFirst(key.count + 1)).shellQuoted)"
+        }
+    }
 
     var showCommand: Command {
         Command(
@@ -103,10 +112,6 @@ extension ObjectNoun {
         )
     }
 
-    private var setCommand: Command {
-        setCommand(examples: [Example(exampleLine(.set, exampleEdits.suffix(2)))])
-    }
-
     /// Returns the definition of `set`, with `more` appended to its details.
     func setCommand(more: String = "", examples: [Example]) -> Command {
         Command(
@@ -133,13 +138,5 @@ extension ObjectNoun {
             options: selectors.map(\.option) + [RotaTable.confirmed],
             examples: [Example(exampleLine(.remove, ["--yes"]))]
         )
-    }
-}
-
-extension String {
-    /// `KEY=VALUE` as it is typed, with the value in quotes where a shell needs them.
-    fileprivate var asShellWord: String {
-        let key = prefix { $0 != "=" }
-        return "\(key)=\(String(dropFirst(key.count + 1)).shellQuoted)"
     }
 }

@@ -70,25 +70,19 @@ extension ObjectNoun {
     }
 
     private var emptyListMessage: String {
-        let addVerb = verbs.first { [.add, .set].contains($0.command.commonVerb) }
+        let addVerb = verbs.first { ["add", "set"].contains($0.command.path.last) }
         let advice = addVerb?.command.examples.first.map { "\n  Try: \($0.line)" } ?? ""
         return "There are no \(kind.plural) yet.\(advice)"
     }
 
     private func warnOfMissingSecrets(in object: Object, _ session: Session) {
         let missing = object.status?.missingSecrets ?? []
-        session.printWarnings(
-            missing.map { missingSecretWarning(object.head.name, $0) },
-            about: object.head.title
-        )
+        let warnings = missing.map { missingSecretWarning(object.head.name, $0) }
+        session.printWarnings(warnings, about: object.head.title)
     }
 
     private static func indented(_ spec: Value) -> String {
         Wire.yaml(spec).split(separator: "\n", omittingEmptySubsequences: false).dropLast()
             .map { $0.isEmpty ? "\n" : "  \(String($0).sanitized)\n" }.joined()
     }
-}
-
-extension Command {
-    fileprivate var commonVerb: CommonVerb? { path.last.flatMap(CommonVerb.init) }
 }

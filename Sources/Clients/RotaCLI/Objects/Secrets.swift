@@ -162,11 +162,8 @@ extension Session {
     /// A master of release 0.2.0 would encrypt the reference itself, and send it as the password.
     func requireSecrets(for manifests: [Value]) async throws(Failure) {
         let channels = manifests.filter { Manifest.Subject(of: $0) == .object(.channel) }
-        guard
-            channels.contains(where: {
-                !ManifestKind.channel.references(in: $0[.spec] ?? [:]).isEmpty
-            })
-        else { return }
+        let references = channels.flatMap { ManifestKind.channel.references(in: $0[.spec] ?? [:]) }
+        guard !references.isEmpty else { return }
         if try await ifFound({ try await api.objects(of: .secret, limit: 1) }) == nil {
             throw Failure(
                 "This master does not support secrets",

@@ -47,12 +47,17 @@ extension Session {
 
     /// Reports a change to the object `title`, described by `done`.
     func report(_ title: String, _ done: String, _ change: Changed<some Payload>) {
-        report(
-            "\(title) \(done)",
-            revision: change.revision,
-            object: change.response.value,
-            as: [title]
-        )
+        report("\(title) \(done)", change, as: [title])
+    }
+
+    /// Reports a change to the objects `titles`, with the master's response and revision.
+    func report(_ message: String, _ change: Changed<some Payload>, as titles: [String]) {
+        report(message, revision: change.revision, object: change.response.value, as: titles)
+    }
+
+    /// Reports a change that has no revision, and that resulted in `item`.
+    func report(_ message: String, _ item: Encoded<some Titled>) {
+        report(message, object: item.value, as: item.content.title)
     }
 
     func write(_ text: String, to path: String) throws(Failure) {

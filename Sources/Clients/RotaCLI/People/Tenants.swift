@@ -43,13 +43,11 @@ struct Tenants: CommandHandler {
         var spec: [String: Value] = ["quotas": .object(limits)]
         spec["description"] = fields.removeValue(forKey: "description")
         var defaults = Value.object(fields.filter { limits[$0.key] == nil })
-        if fields.contains(where: {
-            SpecPatch.ofTenants.shortForm(of: $0) != nil && $1.object != nil
-        }) {
-            if let present = try await ifFound({ try await api.get(Endpoints.tenant(name)) }
-            ) {
-                defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present.defaults)
-            }
+        let patch = SpecPatch.ofTenants
+        if fields.contains(where: { patch.shortForm(of: $0) != nil && $1.object != nil }),
+            let present = try await ifFound({ try await api.get(Endpoints.tenant(name)) })
+        {
+            defaults = patch.completing(defaults, by: edits, of: present.defaults)
         }
         spec["defaults"] = defaults
         let body = TenantPatchRequest { $0.spec = SpecTree(.object(spec)) }

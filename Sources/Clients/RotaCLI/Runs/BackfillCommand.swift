@@ -25,7 +25,7 @@ struct BackfillCommand: CommandHandler {
     let session: Session
 
     func run() async throws(Failure) -> ExitCode {
-        let name = given.argument("JOB") ?? ""
+        let name = given.job
         var options = BackfillRequest()
         options.from = try session.time(Self.start)
         guard options.from != nil else {

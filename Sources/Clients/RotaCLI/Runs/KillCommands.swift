@@ -1,4 +1,4 @@
-// Kills runs and cancels pending starts.
+// Kills runs, and cancels pending starts: requests to run a job that no node has claimed yet.
 
 internal import API
 internal import CommandTable
@@ -13,6 +13,8 @@ struct KillCommands: CommandHandler {
     )
 
     let session: Session
+
+    private var starts: StartCommands { StartCommands(session: session) }
 
     /// Kills a run; with `--wait`, it succeeds only if the end is confirmed.
     func kill() async throws(Failure) {
@@ -43,10 +45,8 @@ struct KillCommands: CommandHandler {
             return
         }
         let deadline = session.deadline()
-        var ended = try await StartCommands(session: session).waitForEnd(of: RunID(id), deadline)
-        while let next = ended.successor {
-            ended = try await StartCommands(session: session).waitForEnd(of: next, deadline)
-        }
+        var ended = try await starts.waitForEnd(of: RunID(id), deadline)
+        while let next = ended.successor { ended = try await starts.waitForEnd(of: next, deadline) }
         if let unconfirmed = UnconfirmedEndWarning(ended.content) {
             session.printDocument(ended.value, as: [ended.title])
             throw unconfirmed.failure()
@@ -96,13 +96,8 @@ struct KillCommands: CommandHandler {
             let query = RunFilterQuery { $0.scheduledTime = tree.scheduledTime }
             let runs = Endpoints.runsOfJob(job.name, query: query)
             for run in try await api.list(runs) where !run.wentWell {
-                let ended = try await StartCommands(session: session).waitForEnd(
-                    of: run.id,
-                    deadline
-                )
-                if let unconfirmed = UnconfirmedEndWarning(ended.content) {
-                    unconfirmedEnds.append(unconfirmed)
-                }
+                let ended = try await starts.waitForEnd(of: run.id, deadline).content
+                if let warning = UnconfirmedEndWarning(ended) { unconfirmedEnds.append(warning) }
             }
         }
         if let first = unconfirmedEnds.first {

@@ -191,8 +191,7 @@ struct RunReading: CommandHandler {
     }
 }
 
-extension RunView {
-    /// The name that `-o name` prints.
+extension RunView: Titled {
     var title: String { "run/\(id)" }
 
     /// The run's duration, or a dash.

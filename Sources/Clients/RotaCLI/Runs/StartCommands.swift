@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that start runs.
+/// Commands that submit starts: requests that become runs once a node claims them.
 struct StartCommands: CommandHandler {
     static let follow = Option.flag("follow", short: "f", "Show the run's output until it ends")
     static let wait = Option.flag(
@@ -21,14 +21,8 @@ struct StartCommands: CommandHandler {
     )
     static let graph = Option.flag("graph", "Wait for downstream jobs as well")
 
-    /// A start request that has not been sent yet.
-    private struct PlannedStart {
-        let request: EndpointRequest<StartView>
-        /// The job's name, or `nil` to take it from the response.
-        let job: String?
-        /// The message printed once the request is accepted.
-        let message: String
-    }
+    /// An unsent start request, its job if known, and the message to print once it is accepted.
+    private typealias Order = (request: EndpointRequest<StartView>, job: String?, message: String)
 
     private enum ClaimResult {
         case run(RunID)
@@ -36,7 +30,6 @@ struct StartCommands: CommandHandler {
         case finished(StartOutcome)
     }
 
-    private static let pollInterval = Duration.milliseconds(250)
     private static let lostPollLimit = 120
     /// While polling for a run, every Nth poll also checks that its start is still pending.
     private static let pollsPerCheck = 8
@@ -46,22 +39,16 @@ struct StartCommands: CommandHandler {
     func run() async throws(Failure) -> ExitCode {
         let parameters = try given.assignments(Self.parameter).mapValues(Value.string)
         let body = StartRequest { $0.parameters = parameters.isEmpty ? nil : .object(parameters) }
-        let noun = ObjectNoun(.job)
-        let names = try await noun.chosenNames(session)
+        let names = try await ObjectNoun(.job).chosenNames(session)
         try checkOptions(for: names.count)
-        let orders = names.map { name in
-            PlannedStart(
-                request: Endpoints.startJob(name, body: body),
-                job: name,
-                message: "job/\(name) will run"
-            )
+        let orders: [Order] = names.map { name in
+            (Endpoints.startJob(name, body: body), job: name, message: "job/\(name) will run")
         }
         return try await submit(orders)
     }
 
     func retry() async throws(Failure) -> ExitCode {
-        var seen: Set<String> = []
-        let ids = given.values(RotaTable.runID).filter { seen.insert($0).inserted }
+        let ids = given.values(RotaTable.runID).withoutDuplicates
         try checkOptions(for: ids.count)
         // Check that all the runs exist before retrying any.
         for id in ids where ids.count > 1 {
@@ -77,12 +64,9 @@ struct StartCommands: CommandHandler {
         if given.has(Repairs.plan) { return try await Repairs(session: session).plan(ids) }
         if given.has(Self.graph) { return try await Chains(session: session).retry() }
         let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
-        let orders = ids.map { id in
-            PlannedStart(
-                request: Endpoints.retryRun(RunID(id), query: query),
-                job: nil,
-                message: "run \(id) will be run again"
-            )
+        let orders: [Order] = ids.map { id in
+            let request = Endpoints.retryRun(RunID(id), query: query)
+            return (request, job: nil, message: "run \(id) will be run again")
         }
         return try await submit(orders)
     }
@@ -96,7 +80,7 @@ struct StartCommands: CommandHandler {
     }
 
     /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
-    private func submit(_ orders: [PlannedStart]) async throws(Failure) -> ExitCode {
+    private func submit(_ orders: [Order]) async throws(Failure) -> ExitCode {
         let isWaiting = [Self.wait, Self.follow, Self.graph].contains(where: given.has)
         var report = ChangeReport(of: orders.count, session)
         defer { report.finish() }
@@ -107,12 +91,8 @@ struct StartCommands: CommandHandler {
                 start = try await api.changeOnce(order.request).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
-                for (accepted, order) in zip(starts, orders) {
-                    report.add(
-                        order.message,
-                        object: accepted.start.value,
-                        as: "job/\(accepted.job)"
-                    )
+                for ((start, job), order) in zip(starts, orders) {
+                    report.add(order.message, object: start.value, as: "job/\(job)")
                 }
                 throw error
             }
@@ -163,7 +143,7 @@ struct StartCommands: CommandHandler {
                 // In machine-readable formats, stdout carries the run, so the log goes to stderr.
                 let form: LogForm = format.isForPeople ? .output : .errors
                 try await LogReading(session: session)
-                    .follow(id.text, to: LogWriter(session, form), .reached, until: deadline)
+                    .follow(id.text, to: LogWriter(session, form), until: deadline)
             }
             let run = try await waitForEnd(of: id, deadline)
             let isShard = run.origin.cause?.isShard == true
@@ -175,9 +155,10 @@ struct StartCommands: CommandHandler {
             }
             let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
             if isOfChain || isShard {
+                let job = isOfChain ? nil : name
                 return try await Chains(session: session).waitForOutcome(
                     of: id,
-                    only: isOfChain ? nil : name,
+                    only: job,
                     deadline
                 )
             }
@@ -198,7 +179,7 @@ struct StartCommands: CommandHandler {
     ) async throws(Failure) -> ClaimResult {
         if let id = start.run { return .run(id) }
         guard let time = start.scheduledTime else {
-            throw Failure("The master's response does not identify the run")
+            throw Failure("Cannot wait for the run: the master's response does not identify it")
         }
         let search = AttemptSearch(job: job, scheduledTime: time, attempt: start.attempt)
         var poller = RetryingPoller(session, deadline)
@@ -231,10 +212,7 @@ struct StartCommands: CommandHandler {
             case .start, .unknown: break
             }
             if polls == 1 { session.printNote("waiting for the run to start") }
-            try await poller.pause(
-                Self.pollInterval,
-                while: "no node has started the run: rota why \(job)"
-            )
+            try await poller.pause(while: "no node has started the run: rota why \(job)")
         }
     }
 
@@ -245,11 +223,8 @@ struct StartCommands: CommandHandler {
     ) async throws(Failure) -> RunID? {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
-        let search = AttemptSearch(
-            job: run.job,
-            scheduledTime: run.scheduledTime,
-            attempt: number + 1
-        )
+        let time = run.scheduledTime
+        let search = AttemptSearch(job: run.job, scheduledTime: time, attempt: number + 1)
         var poller = RetryingPoller(session, deadline)
         var hasPrinted = false
         while true {
@@ -264,7 +239,7 @@ struct StartCommands: CommandHandler {
                 hasPrinted = true
             case .start, .unknown: break
             }
-            try await poller.pause(Self.pollInterval, while: "attempt \(number + 1) has not begun")
+            try await poller.pause(while: "attempt \(number + 1) has not begun")
         }
     }
 
@@ -281,7 +256,7 @@ struct StartCommands: CommandHandler {
                 if hasVerdict || polls >= Self.lostPollLimit { return run }
                 polls += 1
             }
-            try await poller.pause(Self.pollInterval, while: "run \(id) is still running")
+            try await poller.pause(while: "run \(id) is still running")
         }
     }
 }

@@ -4,34 +4,18 @@ internal import API
 
 /// A budget of consecutive connection failures, which applies once a master has responded.
 struct RetryBudget {
-    /// Whether any master has responded yet; until one has, failures are not retried.
-    enum Reachability { case unreached, reached }
-
     /// The limit on consecutive failures, which at one per second gives a master time to restart.
     private static let limit = 60
     static let pause = Duration.seconds(1)
 
-    private var reachability: Reachability
-    private var failures = 0
-
-    init(_ reachability: Reachability) {
-        self.reachability = reachability
-    }
-
-    /// Records that a master responded, without resetting the failure count.
-    mutating func markReached() { reachability = .reached }
-
-    mutating func reset() {
-        reachability = .reached
-        failures = 0
-    }
+    /// Whether any master has responded yet; until one has, failures are not retried.
+    var wasReached = true
+    private(set) var failures = 0
 
     /// Counts `failure`, and throws it if it cannot be retried or the budget is spent.
-    mutating func recordFailure(_ failure: Failure) throws(Failure) {
+    mutating func count(_ failure: Failure) throws(Failure) {
         failures += 1
-        guard failure.code == .unreachable, reachability == .reached, failures < Self.limit else {
-            throw failure
-        }
+        guard failure.code == .unreachable, wasReached, failures < Self.limit else { throw failure }
     }
 }
 
@@ -58,14 +42,14 @@ struct RetryingPoller {
             hasFailed = false
             return response
         } catch {
-            try budgets[request.path, default: RetryBudget(.reached)].recordFailure(error)
+            try budgets[request.path, default: RetryBudget()].count(error)
             hasFailed = true
             return nil
         }
     }
 
     /// Sleeps until the next poll, for longer after a failure.
-    func pause(_ interval: Duration, while why: String) async throws(Failure) {
+    func pause(_ interval: Duration = .milliseconds(250), while why: String) async throws(Failure) {
         try await deadline.pause(hasFailed ? RetryBudget.pause : interval, while: why)
     }
 }

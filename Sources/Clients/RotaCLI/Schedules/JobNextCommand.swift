@@ -124,7 +124,7 @@ struct JobNextCommand: CommandHandler {
     /// Converts natural-language schedules, which masters before 0.4.0 cannot parse, to cron.
     static func cron(of text: String, warn: (String) -> Void) throws(Failure) -> String {
         do { return try ScheduleSentence.cron(of: text) } catch {
-            // Scripts written for 0.3.0 have to keep working.
+            // Release 0.3.0 accepted some ambiguous sentences, so only warn about those.
             if let cron = ifValid({ try ScheduleSentence.cron(of: text, narrowsEveryDay: true) }) {
                 warn(
                     """
@@ -147,7 +147,10 @@ struct JobNextCommand: CommandHandler {
 
     /// The schedule that an expression and its options describe.
     func schedule(_ text: String) throws(Failure) -> Schedule {
-        let jitter = try jitter()
+        let jitter = given.duration(Self.jitterOption) ?? .zero
+        guard jitter <= ScheduleRules.jitterLimit else {
+            throw .usage("--jitter cannot be \(DurationText.format(jitter)). The maximum is 1d")
+        }
         try session.refuseCityAsZone()
         session.warnOfDisplayZone()
         var bounds = ScheduleBounds()
@@ -155,6 +158,10 @@ struct JobNextCommand: CommandHandler {
         bounds.last = try bound(Self.lastDayOption)
         bounds.anchor = bounds.first == nil ? nil : .firstDay
         let cron = try Self.cron(of: text, warn: session.warn)
+        let gap = given.text(Self.gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:))
+        let overlap = given.text(Self.overlapOption).flatMap(
+            ClockChangePolicy.Overlap.init(rawValue:)
+        )
         let problem = "\(text.quoted) is not a valid schedule"
         return try Failure.wrapping(as: problem, next: "rota help schedules") {
             // `H` fields are hashed from a per-job seed, so use a fixed one here.
@@ -163,7 +170,7 @@ struct JobNextCommand: CommandHandler {
                 zone: given.text(Self.zoneOption) ?? "UTC",
                 in: session.zones,
                 seed: "example",
-                clockChanges: policy(),
+                clockChanges: ClockChangePolicy(gap: gap, overlap: overlap),
                 jitter: jitter
             ).within(bounds)
         }
@@ -196,29 +203,12 @@ struct JobNextCommand: CommandHandler {
         print(found, times)
     }
 
-    private func policy() -> ClockChangePolicy {
-        ClockChangePolicy(
-            gap: given.text(Self.gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:)),
-            overlap: given.text(Self.overlapOption).flatMap(
-                ClockChangePolicy.Overlap.init(rawValue:)
-            )
-        )
-    }
-
     private func bound(_ option: Option) throws(Failure) -> ScheduleBounds.Bound? {
         guard let text = session.day(option) else { return nil }
         guard let bound = ScheduleBounds.Bound(text) else {
             throw .invalid("--\(option.name)", text, expected: ScheduleBounds.Bound.form)
         }
         return bound
-    }
-
-    private func jitter() throws(Failure) -> Duration {
-        let jitter = given.duration(Self.jitterOption) ?? .zero
-        guard jitter <= ScheduleRules.jitterLimit else {
-            throw .usage("--jitter cannot be \(DurationText.format(jitter)). The maximum is 1d")
-        }
-        return jitter
     }
 
     /// Prints the next scheduled times of an existing job.

@@ -63,7 +63,7 @@ struct ScheduleBatch {
         do throws(ValidationError) {
             try answer(line, into: &output)
         } catch {
-            Self.write(code: "invalidLine", field: nil, column: 1, error.sentence, into: &output)
+            output += Self.errorLine("invalidLine", field: nil, column: 1, error.sentence)
         }
     }
 
@@ -102,7 +102,7 @@ struct ScheduleBatch {
         switch schedule(key) {
         case .failure(let error):
             let (code, field) = (error.code.rawValue, error.field?.rawValue)
-            Self.write(code: code, field: field, column: error.column, error.message, into: &output)
+            output += Self.errorLine(code, field: field, column: error.column, error.message)
         case .success(let schedule):
             output += (query.before == nil ? "{\"next\":[" : "{\"previous\":[").utf8
             var last = start
@@ -142,19 +142,17 @@ struct ScheduleBatch {
         return result
     }
 
-    private static func write(
-        code: String,
+    private static func errorLine(
+        _ code: String,
         field: String?,
         column: Int,
-        _ message: String,
-        into output: inout [UInt8]
-    ) {
+        _ message: String
+    ) -> [UInt8] {
         let error: Value = [
             "code": .string(code), "field": field.map { .string($0) } ?? .null,
             "column": .integer(Int64(column)), "message": .string(message),
         ]
-        output += Wire.json(["error": error]).utf8
-        output.append(0x0A)
+        return Array((Wire.json(["error": error]) + "\n").utf8)
     }
 }
 
@@ -164,27 +162,19 @@ extension [UInt8] {
         let date = CivilDate(daysSinceEpoch: instant.unixSeconds.floorDivided(by: 86_400))
         let second = Int(instant.unixSeconds.floorRemainder(dividingBy: 86_400))
         let fraction = Int(instant.unixMilliseconds.floorRemainder(dividingBy: 1_000))
-        append(UInt8(ascii: "\""))
-        appendNumber(date.year, width: 4)
-        append(UInt8(ascii: "-"))
-        appendNumber(date.month, width: 2)
-        append(UInt8(ascii: "-"))
-        appendNumber(date.day, width: 2)
-        append(UInt8(ascii: "T"))
-        appendNumber(second / 3_600, width: 2)
-        append(UInt8(ascii: ":"))
-        appendNumber(second / 60 % 60, width: 2)
-        append(UInt8(ascii: ":"))
-        appendNumber(second % 60, width: 2)
-        if fraction > 0 {
-            append(UInt8(ascii: "."))
-            appendNumber(fraction, width: 3)
-        }
+        append("\"", date.year, width: 4)
+        append("-", date.month, width: 2)
+        append("-", date.day, width: 2)
+        append("T", second / 3_600, width: 2)
+        append(":", second / 60 % 60, width: 2)
+        append(":", second % 60, width: 2)
+        if fraction > 0 { append(".", fraction, width: 3) }
         append(UInt8(ascii: "Z"))
         append(UInt8(ascii: "\""))
     }
 
-    private mutating func appendNumber(_ number: Int, width: Int) {
+    private mutating func append(_ separator: Unicode.Scalar, _ number: Int, width: Int) {
+        append(UInt8(ascii: separator))
         var divisor = 1
         for _ in 1..<width { divisor *= 10 }
         while divisor > 0 {

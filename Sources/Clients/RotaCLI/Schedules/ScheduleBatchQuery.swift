@@ -118,19 +118,16 @@ struct ScheduleBatchQuery {
         }
         guard let dst, dst != .null else { return rules }
         guard let members = dst.object else { throw wrongType("dst") }
-        if let word = members["gap"], word != .null {
-            rules.clockChanges.gap = word.string.flatMap(ClockChangePolicy.Gap.init(rawValue:))
-            guard rules.clockChanges.gap != nil else {
-                throw ValidationError("dst.gap must be next or skip")
-            }
+        func choice<Choice: RawRepresentable<String>>(
+            _ name: String,
+            of choices: String
+        ) throws(ValidationError) -> Choice? {
+            guard let word = members[name], word != .null else { return nil }
+            if let choice = word.string.flatMap(Choice.init) { return choice }
+            throw ValidationError("dst.\(name) must be \(choices)")
         }
-        if let word = members["overlap"], word != .null {
-            rules.clockChanges.overlap =
-                word.string.flatMap(ClockChangePolicy.Overlap.init(rawValue:))
-            guard rules.clockChanges.overlap != nil else {
-                throw ValidationError("dst.overlap must be first, last or both")
-            }
-        }
+        rules.clockChanges.gap = try choice("gap", of: "next or skip")
+        rules.clockChanges.overlap = try choice("overlap", of: "first, last or both")
         return rules
     }
 }

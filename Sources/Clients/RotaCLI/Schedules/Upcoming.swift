@@ -49,7 +49,7 @@ struct Upcoming: CommandHandler {
     }
 
     func why() async throws(Failure) {
-        let name = given.argument("JOB") ?? ""
+        let name = given.job
         if let key = given.text(Timers.whyOption) {
             return try await Timers(session: session).show(key, of: name)
         }

@@ -22,14 +22,12 @@ package final class APIClient: Sendable {
         var missingTenantNote: String?
     }
 
-    /// Whether to ask the user before a change that would create a tenant.
-    enum NewTenantRule { case confirm, create }
-
     private static let newTenantHeader = "Rota-New-Tenant"
     /// The assumed upload rate, by which the timeout is extended for large requests.
     private static let bodyBytesPerSecond = 16 << 10
 
-    private let newTenants: NewTenantRule
+    /// Whether to ask the user before a change that would create a tenant.
+    private let confirmsNewTenants: Bool
     private let timeout: Duration
     private let settings: Settings
     private let world: World
@@ -41,10 +39,10 @@ package final class APIClient: Sendable {
     init(
         settings: Settings,
         world: World,
-        newTenants: NewTenantRule,
+        confirmsNewTenants: Bool = false,
         timeout: Duration = .seconds(15)
     ) {
-        self.newTenants = newTenants
+        self.confirmsNewTenants = confirmsNewTenants
         self.timeout = timeout
         self.settings = settings
         self.world = world
@@ -52,6 +50,16 @@ package final class APIClient: Sendable {
             settings.verbosity == .verbose ? TracingTransport(world: world) : world.transport
         revisionCache = RevisionCache(settings: settings, world: world)
         state = Mutex(State(minimumRevision: revisionCache.recall()))
+    }
+
+    /// Returns a new client for the same cluster, with another timeout.
+    func withTimeout(_ timeout: Duration) -> APIClient {
+        APIClient(
+            settings: settings,
+            world: world,
+            confirmsNewTenants: confirmsNewTenants,
+            timeout: timeout
+        )
     }
 
     /// The note to print if a master reported the tenant as missing and no change has created it.
@@ -103,8 +111,14 @@ package final class APIClient: Sendable {
         _ endpoint: EndpointRequest<Response>,
         headers: [(name: String, value: String)]
     ) async throws(Failure) -> Changed<Response> {
-        let response = try await confirmingNewTenant { more async throws(Failure) in
-            try await request(endpoint, headers: headers + more)
+        let response: ClientResponse
+        do throws(Failure) {
+            let refusal = confirmsNewTenants ? [(name: Self.newTenantHeader, value: "refuse")] : []
+            response = try await request(endpoint, headers: headers + refusal)
+        } catch {
+            guard confirmsNewTenants, let tenant = error.newTenant else { throw error }
+            try world.requireYes(to: "There is no tenant \(tenant). Create it")
+            response = try await request(endpoint, headers: headers)
         }
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
             let isDryRun = endpoint.query.contains { $0.name == TrialQuery.name }
@@ -119,20 +133,6 @@ package final class APIClient: Sendable {
         let written: Encoded<Response> =
             response.body.isEmpty ? Encoded(reading: .null) : try read(response, mayBeEmpty: true)
         return Changed(response: written, revision: revision ?? written.value["rev"]?.string)
-    }
-
-    /// Calls `send` with any extra headers, asking the user before the change creates a tenant.
-    private func confirmingNewTenant(
-        _ send: ([(name: String, value: String)]) async throws(Failure) -> ClientResponse
-    ) async throws(Failure) -> ClientResponse {
-        guard newTenants == .confirm else { return try await send([]) }
-        do throws(Failure) {
-            return try await send([(name: Self.newTenantHeader, value: "refuse")])
-        } catch {
-            guard let tenant = error.newTenant else { throw error }
-            try world.requireYes(to: "There is no tenant \(tenant). Create it")
-            return try await send([])
-        }
     }
 
     /// Returns the raw response body; `type` is a media type to prefer over JSON.

@@ -53,7 +53,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
 package struct Failure: Error, Equatable, Sendable {
     package private(set) var code: ExitCode
     /// The problem; `why` is its cause, and `next` is the suggested next step.
-    package let what: String
+    package var what: String
     package var why: String
     package var next: String
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
@@ -90,6 +90,9 @@ package struct Failure: Error, Equatable, Sendable {
     init(_ what: String, why: String = "", next: String = "") {
         self.init(.failed, what, why: why, next: next)
     }
+
+    /// Keeps `error` if it is a failure, and otherwise uses its description as the problem.
+    init(_ error: any Error) { self = error as? Self ?? Self("\(error)".sanitized) }
 
     /// Returns a usage error for a mistake that the command table cannot detect.
     package static func usage(_ what: String, next: String = "") -> Self {
@@ -271,7 +274,7 @@ func ignoring<Response>(
     in request: () async throws -> Response
 ) async throws(Failure) -> Response? {
     do { return try await request() } catch {
-        let failure = error as? Failure ?? Failure("\(error)".sanitized)
+        let failure = Failure(error)
         guard codes.contains(failure.code) else { throw failure }
         return nil
     }

@@ -31,6 +31,12 @@ extension Session {
     /// The width of standard output, or `nil` if that is not a terminal.
     var outputWidth: Int? { world.terminal.isTerminal(.output) ? world.terminal.width : nil }
 
+    /// Prints a note, and on a terminal wraps it with a hanging `indent`.
+    func printWrappedNote(_ text: String, indent: Int) {
+        let width = world.terminal.isTerminal(.errors) ? world.terminal.width : nil
+        printNote(text.wrapped(to: width, indent: indent))
+    }
+
     /// Prints `text`, and on a terminal wraps each of its lines with a hanging `indent`.
     func printWrapped(_ text: String, indent: Int) {
         print(text.wrapped(to: outputWidth, indent: indent))

@@ -34,7 +34,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
     }
 
     /// Formats a list of objects; JSON puts them under `items`, as the API does.
-    package func text(ofAll items: [Value], as title: (Value) -> String) -> String? {
+    package func text(ofAll items: [Value], as title: (Value) -> String = Self.title) -> String? {
         switch self {
         case .table, .wide: nil
         case .json: Wire.pretty(["items": .array(items)])
@@ -46,7 +46,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
 
     /// Formats a list of response items exactly as the master sent them.
     func text<Item>(ofAll items: [Encoded<Item>], as title: (Item) -> String) -> String? {
-        guard self == .name else { return text(ofAll: items.map(\.value)) { _ in "" } }
+        guard self == .name else { return text(ofAll: items.map(\.value)) }
         return text(of: .null, as: items.map { title($0.content) })
     }
 

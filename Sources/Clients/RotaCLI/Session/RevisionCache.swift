@@ -6,8 +6,8 @@ internal import Vocabulary
 
 /// Caches the revision of this user's last change, per cluster and tenant.
 ///
-/// It is sent as `Rota-Min-Revision`, so that a lagging master catches up before responding. Cache
-/// errors must never fail a command: at worst, a response is stale.
+/// A revision numbers a state of the cluster's job list. It is sent as `Rota-Min-Revision`, so that
+/// a lagging master catches up first. Cache errors never fail a command; a response may be stale.
 package struct RevisionCache: Sendable {
     private static let lifetime = Duration.seconds(60)
 
@@ -54,9 +54,7 @@ package struct RevisionCache: Sendable {
         else { return [:] }
         let now = world.clock.now
         return members.filter { entry in
-            guard let at = entry.value["at"]?.string.flatMap({ Instant(rfc3339: $0) }) else {
-                return false
-            }
+            guard let at = Instant(rfc3339: entry.value["at"]?.string ?? "") else { return false }
             return at <= now && at.duration(to: now) <= Self.lifetime
         }
     }

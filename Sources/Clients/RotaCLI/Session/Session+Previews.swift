@@ -17,22 +17,16 @@ extension Session {
 
     /// Shows the next starts and schedule notes of applied jobs, printing shared notes once.
     func printPreviews(in applied: AppliedView) {
-        let jobs = applied.results.compactMap { result in
-            result.preview.map { (title: result.title, preview: $0) }
-        }
-        printPreviews(of: jobs)
+        printPreviews(of: applied.results.compactMap { job in job.preview.map { (job.title, $0) } })
     }
 
     /// Shows the next starts and schedule notes for an import plan, without contacting a cluster.
     func printPreviews(ofPlanned manifests: [Value]) {
         guard settings.format.isForPeople else { return }
-        printPreviews(
-            of: manifests.compactMap { manifest in
-                preview(ofPlanned: manifest["spec"] ?? [:]).map {
-                    (title: "job/" + manifest.text("name"), preview: $0)
-                }
-            }
-        )
+        let jobs = manifests.compactMap { job in
+            preview(ofPlanned: job["spec"] ?? [:]).map { ("job/" + job.text("name"), $0) }
+        }
+        printPreviews(of: jobs)
     }
 
     private func preview(ofPlanned written: Value) -> ScheduleView? {
@@ -67,10 +61,8 @@ extension Session {
     private func printPreviews(of jobs: [(title: String, preview: ScheduleView)]) {
         if settings.format.isForPeople {
             for (title, preview) in jobs.prefix(Self.previewLimit) {
-                printNote(
-                    "  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))"
-                        .sanitized
-                )
+                let line = "  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))"
+                printWrappedNote(line.sanitized, indent: 4)
             }
             if jobs.count > Self.previewLimit {
                 printNote("  To see when the other jobs start, once they are saved: rota job list")
@@ -79,7 +71,8 @@ extension Session {
         let notes = jobs.flatMap { job in job.preview.notes.map { (text: $0, title: job.title) } }
         for (text, group) in Dictionary(grouping: notes, by: \.text).sorted(by: { $0.key < $1.key })
         {
-            printNote("  note: \(group.map(\.title).listed(atMost: 3)): \(text)".sanitized)
+            let line = "  note: \(group.map(\.title).listed(atMost: 3)): \(text)"
+            printWrappedNote(line.sanitized, indent: 4)
         }
     }
 

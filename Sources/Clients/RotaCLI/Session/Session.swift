@@ -9,13 +9,12 @@ internal import Vocabulary
 
 /// The arguments, settings and API client available to a running command.
 package struct Session: Sendable {
-    package private(set) var invocation: Invocation
+    package var invocation: Invocation
     package let world: World
     package let settings: Settings
     package let api: APIClient
     package let zones: ZoneCatalog
     package let times: TimeText
-    private let newTenants: APIClient.NewTenantRule
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
         self.invocation = invocation
@@ -23,45 +22,28 @@ package struct Session: Sendable {
         settings = try Settings(invocation, world: world)
         let isIntended =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
-        newTenants = world.canPrompt && !isIntended ? .confirm : .create
-        api = APIClient(settings: settings, world: world, newTenants: newTenants)
+        let confirms = world.canPrompt && !isIntended
+        api = APIClient(settings: settings, world: world, confirmsNewTenants: confirms)
         let files = world.files
         zones = ZoneCatalog { files.zone(named: $0) }
+        let asked =
+            invocation.has(GlobalOption.utc)
+            ? "UTC" : try zones.validated(invocation.text(GlobalOption.zone))
+        let zone = if let asked { asked } else { MachineZone(of: world, zones).name ?? "UTC" }
         times = TimeText(
             now: world.clock.now,
-            zone: try Self.zone(invocation, world, zones),
+            zone: zone,
             catalog: zones,
             form: invocation.has(GlobalOption.iso)
                 ? .iso : world.terminal.isTerminal(.output) ? .relative : .absolute
         )
     }
 
-    /// The zone times are shown in: as asked, else this machine's, else UTC.
-    private static func zone(
-        _ invocation: Invocation,
-        _ world: World,
-        _ zones: ZoneCatalog
-    ) throws(Failure) -> String {
-        if invocation.has(GlobalOption.utc) { return "UTC" }
-        let asked = try zones.validated(invocation.text(GlobalOption.zone))
-        return asked ?? MachineZone(of: world, zones).name ?? "UTC"
-    }
-
-    package func with(_ invocation: Invocation) -> Self {
-        var session = self
-        session.invocation = invocation
-        return session
-    }
-
     /// An API client with a long timeout, for requests in which a master waits for other members.
-    package var longTimeoutAPI: APIClient {
-        APIClient(settings: settings, world: world, newTenants: newTenants, timeout: .seconds(300))
-    }
+    package var longTimeoutAPI: APIClient { api.withTimeout(.seconds(300)) }
 
     /// Writes data to standard output.
-    package func print(_ text: String) {
-        world.terminal.write(Array(text.utf8), to: .output)
-    }
+    package func print(_ text: String) { world.print(text) }
 
     /// Writes an informational line to standard error, unless `--quiet` is set.
     package func printNote(_ text: String) {
@@ -71,8 +53,7 @@ package struct Session: Sendable {
 
     /// Writes a warning to standard error, even with `--quiet`.
     func warn(_ text: String) {
-        let line = settings.styler.apply(.warning, "!") + " \(text)\n"
-        world.printError(line)
+        world.printError(settings.styler.apply(.warning, "!") + " \(text)\n")
     }
 
     /// Reports a change: as one line with its revision for humans, as `titles` for `-o name`, and
@@ -101,7 +82,8 @@ package struct Session: Sendable {
     /// Prints the master's `warnings` about the object named `title`.
     package func printWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
-            printNote(settings.styler.apply(.warning, "!") + " \(title): \(warning)".sanitized)
+            let line = settings.styler.apply(.warning, "!") + " \(title): \(warning)".sanitized
+            printWrappedNote(line, indent: 2)
         }
     }
 
@@ -220,14 +202,12 @@ package struct ChangeReport {
     package func finish() {
         let format = session.settings.format
         let titles = done.map(\.title)
-        let text: String?
         if isSingle, let only = done.first {
-            text = format.text(of: only.object, as: titles)
+            session.printDocument(only.object, as: titles)
         } else if format == .name {
-            text = format.text(of: .null, as: titles)
-        } else {
-            text = done.isEmpty ? nil : format.text(ofAll: done.map(\.object)) { _ in "" }
+            session.printDocument(.null, as: titles)
+        } else if !done.isEmpty, let text = format.text(ofAll: done.map(\.object)) {
+            session.print(text)
         }
-        if let text { session.print(text) }
     }
 }

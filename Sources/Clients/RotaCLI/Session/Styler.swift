@@ -22,20 +22,10 @@ package struct Styler: Equatable, Sendable {
     ///
     /// - SeeAlso: <https://no-color.org>, <https://bixense.com/clicolors>
     package init(option: String?, world: World, stream: Terminal.Stream) {
-        switch option {
-        case "always": isOn = true
-        case "never": isOn = false
-        default:
-            if world.variable("NO_COLOR") != nil {
-                isOn = false
-            } else if let forced = world.variable("CLICOLOR_FORCE")
-                ?? world.variable("FORCE_COLOR"), forced != "0"
-            {
-                isOn = true
-            } else {
-                isOn = world.terminal.isTerminal(stream) && world.environment["TERM"] != "dumb"
-            }
-        }
+        let forced = world.variable("CLICOLOR_FORCE") ?? world.variable("FORCE_COLOR") ?? "0"
+        let isCapable = world.terminal.isTerminal(stream) && world.environment["TERM"] != "dumb"
+        let isWanted = world.variable("NO_COLOR") == nil && (forced != "0" || isCapable)
+        isOn = option == "always" || option != "never" && isWanted
     }
 
     package func apply(_ style: Style?, _ text: String) -> String {

@@ -53,12 +53,9 @@ private struct DiskFiles: CommandFiles {
     }
 
     func realFolder(ofRegular path: String) -> String? {
-        guard let real = FileStore.realPath(path),
-            let attributes = ifSuccessful({
-                try FileManager.default.attributesOfItem(atPath: real)
-            }),
-            attributes[.type] as? FileAttributeType == .typeRegular
-        else { return nil }
+        guard let real = FileStore.realPath(path) else { return nil }
+        let attributes = ifSuccessful { try FileManager.default.attributesOfItem(atPath: real) }
+        guard attributes?[.type] as? FileAttributeType == .typeRegular else { return nil }
         return FileStore.realPath(
             (TaskFile.segments(of: path).dropLast() + ["."]).joined(separator: "/")
         )

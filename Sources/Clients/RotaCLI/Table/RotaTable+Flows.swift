@@ -49,12 +49,11 @@ extension RotaTable {
         approvalCommand(
             "approve",
             "Approve a run that is waiting for approval, so that it succeeds"
-        ).handled(by: Chains.approve),
-        approvalCommand("refuse", "Refuse a run that is waiting for approval, so that it fails")
-            .handled(by: Chains.refuse),
+        ),
+        approvalCommand("refuse", "Refuse a run that is waiting for approval, so that it fails"),
     ]
 
-    private static func approvalCommand(_ verb: String, _ summary: String) -> Command {
+    private static func approvalCommand(_ verb: String, _ summary: String) -> Verb {
         Command(
             "run \(verb)",
             summary,
@@ -65,6 +64,6 @@ extension RotaTable {
             ],
             options: [Chains.reason],
             examples: [Example("rota run \(verb) release/sign-off")]
-        )
+        ).handled(by: Chains.decide)
     }
 }

@@ -135,7 +135,7 @@ extension RotaTable {
         policy(\.route, "How to choose the node for a run"),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run the new job after JOB has succeeded", from: Noun.job.source),
-        .text("shards", "N", "Start N shards per scheduled time; nodes means one per node"),
+        .text("shards", "N", "Split each run into N parallel runs, or 'nodes' for one per node"),
         Noun.object(.pool).nameOption("The pool whose limits the job shares with other jobs"),
         .text("owner", "TEXT", "Whom to ask about the job"),
         .repeated("label", "TEXT", "A label for finding and selecting the job"),

@@ -32,7 +32,7 @@ extension RotaTable {
         ).handled(by: WorkerCommands.setPause),
         Command(
             "worker drain",
-            "Offer no more runs to the workers of a host",
+            "Stop giving new runs to the workers on a host",
             arguments: [workerHost],
             examples: ["rota worker drain web3": "The workers finish their current runs."]
         ).handled(by: WorkerCommands.setDrain),

@@ -21,7 +21,7 @@ package enum RotaTable {
             CommandGroup("window", "Maintenance windows, during which jobs do not start"),
             CommandGroup("node", "The machines that run jobs"),
             CommandGroup("cluster", "The cluster's members, keys and backups"),
-            CommandGroup("cluster key", "The keys that encrypt gossip"),
+            CommandGroup("cluster key", "The keys that encrypt traffic between members"),
             CommandGroup("worker", "Applications that run jobs"),
             CommandGroup("message", "Messages sent through channels"),
             CommandGroup("incident", "Open problems that need attention"),
@@ -197,7 +197,7 @@ package enum RotaTable {
             "Record the objects as members of this named set; --prune then deletes only "
                 + "within the set"
         ),
-        .flag("take-over", "Take over objects that were applied with a different --set"),
+        .flag("take-over", "Move objects that belong to another --set into this one"),
     ]
 
     private static let manifests: [Verb] = [

@@ -21,7 +21,7 @@ struct Timers: CommandHandler {
     static let replace = Option.flag("replace", "Replace an existing timer with this key")
     static let latest = TimeOption.future(
         "not-after",
-        "With --replace: the latest due time, which later replacements cannot extend"
+        "With --replace: a deadline beyond which replacing the timer cannot postpone it"
     )
     static let state = Option.state("Only timers in this state", among: TimerState.words)
     static let cancelState = Option.state(
@@ -61,10 +61,7 @@ struct Timers: CommandHandler {
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
         if given.has(Self.replace) { body.existing = OpenEnum(.replace) }
         body.latest = try session.time(Self.latest).map { .at($0) }
-        let request = Endpoints.setTimer(
-            try path(given.value(Self.key), of: given.value(Self.job)),
-            body: body
-        )
+        let request = Endpoints.setTimer(try path(given.value(Self.key), of: given.job), body: body)
         let view = try await api.changeOnce(request).response
         for warning in view.warnings { session.warn(warning.text.sanitized) }
         let due = view.due.map(times.withWeekday) ?? ""
@@ -75,9 +72,7 @@ struct Timers: CommandHandler {
         session.report("timer \(view.key.sanitized) \(summary)", object: view.value, as: view.key)
     }
 
-    func show() async throws(Failure) {
-        try await show(given.value(Self.key), of: given.value(Self.job))
-    }
+    func show() async throws(Failure) { try await show(given.value(Self.key), of: given.job) }
 
     func show(_ key: String, of job: String) async throws(Failure) {
         let timer = try await api.get(Endpoints.timer(try path(key, of: job)))
@@ -85,8 +80,7 @@ struct Timers: CommandHandler {
         facts.add("not after", timer.latest.map(times.withWeekday))
         let written = timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self) }
         facts.add("payload", (timer.payloadText ?? written)?.sanitized.truncated(to: 400))
-        let parameters = timer.parameters.sortedAssignments
-        facts.add("parameters", parameters.isEmpty ? nil : parameters.joined(separator: " "))
+        facts.add("parameters", timer.parameters.sortedAssignments.joined(separator: " "))
         facts.add("verdict", times.localized(timer.verdict))
         if [.failed, .expired].contains(timer.state.known) {
             facts.add("fix", "rota timer retry \(job) \(key.shellQuoted)")
@@ -125,13 +119,9 @@ struct Timers: CommandHandler {
         session.printWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
     }
 
-    func cancel() async throws(Failure) {
-        try await change(.cancel, choosingBy: Self.cancelState)
-    }
+    func cancel() async throws(Failure) { try await change(.cancel) }
 
-    func retry() async throws(Failure) {
-        try await change(.retry, choosingBy: Self.retryState)
-    }
+    func retry() async throws(Failure) { try await change(.retry) }
 
     /// Returns a timer's path, validating `key` first: a key of dots would reach another route.
     private func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
@@ -146,18 +136,13 @@ struct Timers: CommandHandler {
         return TimerPath(key, of: job)
     }
 
-    private func change(
-        _ operation: TimerItem.Operation,
-        choosingBy option: Option
-    ) async throws(Failure) {
+    private func change(_ operation: TimerItem.Operation) async throws(Failure) {
         let name = given.value(Self.job)
         let chosen = given.values(Self.keys)
-        guard chosen.isEmpty == given.has(option) else {
+        guard chosen.isEmpty == given.has(Self.state) else {
             throw .usage("Select timers either by their keys or with --state")
         }
-        if let word = given.text(option) {
-            return try await change(operation, all: word, of: name)
-        }
+        if let word = given.text(Self.state) { return try await change(operation, all: word) }
         var report = ChangeReport(of: chosen.count, session)
         defer { report.finish() }
         var refusal: Failure?
@@ -167,9 +152,12 @@ struct Timers: CommandHandler {
             do throws(Failure) {
                 let view = try await api.change(endpoint(TimerPath(key, of: name))).response
                 for warning in view.warnings { session.warn(warning.text.sanitized) }
-                let summary =
-                    operation == .cancel
-                    ? "is cancelled, and will never start" : "will be tried again"
+                // Cancelling an unknown key succeeds, and blocks a timer that is set later.
+                let cancelled =
+                    view.due == nil
+                    ? "does not exist; one set with this key now needs --replace"
+                    : "is cancelled, and will never start"
+                let summary = operation == .cancel ? cancelled : "will be tried again"
                 report.add("timer \(key.sanitized) \(summary)", object: view.value, as: key)
             } catch  where error.code == .conflict {
                 if let refusal { session.warn(refusal.why.sanitized) }
@@ -180,11 +168,8 @@ struct Timers: CommandHandler {
     }
 
     /// Applies `operation` page by page to the timers in a state, up to their initial count.
-    private func change(
-        _ operation: TimerItem.Operation,
-        all word: String,
-        of job: String
-    ) async throws(Failure) {
+    private func change(_ operation: TimerItem.Operation, all word: String) async throws(Failure) {
+        let job = given.job
         let request = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })
         var page = try await api.get(request.adding(PageQuery(limit: PageLimits.items)))
         let total = page.more.counts[word] ?? 0
@@ -215,7 +200,9 @@ struct Timers: CommandHandler {
             "; \($0) had already started and will not be retried"
         }
         let done = operation == .cancel ? "cancelled" : "will be tried again"
-        let summary = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
+        let unchanged = [TimerChangeView.Result.nothingToRetry, .overQuota].map(\.word)
+        let count = results.filter { !unchanged.contains($0.key) }.values.reduce(0, +)
+        let summary = "\(count.counted("timer")) \(done)\(late ?? "")"
         session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
     }
 

@@ -29,9 +29,8 @@ extension Session {
                 looking: .forward
             )
         {
-            resolved[JobSpec.scheduleField] = .string(
-                "\(Self.oneOffPrefix)\(Instant(unixSeconds: time.unixSeconds))"
-            )
+            let whole = Instant(unixSeconds: time.unixSeconds)
+            resolved[JobSpec.scheduleField] = .string("\(Self.oneOffPrefix)\(whole)")
         }
         return patch.with(resolved)
     }

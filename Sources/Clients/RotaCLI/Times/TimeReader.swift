@@ -1,6 +1,6 @@
 // Parses the times that users type.
 
-package import CronEval
+internal import CronEval
 package import Vocabulary
 
 /// The parser for all time arguments of commands; pure.
@@ -20,16 +20,10 @@ package struct TimeReader: Sendable {
     ]
     private static let day = Duration.seconds(86_400)
 
-    private let now: Instant
-    private let zone: String
-    private let zones: ZoneCatalog
-
-    /// Creates a parser that interprets times without an offset in `zone`.
-    package init(now: Instant, zone: String, zones: ZoneCatalog) {
-        self.now = now
-        self.zone = zone
-        self.zones = zones
-    }
+    let now: Instant
+    /// The zone of times that are typed without an offset.
+    let zone: String
+    let zones: ZoneCatalog
 
     /// Parses `text` as a point in time, returning `nil` if it is invalid.
     ///
@@ -49,12 +43,8 @@ package struct TimeReader: Sendable {
         let weekday = Self.weekdays.firstIndex { [$0[...], $0.prefix(3)].contains(first[...]) }
         let clock = words.dropFirst(weekday == nil ? 0 : 1)
         if clock.count <= 1, let time = Self.timeOfDay(clock.first ?? "0:00") {
-            return nearest(
-                time,
-                on: weekday,
-                to: start ?? now,
-                looking: start == nil ? direction : .forward
-            )
+            guard let start else { return nearest(time, on: weekday, to: now, looking: direction) }
+            return nearest(time, on: weekday, to: start, looking: .forward)
         }
         return parseDated(words)
     }

@@ -39,7 +39,7 @@ package struct TimeText: Sendable {
     package func iso(_ instant: Instant) -> String {
         let offset = offset(at: instant)
         guard offset != 0 else { return instant.description }
-        let local = local(instant, offset).description.dropLast()
+        let local = (instant + .seconds(offset)).description.dropLast()
         return local + Self.text(ofOffset: offset)
     }
 
@@ -47,7 +47,7 @@ package struct TimeText: Sendable {
     package func absolute(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
         let offset = offset(at: instant)
-        var clock = local(instant, offset).description.dropLast()
+        var clock = (instant + .seconds(offset)).description.dropLast()
         if isRelative { clock = clock.prefix { $0 != "." } }
         if clock.hasSuffix(":00") { clock = clock.dropLast(3) }
         let gap = offset == 0 ? "" : " "
@@ -57,7 +57,7 @@ package struct TimeText: Sendable {
     /// `Fri 2026-11-20 20:09 +08:00`, as in `systemctl list-timers`.
     package func withWeekday(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
-        let local = local(instant, offset(at: instant))
+        let local = instant + .seconds(offset(at: instant))
         let days = local.unixSeconds.floorDivided(by: 86_400)
         let name = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][
             CivilDate(daysSinceEpoch: days).weekday
@@ -129,10 +129,6 @@ package struct TimeText: Sendable {
 
     private func offset(at instant: Instant) -> Int {
         catalog.offset(at: instant, in: zone) ?? 0
-    }
-
-    private func local(_ instant: Instant, _ offset: Int) -> Instant {
-        instant + .seconds(offset)
     }
 
     /// Formats a UTC offset as in `+08:00`, or as `Z` if it is zero.

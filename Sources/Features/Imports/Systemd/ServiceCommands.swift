@@ -48,10 +48,8 @@ struct ServiceCommands {
         if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
             let folder = ifValid({ try unit.expanding(String(written.dropFirst())) })
         {
-            lines.insert(
-                "{ cd \(folder == "~" ? folder : folder.shellQuoted) 2>/dev/null || true; }",
-                at: 0
-            )
+            let target = folder == "~" ? folder : folder.shellQuoted
+            lines.insert("{ cd \(target) 2>/dev/null || true; }", at: 0)
         }
         it.set("shell.command", .string(lines.joined(separator: " &&\n")))
         if service.commands.contains(where: { service.plainWords(of: $0) == nil }) {
@@ -130,7 +128,8 @@ struct ServiceCommands {
             }
             return .null
         }
-        let isSearched = commands.contains { $0.step == step && $0.argv[0].first != "/" }
+        let own = commands.filter { $0.step == step }
+        let isSearched = own.contains { $0.argv[0].first != "/" }
         if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
             it.markChanged(
                 path,
@@ -139,9 +138,7 @@ struct ServiceCommands {
             )
         }
         // `!!` is for kernels without ambient capabilities.
-        let isPrivileged = commands.contains { command in
-            command.step == step && command.flags.count { "+!".contains($0) } == 1
-        }
+        let isPrivileged = own.contains { $0.flags.count { "+!".contains($0) } == 1 }
         if isPrivileged, it.job.spec["shell"]?["user"] != "root" {
             it.markChanged(
                 path,

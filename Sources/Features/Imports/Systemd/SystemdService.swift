@@ -78,16 +78,11 @@ enum SystemdService {
     /// Translates absolute limits; percentages and soft:hard pairs remain reported as differences.
     private static func readLimits(_ it: inout Translation) {
         for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
-            guard let count = ifValid({ try it[section + key]?.wholeNumber(in: 16...1 << 20) })
-            else {
-                continue
-            }
-            it.map(section + key, as: "shell.limits." + target) { _ in .of(count) }
+            let count = ifValid { try it[section + key]?.wholeNumber(in: 16...1 << 20) }
+            if let count { it.map(section + key, as: "shell.limits." + target) { _ in .of(count) } }
         }
-        guard let size = ifValid({ try it[section + "MemoryMax"].map(Quantity.size) }) else {
-            return
-        }
-        it.map(section + "MemoryMax", as: "shell.limits.memory") { _ in size }
+        let size = ifValid { try it[section + "MemoryMax"].map(Quantity.size) }
+        if let size { it.map(section + "MemoryMax", as: "shell.limits.memory") { _ in size } }
     }
 
     private static func readTermination(_ it: inout Translation) {
@@ -109,14 +104,8 @@ enum SystemdService {
                 return .string(DurationText.format(min(most, length ?? most)))
             }
             if isCut {
-                it.markChanged(
-                    path,
-                    .outcome,
-                    """
-                    the stop timeout is shortened to Rota's maximum of \
-                    \(DurationText.format(most))
-                    """
-                )
+                let how = "the stop timeout is shortened to Rota's maximum of "
+                it.markChanged(path, .outcome, how + DurationText.format(most))
             }
         }
         // A oneshot service counts as starting for its whole run; other types start immediately.

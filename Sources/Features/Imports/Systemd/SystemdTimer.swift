@@ -43,7 +43,7 @@ enum SystemdTimer {
                 "Rota limits the random delay to one day"
             )
         }
-        it.ignore(["Timer.AccuracySec"], "a job starts at its scheduled time")
+        it.ignore(["Timer.AccuracySec"], "Rota does not shift start times to save power")
         it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
         it.markLost(
             ifOn: ["Timer.WakeSystem"],
@@ -85,7 +85,7 @@ enum SystemdTimer {
         }
         let boots = ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"]
         if events.isEmpty {
-            it.ignore(boots, "the schedule needs no initial trigger")
+            it.ignore(boots, "in Rota, an interval starts without a first trigger such as a boot")
         } else {
             it.markLost(boots, .timing, "the job starts only on its schedule, not after a boot")
         }

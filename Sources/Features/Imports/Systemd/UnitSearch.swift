@@ -129,9 +129,7 @@ struct UnitSearch {
             source["enabled"] = enabled.map { .bool($0.contains(name.text)) }
             return SystemdTimer.translate(.object(source), named: name, starting: serviceName)
         } catch {
-            var job = ImportedJob(title: name.text, name: "")
-            job.fields["unit"] = .refused(error.reason)
-            return job
+            return ImportedJob(title: name.text, name: "", fields: ["unit": .refused(error.reason)])
         }
     }
 

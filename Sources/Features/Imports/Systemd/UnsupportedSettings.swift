@@ -42,7 +42,7 @@ enum UnsupportedSettings {
             .lostIfOn(.sandbox, "it is not sandboxed, and has all of its user's permissions"),
         "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
             + "ConfigurationDirectory*":
-            .lost(.sandbox, "this folder is not created"),
+            .lost(.sandbox, "Rota does not create this folder; create it on the nodes"),
         "Group SupplementaryGroups":
             .lost(.user, "the job runs with its user's own groups instead of these"),
         "DynamicUser": .lostIfOn(.user, "no user is created for the job"),
@@ -57,7 +57,7 @@ enum UnsupportedSettings {
                 .outcome,
                 "the command is not restarted when it exits; set retries on the job"
             ),
-        "ExecStopPost": .lost(.outcome, "this command does not run"),
+        "ExecStopPost": .lost(.outcome, "Rota does not run this cleanup command"),
         "KillSignal SendSIG*":
             .lost(.outcome, "Rota always stops a run with SIGTERM, and then SIGKILL"),
         "StandardOutput StandardError": .lost(.outcome, "the output goes to the run's log instead"),
