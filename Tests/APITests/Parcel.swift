@@ -10,6 +10,7 @@ struct ParcelView: Payload {
     struct Label: Payload {
         var text = ""
 
+        static let blank = Self()
         static let table = FieldTable<Self>([.always("text", \.text, "Words.", as: "fragile")])
     }
 
@@ -20,6 +21,7 @@ struct ParcelView: Payload {
     var note: String??
     var weights: [Int] = []
 
+    static let blank = Self()
     static let table = FieldTable<Self>([
         .always("name", \.name, "Its name.", as: "books"),
         .always("size", \.size, "Its size."),
@@ -37,6 +39,7 @@ struct ParcelQuery: Payload {
     var from: Instant?
     var wait: Duration?
 
+    static let blank = Self()
     static let table = FieldTable<Self>(
         .fields(of: \.page),
         [

@@ -29,7 +29,7 @@ struct CalendarRoutes: RouteGroup {
             )
             var listing = CalendarListing(all: records.map(CalendarView.init))
             listing.next = records.last.map { ListCursor.text($0.key, call) }
-            listing.more = ListRevisionView(await master.replica.position().revision)
+            listing.more.revision = await master.replica.position().revision
             return .json(listing)
         }
         Route(Endpoints.calendar, .role(.reader)) { request in

@@ -31,26 +31,23 @@ struct FlowRoutes: RouteGroup {
             try await master.use(ofPool: request.path, in: request.tenant)
         }
         Route(Endpoints.retryChain, .to(.retryRun)) { request in
-            SteeredView(
-                jobs: try await operations.runs.retryChain(of: request.path, as: caller(request))
-            )
+            let jobs = try await operations.runs.retryChain(of: request.path, as: caller(request))
+            return SteeredView { $0.jobs = jobs }
         }
         Route(Endpoints.continueChain, .to(.retryRun)) { request in
             guard let scheduledTime = request.query.at else {
                 throw Problems.starts.timeRequired()
             }
-            return SteeredView(
-                jobs: try await operations.runs.retryChain(
-                    from: request.path,
-                    at: scheduledTime,
-                    as: caller(request)
-                )
+            let jobs = try await operations.runs.retryChain(
+                from: request.path,
+                at: scheduledTime,
+                as: caller(request)
             )
+            return SteeredView { $0.jobs = jobs }
         }
         Route(Endpoints.killChain, .to(.killRun)) { request in
-            SteeredView(
-                jobs: try await operations.runs.killChain(of: request.path, as: caller(request))
-            )
+            let jobs = try await operations.runs.killChain(of: request.path, as: caller(request))
+            return SteeredView { $0.jobs = jobs }
         }
         approvalRoute(Endpoints.approveRun, approving: true)
         approvalRoute(Endpoints.refuseRun, approving: false)

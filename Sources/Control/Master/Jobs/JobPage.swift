@@ -39,7 +39,7 @@ struct JobPage {
         let page = try await encoded(of: found.page)
         var listing = JobListing()
         listing.next = page.next
-        listing.more.list = ListRevisionView(revision)
+        listing.more.list.revision = revision
         listing.more.total = found.total
         // The items are the listing's first field, so the first closing bracket is theirs.
         let frame = JSON.bytes(listing.value)

@@ -5,22 +5,18 @@ package import Fields
 package import Vocabulary
 
 /// Any page of a backup: the first has a head, and all others have contents.
-package struct BackupPage: Payload {
+package struct BackupPage: PayloadStruct {
     package var head = BackupHead()
     package var contents = BackupContents()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(.fields(of: \.head), .fields(of: \.contents))
 }
 
 /// Identifies a backup.
-package struct BackupMarkView: Payload {
+package struct BackupMarkView: PayloadStruct {
     package var id = ""
     package var created = Instant.epoch
     package var revision = Revision.zero
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The backup's id, used in restore requests.", as: "5f0c9a7e3b1d4c62"),
@@ -30,14 +26,12 @@ package struct BackupMarkView: Payload {
 }
 
 /// The first page of a backup.
-package struct BackupHead: Payload {
+package struct BackupHead: PayloadStruct {
     /// The backup's identity, left undecoded until ``pageFormat`` shows that this release can read
     /// it.
     package var identity: Value?
     package var pageFormat: Int64?
     package var release: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -56,9 +50,9 @@ package struct BackupHead: Payload {
 }
 
 /// A backup page after the first; only masters can decode its data.
-package struct BackupContents: Payload {
+package struct BackupContents: PayloadStruct {
     /// A log that could not be fetched, or only in part.
-    package struct MissingLog: Payload {
+    package struct MissingLog: PayloadStruct {
         package var run = RunID("")
         package var why = ""
 
@@ -82,8 +76,6 @@ package struct BackupContents: Payload {
     package var logs: [Value]?
     package var missing: [Encoded<MissingLog>]?
     package var counts: [String: Int]?
-
-    package init() {}
 
     /// The fields; a `null` in place of data to restore indicates corruption, and is rejected.
     package static let table = FieldTable<Self>([

@@ -32,11 +32,9 @@ extension Endpoints {
 }
 
 /// Which page of a backup is asked for.
-package struct BackupQuery: Payload {
+package struct BackupQuery: PayloadStruct {
     /// The pagination cursor; empty for the first page.
     package var cursor = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -49,11 +47,9 @@ package struct BackupQuery: Payload {
 }
 
 /// One page of a backup, and the cursor of the next.
-package struct BackupView: Payload {
+package struct BackupView: PayloadStruct {
     package var page = Encoded<BackupPage>(reading: .null)
     package var next: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("page", \.page, "The page; save it unchanged and send it back during a restore."),
@@ -62,9 +58,9 @@ package struct BackupView: Payload {
 }
 
 /// The items of a backup page that are too large for the store.
-package struct OversizeView: Payload {
+package struct OversizeView: PayloadStruct {
     /// An oversized item: an object such as a job, or a key-value record (ledger entry).
-    package struct Piece: Payload {
+    package struct Piece: PayloadStruct {
         package var name = ""
         package var bytes = 0
 
@@ -89,8 +85,6 @@ package struct OversizeView: Payload {
     package var pieces: [Piece] = []
     package var hint = ""
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("too_large", \.pieces, "The items that are too large; empty if everything fits."),
         .always("hint", \.hint, "How to fix the problem; empty if everything fits.", as: ""),
@@ -98,10 +92,8 @@ package struct OversizeView: Payload {
 }
 
 /// The result of restoring one page.
-package struct RestoredPageView: Payload {
+package struct RestoredPageView: PayloadStruct {
     package var taken: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -114,10 +106,8 @@ package struct RestoredPageView: Payload {
 }
 
 /// The response to finishing a restore.
-package struct RestoredView: Payload {
+package struct RestoredView: PayloadStruct {
     package var revision = Revision.zero
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("rev", \.revision, "The job list revision that includes the whole backup.")

@@ -37,19 +37,17 @@ extension Endpoints {
 package typealias CalendarListing = Listing<CalendarView, ListRevisionView>
 
 /// The query parameters for listing or watching calendars.
-package struct CalendarsQuery: Payload {
+package struct CalendarsQuery: PayloadStruct {
     package var page = PageQuery()
     package var watch = WatchQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(.fields(of: \.page), .fields(of: \.watch))
 }
 
 /// One calendar.
-package struct CalendarView: Payload {
+package struct CalendarView: PayloadStruct {
     /// The jobs that use the calendar.
-    package struct Status: Payload {
+    package struct Status: PayloadStruct {
         private static let namedJobs = 5
 
         package var jobCount = 0
@@ -104,10 +102,8 @@ package struct CalendarView: Payload {
 }
 
 /// Which year of a calendar is wanted.
-package struct YearQuery: Payload {
+package struct YearQuery: PayloadStruct {
     package var year: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -121,10 +117,8 @@ package struct YearQuery: Payload {
 }
 
 /// One year of a calendar.
-package struct DaysView: Payload {
+package struct DaysView: PayloadStruct {
     package var items: [CivilDate] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The days that the calendar includes.")
@@ -133,10 +127,8 @@ package struct DaysView: Payload {
 }
 
 /// Query parameters that say whether the events of an iCalendar file add or remove days.
-package struct ICalendarQuery: Payload {
+package struct ICalendarQuery: PayloadStruct {
     package var areDaysOff = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -148,15 +140,11 @@ package struct ICalendarQuery: Payload {
 }
 
 /// An iCalendar file, by its text or by its address.
-package struct ICalendarRequest: Payload {
+package struct ICalendarRequest: PayloadStruct {
     package var text: String?
     package var url: String?
 
-    package init() {}
-
-    package static var wireExample: Value? {
-        Self { $0.url = "https://example.org/holidays.ics" }.value
-    }
+    package static let wireExample: Value? = Self(url: "https://example.org/holidays.ics").value
 
     package static let table = FieldTable<Self>([
         .optional("text", \.text, "The contents of the iCalendar file."),
@@ -169,11 +157,9 @@ package struct ICalendarRequest: Payload {
 }
 
 /// The days of an iCalendar file.
-package struct ICalendarView: Payload {
+package struct ICalendarView: PayloadStruct {
     package var spec = SpecTree<CalendarSpec>()
     package var notes: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

@@ -22,14 +22,12 @@ package enum NoticeState: WireEnum {
 
 extension AttentionView {
     /// The newest alert to one recipient, or a planned one.
-    package struct Notice: Payload {
+    package struct Notice: PayloadStruct {
         package var channel = ""
         package var recipient = ""
         package var at = Instant.epoch
         package var state = OpenEnum(NoticeState.planned)
         package var message: String?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("channel", \.channel, "The channel used for the notification.", as: "ops"),

@@ -21,7 +21,7 @@ extension Endpoints {
 }
 
 /// A summary of the cluster, as one tenant sees it.
-package struct ClusterView: Payload {
+package struct ClusterView: PayloadStruct {
     package var tenant = ""
     package var revision = Revision.zero
     package var digest = ""
@@ -33,8 +33,6 @@ package struct ClusterView: Payload {
     package var attention: [AttentionView] = []
     package var otherTenants: [String: Int] = [:]
     package var isLoadingJobs = false
-
-    package init() {}
 
     package var aliveNodes: Int { nodesByState[MemberState.alive.word] ?? 0 }
     /// The number of nodes, including those in states that a later release added.
@@ -67,7 +65,7 @@ package struct ClusterView: Payload {
 }
 
 /// One problem that needs attention.
-package struct AttentionView: Payload {
+package struct AttentionView: PayloadStruct {
     /// The category of a problem.
     ///
     /// `homeless`: no node can run a job. `blocking`: a run holds up its job's later starts.
@@ -227,11 +225,9 @@ package struct AttentionView: Payload {
 }
 
 /// The query parameters for listing the problems that need attention.
-package struct AttentionQuery: Payload {
+package struct AttentionQuery: PayloadStruct {
     package var limit: Int?
     package var incident: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .limit(\.limit, "The maximum number of items; 50 by default."),
@@ -245,12 +241,10 @@ package struct AttentionQuery: Payload {
 }
 
 /// The first problems that need attention, and their total number.
-package struct AttentionListView: Payload {
+package struct AttentionListView: PayloadStruct {
     package var items: [AttentionView] = []
     package var total = 0
     package var otherTenants: [String: Int] = [:]
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

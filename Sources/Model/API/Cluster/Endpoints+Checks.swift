@@ -12,7 +12,7 @@ extension Endpoints {
 }
 
 /// What one check has found, and what fixes it.
-package struct FindingView: Payload {
+package struct FindingView: PayloadStruct {
     /// What is checked; `courier` is the API's name for the notifier, the node that sends alerts.
     package enum Check: String, WireEnum {
         case settings, members, versions, ports, clock, tzdata, store, replica
@@ -34,8 +34,6 @@ package struct FindingView: Payload {
     package var fix = ""
     package var reason: Reason?
     package var remedy: Reason?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -69,7 +67,7 @@ package struct FindingView: Payload {
 }
 
 /// A member's findings on its own host, as reported to masters and `rota doctor --local`.
-package struct HostFindingsView: Payload {
+package struct HostFindingsView: PayloadStruct {
     package var items: [Encoded<FindingView>] = []
 
     package init() {}

@@ -29,15 +29,13 @@ package enum InvitedRole: String, WireEnum {
 }
 
 /// A request for an invitation, with its role and lifetime.
-package struct InvitationRequest: Payload {
+package struct InvitationRequest: PayloadStruct {
     /// The default lifetime of an invitation.
     package static let defaultLifetime = Duration.seconds(15 * 60)
 
     /// The host's role; `nil` means a node.
     package var role: OpenEnum<InvitedRole>?
     package var lifetime: Duration?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("role", \.role, "The role of the invited host; `node` by default.").rejectingNull,
@@ -53,14 +51,12 @@ package struct InvitationRequest: Payload {
 }
 
 /// An invitation that has just been made.
-package struct InvitationView: Payload {
+package struct InvitationView: PayloadStruct {
     package var text = ""
     package var role = OpenEnum(InvitedRole.node)
     package var command = ""
     package var expires: Instant?
     package var isForOneHost = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -86,11 +82,9 @@ package struct InvitationView: Payload {
 }
 
 /// An invited host's request to join the cluster.
-package struct JoinRequest: Payload {
+package struct JoinRequest: PayloadStruct {
     package var ticket = ""
     package var names: [NodeName] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("ticket", \.ticket, "The ticket from the invitation.", as: "TICKET"),
@@ -99,15 +93,13 @@ package struct JoinRequest: Payload {
 }
 
 /// The response to a join request: the data that a host needs to become a member.
-package struct AdmissionView: Payload {
+package struct AdmissionView: PayloadStruct {
     /// The cluster's secrets, which are not encrypted and so are sent only over HTTPS.
-    package struct Secrets: Payload {
+    package struct Secrets: PayloadStruct {
         package var keys = ""
         package var storeURL = ""
         package var authority = ""
         package var authorityKey: String?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("keys", \.keys, "The text of the cluster's key file.", as: "KEYS"),
@@ -125,8 +117,6 @@ package struct AdmissionView: Payload {
     package var secrets = Secrets()
     package var storeID = ""
     package var seenAt = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("secrets", \.secrets, "The secrets that the cluster's members share."),

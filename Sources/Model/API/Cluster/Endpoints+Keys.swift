@@ -31,12 +31,10 @@ extension Endpoints {
 package typealias KeyListing = Listing<KeyView, KeyRingView>
 
 /// The properties of the key ring as a whole.
-package struct KeyRingView: Payload {
+package struct KeyRingView: PayloadStruct {
     package var cluster = ""
     package var version: Int64 = 0
     package var activeKey = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .clusterFingerprint(\.cluster), .ringVersion(\.version), .activeKey(\.activeKey),
@@ -44,15 +42,13 @@ package struct KeyRingView: Payload {
 }
 
 /// The fields common to every response about a key, inlined into that response.
-package struct KeyHead: Payload {
+package struct KeyHead: PayloadStruct {
     /// A key's stage in the rotation.
     package enum State: String, WireEnum { case waiting, used, retired }
 
     package var id = 0
     package var fingerprint = ""
     package var state = OpenEnum<State>(text: "")
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The key's id, from 1 to 255.", as: 2),
@@ -62,15 +58,13 @@ package struct KeyHead: Payload {
 }
 
 /// A key, and which of the present members have it.
-package struct KeyView: Payload {
+package struct KeyView: PayloadStruct {
     package var head = KeyHead()
     package var added: Instant?
     package var author = ""
     package var holders: [NodeName] = []
     package var lacking: [NodeName] = []
     package var encrypting: [NodeName] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
@@ -90,10 +84,8 @@ package struct KeyView: Payload {
 }
 
 /// The options for adding a key.
-package struct KeyRequest: Payload {
+package struct KeyRequest: PayloadStruct {
     package var excluded: [NodeName] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         Field.defaulted(
@@ -120,12 +112,10 @@ package struct KeyRequest: Payload {
 }
 
 /// A key that has just been added, or put to use.
-package struct ChangedKeyView: Payload {
+package struct ChangedKeyView: PayloadStruct {
     package var head = KeyHead()
     package var version: Int64 = 0
     package var isNew = true
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
@@ -137,12 +127,10 @@ package struct ChangedKeyView: Payload {
 }
 
 /// The response to removing a key.
-package struct RemovedKeyView: Payload {
+package struct RemovedKeyView: PayloadStruct {
     package var id = 0
     package var version: Int64 = 0
     package var activeKey = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The id of the removed key."),

@@ -45,22 +45,18 @@ extension Endpoints {
 }
 
 /// The release of a master.
-package struct ReleaseView: Payload {
+package struct ReleaseView: PayloadStruct {
     package var version = rotaVersion
-
-    package init() {}
 
     package static let table = FieldTable<Self>([.release("version", \.version)])
 }
 
 /// All routes of a master, and its limits.
-package struct IndexView: Payload {
+package struct IndexView: PayloadStruct {
     /// The parameters and body fields that one route accepts.
-    package struct Input: Payload {
+    package struct Input: PayloadStruct {
         package var parameters: [String] = []
         package var body: [String]?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -84,8 +80,6 @@ package struct IndexView: Payload {
     package var routes: [String] = []
     package var inputs: [String: Input] = [:]
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .release("version", \.version),
         .always("api", \.api, "The version of the API.", as: "v1"),
@@ -106,7 +100,7 @@ package struct IndexView: Payload {
 }
 
 /// A node's status, as reported by the node itself.
-package struct NodeStatusView: Payload {
+package struct NodeStatusView: PayloadStruct {
     package var name = NodeName("")
     package var version = rotaVersion
     package var revision = Revision.zero
@@ -116,8 +110,6 @@ package struct NodeStatusView: Payload {
     package var isDraining = false
     package var unreported = 0
     package var zoneData = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),

@@ -51,13 +51,11 @@ package typealias MemberListing = Listing<MemberView, ObserverView>
 package typealias ViewpointListing = Listing<ViewpointView, Nothing>
 
 /// The master that reports on the members.
-package struct ObserverView: Payload {
+package struct ObserverView: PayloadStruct {
     /// How far clocks may be off.
-    package struct Limits: Payload {
+    package struct Limits: PayloadStruct {
         package var skewedMilliseconds: Int64 = 0
         package var outMilliseconds: Int64 = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -86,8 +84,6 @@ package struct ObserverView: Payload {
     package var limits = Limits()
     package var incidentCount = 0
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("seen_by", \.name, "The responding master.", as: "m1"),
         .clusterFingerprint(\.cluster),
@@ -110,11 +106,9 @@ package struct ObserverView: Payload {
 }
 
 /// The state of every member, as one member sees it.
-package struct ViewpointView: Payload {
+package struct ViewpointView: PayloadStruct {
     package var name = NodeName("")
     package var states: [String: OpenEnum<MemberState>]?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),
@@ -129,10 +123,8 @@ package struct ViewpointView: Payload {
 }
 
 /// How a node is to be drained.
-package struct DrainRequest: Payload {
+package struct DrainRequest: PayloadStruct {
     package var deadline: Duration?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -145,13 +137,11 @@ package struct DrainRequest: Payload {
 }
 
 /// A node's desired drain state after a request.
-package struct DrainView: Payload {
+package struct DrainView: PayloadStruct {
     package var name = NodeName("")
     package var isDraining = false
     package var revision = Revision.zero
     package var isDryRun = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),
@@ -162,15 +152,13 @@ package struct DrainView: Payload {
 }
 
 /// The result of removing a member.
-package struct RemovedMemberView: Payload {
+package struct RemovedMemberView: PayloadStruct {
     package var name = NodeName("")
     private var isRemoved = true
     package var lostRuns = 0
     package var key = 0
     package var sameHostMembers: [NodeName] = []
     package var hadAuthorityKey = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),

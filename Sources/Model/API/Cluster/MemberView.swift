@@ -13,7 +13,7 @@ extension MemberState: WireEnum {
 }
 
 /// The properties of a member that gossip spreads, and that all members therefore see alike.
-package struct MemberNewsView: Payload {
+package struct MemberNewsView: PayloadStruct {
     package var name = NodeName("")
     package var role = OpenEnum<MemberRole>(text: "")
     package var state = OpenEnum<MemberState>(text: "")
@@ -38,7 +38,8 @@ package struct MemberNewsView: Payload {
         self.tags = tags
         release = member.release
         zoneData = member.zoneData
-        load = member.load.slots > 0 ? MemberView.Load(member.load) : nil
+        guard member.load.slots > 0 else { return }
+        load = MemberView.Load(running: Int(member.load.running), slots: Int(member.load.slots))
     }
 
     package static let table = FieldTable<Self>([
@@ -74,7 +75,7 @@ package struct MemberNewsView: Payload {
 
 /// One member and its problems.
 @dynamicMemberLookup
-package struct MemberView: Payload {
+package struct MemberView: PayloadStruct {
     /// The accuracy of a member's clock; `out` is so far off that a node stops claiming runs.
     package enum Clock: String, WireEnum {
         case ok, skewed, out
@@ -82,16 +83,9 @@ package struct MemberView: Payload {
     }
 
     /// The load that a node reports.
-    package struct Load: Payload {
+    package struct Load: PayloadStruct {
         package var running = 0
         package var slots = 0
-
-        package init() {}
-
-        init(_ load: MemberLoad) {
-            running = Int(load.running)
-            slots = Int(load.slots)
-        }
 
         package static let table = FieldTable<Self>([
             .always("running", \.running, "The number of runs in progress."),
@@ -114,8 +108,6 @@ package struct MemberView: Payload {
     package var healthScore = 0
     package var incidents: [String] = []
     package var codedIncidents: [Reason] = []
-
-    package init() {}
 
     /// Forwards to the member's gossiped properties.
     package subscript<Property>(dynamicMember path: KeyPath<MemberNewsView, Property>) -> Property {

@@ -25,12 +25,10 @@ extension Endpoints {
 }
 
 /// The topics, mode and starting position of a feed.
-package struct EventsQuery: Payload {
+package struct EventsQuery: PayloadStruct {
     package var since: String?
     package var mode: OpenEnum<FeedMode>?
     package var topics: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -55,7 +53,7 @@ package struct EventsQuery: Payload {
 }
 
 /// One event of a feed.
-package struct EventView: Payload {
+package struct EventView: PayloadStruct {
     /// The type of an event; a `bookmark` only reports the feed's position.
     package enum EventType: String, WireEnum { case put, delete, bookmark, lagging, reset }
 
@@ -140,14 +138,12 @@ package struct EventView: Payload {
 /// An object of any kind in a feed, as stored and without the fields that a master adds.
 ///
 /// Feeds copy the stored bytes instead of encoding this type; a test checks that the two agree.
-package struct ChangedObjectView: Payload {
+package struct ChangedObjectView: PayloadStruct {
     package var head = ObjectHead()
     package var spec: Value?
     package var pause: Value?
     package var status: Value?
     package var isDeleted = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
@@ -175,15 +171,13 @@ package struct ChangedObjectView: Payload {
 }
 
 /// A range of a job's scheduled times that were skipped for the same reason.
-package struct SkipEventView: Payload {
+package struct SkipEventView: PayloadStruct {
     package var tenant = ""
     package var job = ""
     package var first = Instant.epoch
     package var last = Instant.epoch
     package var count = 0
     package var reason = OpenEnum<SkipReason>(text: "")
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .tenant(\.tenant),
@@ -196,10 +190,8 @@ package struct SkipEventView: Payload {
 }
 
 /// A node that is no longer known.
-package struct GoneNodeView: Payload {
+package struct GoneNodeView: PayloadStruct {
     package var name = NodeName("")
-
-    package init() {}
 
     package static let table = FieldTable<Self>([.memberName(\.name)])
 }

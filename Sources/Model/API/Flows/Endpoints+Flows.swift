@@ -43,7 +43,7 @@ extension Endpoints {
 }
 
 /// Selects the scheduled time at which a chain is shown.
-package struct GraphQuery: Payload {
+package struct GraphQuery: PayloadStruct {
     package var at: Instant?
 
     package init() {}
@@ -56,12 +56,8 @@ package struct GraphQuery: Payload {
 }
 
 /// The response to retrying, continuing or killing ("steering") a chain: the affected jobs.
-package struct SteeredView: Payload {
+package struct SteeredView: PayloadStruct {
     package var jobs: [String] = []
-
-    package init() {}
-
-    package init(jobs: [String]) { self.jobs = jobs }
 
     package static let table = FieldTable<Self>([
         .always(
@@ -74,10 +70,8 @@ package struct SteeredView: Payload {
 }
 
 /// The reason that a person gives for approving or refusing a run.
-package struct ApprovalRequest: Payload {
+package struct ApprovalRequest: PayloadStruct {
     package var reason: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(

@@ -12,10 +12,8 @@ extension Endpoints {
 }
 
 /// The number of scheduled times to show.
-package struct GridQuery: Payload {
+package struct GridQuery: PayloadStruct {
     package var count = 30
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -29,13 +27,11 @@ package struct GridQuery: Payload {
 }
 
 /// The state of each job of a chain at its recent scheduled times.
-package struct GridView: Payload {
+package struct GridView: PayloadStruct {
     /// One job.
-    package struct Row: Payload {
+    package struct Row: PayloadStruct {
         package var name = ""
         package var states: [OpenEnum<StepState>?] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("name", \.name, "The job's name.", as: "report"),
@@ -50,8 +46,6 @@ package struct GridView: Payload {
 
     package var scheduledTimes: [Instant] = []
     package var items: [Row] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("instants", \.scheduledTimes, "The scheduled times, oldest first."),

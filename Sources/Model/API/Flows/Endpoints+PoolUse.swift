@@ -12,11 +12,9 @@ extension Endpoints {
 }
 
 /// The first hundred runs in a pool, and the first hundred starts waiting for it.
-package struct PoolUseView: Payload {
+package struct PoolUseView: PayloadStruct {
     package var running: [RunView] = []
     package var waiting: [TriggerView] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("running", \.running, "The runs that hold a slot, oldest first."),

@@ -26,13 +26,11 @@ package enum StepState: WireEnum {
 }
 
 /// The job graph that `rota job graph`, `rota run tree` and the console draw.
-package struct GraphView: Payload {
+package struct GraphView: PayloadStruct {
     package var scheduledTime: Instant?
     package var scheduledTimes: [Instant] = []
     package var isOver = false
     package var items: [Encoded<Step>] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -56,7 +54,7 @@ package struct GraphView: Payload {
 
 extension GraphView {
     /// One job and its position in the graph; only jobs of the requested chain have a state.
-    package struct Step: Payload {
+    package struct Step: PayloadStruct {
         package var name = ""
         package var after: [String: OpenEnum<RequiredOutcome>] = [:]
         package var first: String?
@@ -71,8 +69,6 @@ extension GraphView {
         package var results: [String: String]?
         package var shards: Parts?
         package var pausedAt: Instant?
-
-        package init() {}
 
         /// Whether the job has neither ended badly nor been skipped because of a pause.
         package var isHealthy: Bool { pausedAt == nil && end?.isSuccessful != false }
@@ -124,12 +120,10 @@ extension GraphView {
     }
 
     /// The shard counts of one scheduled time.
-    package struct Parts: Payload {
+    package struct Parts: PayloadStruct {
         package var count = 0
         package var ended = 0
         package var failed = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("count", \.count, "The number of shards."),

@@ -7,7 +7,7 @@ package import Vocabulary
 package typealias BackfillListing = Listing<BackfillStatusView, RestView>
 
 /// The progress of a backfill.
-package struct BackfillStatusView: Payload {
+package struct BackfillStatusView: PayloadStruct {
     package static let exampleID = "5f0c9a41d2"
 
     /// The state of a backfill as a whole.
@@ -27,13 +27,11 @@ package struct BackfillStatusView: Payload {
     }
 
     /// The status of one scheduled time.
-    package struct Item: Payload {
+    package struct Item: PayloadStruct {
         package var scheduledTime = Instant.epoch
         package var state = OpenEnum(ItemState.unknown)
         package var job: String?
         package var run: RunID?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("instant", \.scheduledTime, "The scheduled time."),
@@ -67,8 +65,6 @@ package struct BackfillStatusView: Payload {
     /// The number of scheduled times in each ``ItemState``, keyed by its `word`.
     package var counts: [String: Int] = [:]
     package var items: [Item]?
-
-    package init() {}
 
     /// Returns how many scheduled times are in `state`.
     package func count(of state: ItemState) -> Int { counts[state.word] ?? 0 }

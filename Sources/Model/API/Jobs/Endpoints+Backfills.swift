@@ -28,7 +28,7 @@ extension Endpoints {
 }
 
 /// The past time range to backfill, and which of its scheduled times to run.
-package struct BackfillRequest: Payload {
+package struct BackfillRequest: PayloadStruct {
     /// The highest `limit`.
     package static let maxLimit = 10_000
 
@@ -39,8 +39,6 @@ package struct BackfillRequest: Payload {
     package var isDryRun = false
     package var isParallel = false
     package var continued: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("from", \.from, "The start of the range, inclusive.").markedRequired,
@@ -80,7 +78,7 @@ package struct BackfillRequest: Payload {
 }
 
 /// What a backfill has done, or would do.
-package struct BackfillView: Payload {
+package struct BackfillView: PayloadStruct {
     /// What a backfill does with one scheduled time.
     package enum Outcome: String, WireEnum {
         case start
@@ -94,7 +92,7 @@ package struct BackfillView: Payload {
     }
 
     /// One scheduled time in the range, and its outcome.
-    package struct Item: Payload {
+    package struct Item: PayloadStruct {
         package var scheduledTime = Instant.epoch
         package var outcome = OpenEnum(Outcome.unknown)
 
@@ -131,8 +129,6 @@ package struct BackfillView: Payload {
     package var pausedFollowers: [String] = []
     package var preconditions: [String] = []
     package var warnings: [Reason] = []
-
-    package init() {}
 
     /// Merges in the range, scheduled times and counts of the preceding `part` of the backfill.
     package mutating func include(earlier part: Self) {

@@ -13,10 +13,8 @@ extension Endpoints {
 }
 
 /// How far back to look.
-package struct JobStatsQuery: Payload {
+package struct JobStatsQuery: PayloadStruct {
     package var days = 30
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -30,14 +28,12 @@ package struct JobStatsQuery: Payload {
 }
 
 /// A job's daily totals, edits and trend in duration.
-package struct JobStatsView: Payload {
+package struct JobStatsView: PayloadStruct {
     /// One change of the spec.
-    package struct Edit: Payload {
+    package struct Edit: PayloadStruct {
         package var version: Int64 = 0
         package var at = Instant.epoch
         package var author = ""
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("version", \.version, "The version that the edit created.", as: 7),
@@ -47,11 +43,9 @@ package struct JobStatsView: Payload {
     }
 
     /// A lasting change in the duration of successful runs.
-    package struct Trend: Payload {
+    package struct Trend: PayloadStruct {
         package var version: Int64?
         package var percent = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -75,8 +69,6 @@ package struct JobStatsView: Payload {
     package var usualMilliseconds: Int64?
     package var trend: Trend?
     package var omitsTimers = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("days", \.days, "The totals for each day, oldest first."),

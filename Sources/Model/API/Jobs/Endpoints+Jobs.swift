@@ -53,11 +53,9 @@ extension Endpoints {
 package typealias JobListing = Listing<JobView, JobCountView>
 
 /// The job list revision that a page of jobs comes from, and the total number of matches.
-package struct JobCountView: Payload {
+package struct JobCountView: PayloadStruct {
     package var list = ListRevisionView()
     package var total: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.list),
@@ -77,7 +75,7 @@ package enum JobOrder: String, CaseIterable, Sendable {
 }
 
 /// The query parameters that select which jobs to list, and which of their fields.
-package struct JobsQuery: Payload {
+package struct JobsQuery: PayloadStruct {
     package var text: String?
     package var search = JobSearchQuery()
     package var watch = WatchQuery()
@@ -97,14 +95,12 @@ package struct JobsQuery: Payload {
 }
 
 /// The query parameters that a job listing supports and a watch does not.
-package struct JobSearchQuery: Payload {
+package struct JobSearchQuery: PayloadStruct {
     package var filter: String?
     package var sort: String?
     package var fields: [String]?
     package var isCounted: Bool?
     package var detail = JobDetailQuery()
-
-    package init() {}
 
     /// Whether the query requires a scan of all jobs.
     package var needsAllJobs: Bool { filter != nil || sort != nil || isCounted == true }
@@ -138,11 +134,9 @@ package struct JobSearchQuery: Payload {
 }
 
 /// The query parameters that control the detail shown for a job.
-package struct JobDetailQuery: Payload {
+package struct JobDetailQuery: PayloadStruct {
     package var runCount: Int?
     package var wording = LanguageQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -159,12 +153,10 @@ package struct JobDetailQuery: Payload {
 }
 
 /// Why, and for how long, a job is to pause.
-package struct PauseRequest: Payload {
+package struct PauseRequest: PayloadStruct {
     package var reason: String?
     package var start: Instant?
     package var until: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -186,12 +178,10 @@ package struct PauseRequest: Payload {
 }
 
 /// Which pause of a job is to end.
-package struct ResumeRequest: Payload {
+package struct ResumeRequest: PayloadStruct {
     package var reason: String?
     package var cancelsPlanned = false
     package var start: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(

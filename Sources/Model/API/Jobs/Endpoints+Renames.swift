@@ -12,10 +12,8 @@ extension Endpoints {
 }
 
 /// A request to rename a job.
-package struct RenameRequest: Payload {
+package struct RenameRequest: PayloadStruct {
     package var name = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

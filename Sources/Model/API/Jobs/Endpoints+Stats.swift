@@ -13,13 +13,11 @@ extension Endpoints {
 }
 
 /// Selects totals per day for recent `days` (optionally of one `job`), or per job for one `day`.
-package struct StatsQuery: Payload {
+package struct StatsQuery: PayloadStruct {
     package var job: String?
     package var days: Int?
     package var day: CivilDate?
     package var page = PageQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -45,14 +43,12 @@ package struct StatsQuery: Payload {
 package typealias TotalsListing = Listing<TotalsView, Nothing>
 
 /// One day's run totals, for one job or for all.
-package struct TotalsView: Payload {
+package struct TotalsView: PayloadStruct {
     /// The sum, mean and maximum of a duration over some runs, in milliseconds.
-    package struct Times: Payload {
+    package struct Times: PayloadStruct {
         package var sum: Int64 = 0
         package var mean: Int64 = 0
         package var longest: Int64 = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("sum", \.sum, "The total over all runs, in milliseconds."),
@@ -68,8 +64,6 @@ package struct TotalsView: Payload {
     package var skipped: Int64 = 0
     package var duration = Times()
     package var lateness = Times()
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("day", \.day, "The day, in UTC."),

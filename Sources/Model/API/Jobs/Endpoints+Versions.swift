@@ -40,15 +40,13 @@ package struct VersionPath: PathParameters {
 package typealias JobVersionListing = Listing<JobVersionView, Nothing>
 
 /// A job as it was after one edit.
-package struct JobVersionView: Payload {
+package struct JobVersionView: PayloadStruct {
     package var head = ObjectHead()
     package var spec: SpecTree<JobSpec>?
     /// The pause exactly as stored, possibly by another release.
     package var pause: Value?
     package var isDeleted = false
     package var diff: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.head),

@@ -14,11 +14,9 @@ extension Endpoints {
 extension SkipReason: WireEnum {}
 
 /// Selects the scheduled time to explain.
-package struct WhyQuery: Payload {
+package struct WhyQuery: PayloadStruct {
     package var at: Instant?
     package var wording = LanguageQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [.optional("at", \.at, "The scheduled time to explain; the most recent one by default.")],
@@ -27,7 +25,7 @@ package struct WhyQuery: Payload {
 }
 
 /// The outcome of one scheduled time of a job, with the supporting evidence.
-package struct VerdictView: Payload {
+package struct VerdictView: PayloadStruct {
     package var job = ""
     package var uid = UID("")
     package var at = Instant.epoch
@@ -46,8 +44,6 @@ package struct VerdictView: Payload {
     package var after: Instant?
     package var next: Instant?
     package var nodeRanks: [Place] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -112,7 +108,7 @@ package struct VerdictView: Payload {
 
 extension VerdictView {
     /// Consecutive scheduled times that were skipped.
-    package struct Skip: Payload {
+    package struct Skip: PayloadStruct {
         package var reason = OpenEnum(SkipReason.overlap)
         package var count = 0
         package var after = Instant.epoch
@@ -136,13 +132,11 @@ extension VerdictView {
     }
 
     /// A period during which a job had one schedule.
-    package struct Era: Payload {
+    package struct Era: PayloadStruct {
         package var schedule: String?
         package var timeZone = ""
         package var isPaused = false
         package var until: Instant?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -162,13 +156,11 @@ extension VerdictView {
     }
 
     /// A node's rank in the order in which nodes claim a job.
-    package struct Place: Payload {
+    package struct Place: PayloadStruct {
         package var node = NodeName("")
         package var rank = 0
         package var ineligibility: String?
         package var codedIneligibility: Reason?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("node", \.node, "The node's name."),

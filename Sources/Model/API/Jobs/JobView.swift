@@ -5,14 +5,12 @@ internal import Manifests
 package import Vocabulary
 
 /// One job with its current status.
-package struct JobView: Payload {
+package struct JobView: PayloadStruct {
     package var head = ObjectHead()
     package var spec = SpecTree<JobSpec>(.null)
     package var unreadable: String?
     package var status = Status()
     package var isDryRun = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
@@ -27,7 +25,7 @@ package struct JobView: Payload {
 
 extension JobView {
     /// When a job is due, and how its runs have gone.
-    package struct Status: Payload {
+    package struct Status: PayloadStruct {
         package var scheduleText = ""
         package var codedScheduleText: Reason?
         package var next: Instant?
@@ -44,8 +42,6 @@ extension JobView {
         package var preview: ScheduleView?
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .scheduleDescription(\.scheduleText),
@@ -95,7 +91,7 @@ extension JobView {
     }
 
     /// The summary of a run that a row of recent runs shows.
-    package struct BriefRun: Payload {
+    package struct BriefRun: PayloadStruct {
         package var id = RunID("")
         package var state = OpenEnum<RunState>(text: "")
         package var claimed = Instant.epoch
@@ -131,20 +127,12 @@ extension Pause.Owner.Kind: WireEnum {}
 /// Why and until when a job is paused.
 ///
 /// The schema requires only `since`, because a stored pause may have no other field.
-package struct PauseView: Payload {
+package struct PauseView: PayloadStruct {
     /// One of several pauses that are in effect at the same time.
-    package struct Part: Payload {
+    package struct Part: PayloadStruct {
         package var reason = ""
         package var until: Instant?
         package var owner: OpenEnum<Pause.Owner.Kind>?
-
-        package init() {}
-
-        init(_ part: Pause.Part) {
-            reason = part.reason
-            until = part.until
-            owner = OpenEnum(part.owner.kind)
-        }
 
         package static let table = FieldTable<Self>([
             .always(
@@ -173,7 +161,9 @@ package struct PauseView: Payload {
         reason = pause.reason
         since = pause.since
         until = pause.until
-        parts = pause.parts.map(Part.init)
+        parts = pause.parts.map {
+            Part(reason: $0.reason, until: $0.until, owner: OpenEnum($0.owner.kind))
+        }
     }
 
     /// The same pause as the model type that a job stores.

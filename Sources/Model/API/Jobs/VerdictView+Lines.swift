@@ -5,7 +5,7 @@ package import Vocabulary
 
 extension VerdictView {
     /// One line of the explanation of a scheduled time.
-    package struct Line: Payload {
+    package struct Line: PayloadStruct {
         /// What a line is about.
         ///
         /// `era` is the schedule in effect at the time; `turn` and `place` concern the order in
@@ -35,7 +35,7 @@ extension VerdictView {
     }
 
     /// A command that runs a scheduled time late, or changes the outcome of the next one.
-    package struct Remedy: Payload {
+    package struct Remedy: PayloadStruct {
         /// The kind of action, for clients that offer a button instead of the command.
         package enum Action: String, WireEnum {
             case backfill

@@ -28,13 +28,11 @@ package enum LogStreams: String, WireEnum {
 }
 
 /// Which part of a log is asked for.
-package struct LogQuery: Payload {
+package struct LogQuery: PayloadStruct {
     package var follows = false
     package var offset: Int?
     package var limit: Int?
     package var streams = OpenEnum(LogStreams.both)
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("follow", \.follows, "Keep streaming until the run ends."),
@@ -62,7 +60,7 @@ package struct LogQuery: Payload {
 }
 
 /// The query parameters of a log search.
-package struct LogSearchQuery: Payload {
+package struct LogSearchQuery: PayloadStruct {
     /// Whether the search is case-sensitive.
     package enum CaseMode: String, WireEnum { case exact, any }
 
@@ -72,8 +70,6 @@ package struct LogSearchQuery: Payload {
     package var text = ""
     package var limit = 200
     package var caseMode = OpenEnum(CaseMode.exact)
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("q", \.text, "The text to look for.", as: "error"),
@@ -89,13 +85,11 @@ package struct LogSearchQuery: Payload {
 }
 
 /// The lines of a log that contain the search string.
-package struct LogHitsView: Payload {
+package struct LogHitsView: PayloadStruct {
     package var hits: [Encoded<LogLineView>] = []
     package var count = 0
     package var end: Int64 = 0
     package var missing: Range<Int64>?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("hits", \.hits, "The first matching lines."),

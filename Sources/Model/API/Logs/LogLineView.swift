@@ -6,7 +6,7 @@ package import Vocabulary
 /// One line of a log.
 ///
 /// For speed, members encode lines without this table; a test checks that the two agree.
-package struct LogLineView: Payload {
+package struct LogLineView: PayloadStruct {
     /// The source of a line.
     package enum Stream: String, WireEnum { case out, err, note }
 
@@ -16,8 +16,6 @@ package struct LogLineView: Payload {
     package var text = ""
     package var base64: String?
     package var isOpen = false
-
-    package init() {}
 
     /// The timestamp, parsed on demand since parsing is slow and a log may have millions of lines.
     package var time: Instant? { Instant(rfc3339: writtenTime) }
@@ -39,7 +37,7 @@ package struct LogLineView: Payload {
 }
 
 /// The last document of a line-by-line log response.
-package struct LogEndView: Payload {
+package struct LogEndView: PayloadStruct {
     /// The log's end offset or, when following, whether the log has ended.
     package enum End: WireValue {
         case offset(Int64)
@@ -61,8 +59,6 @@ package struct LogEndView: Payload {
     package var isComplete = false
     package var end = End.reached(false)
     package var missing: Range<Int64>?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("next", \.next, "The `offset` at which to continue reading.", as: 4_096),

@@ -13,7 +13,7 @@ extension Endpoints {
 }
 
 /// A crontab to import, and the settings for its jobs.
-package struct CrontabRequest: Payload {
+package struct CrontabRequest: PayloadStruct {
     private static let selectorField = JobSpec.name(of: \.selector)
 
     package var text: String?
@@ -24,16 +24,11 @@ package struct CrontabRequest: Payload {
     /// The node selector, left undecoded and validated with each job.
     private var selector: Value?
 
-    package init() {}
-
     /// The fields that the spec of each job is to have.
     package var sharedFields: [String: Value] { selector.map { [Self.selectorField: $0] } ?? [:] }
 
     package static var wireExample: Value? {
-        Self { request in
-            request.text = "0 6 * * * echo report"
-            request.prefix = "web1/"
-        }.value
+        Self(text: "0 6 * * * echo report", prefix: "web1/").value
     }
 
     package static let table = FieldTable<Self>([
@@ -57,7 +52,7 @@ package struct CrontabRequest: Payload {
 }
 
 /// The result of importing a crontab, or of a dry run.
-package struct CrontabView: Payload {
+package struct CrontabView: PayloadStruct {
     /// The result for one line.
     package enum Outcome: WireEnum {
         case job(Manifest.Action)
@@ -78,7 +73,7 @@ package struct CrontabView: Payload {
     }
 
     /// One line that is more than a comment.
-    package struct Line: Payload {
+    package struct Line: PayloadStruct {
         package var number = 0
         package var text = ""
         package var outcome = OpenEnum(Outcome.note)
@@ -86,8 +81,6 @@ package struct CrontabView: Payload {
         package var scheduleText: String?
         package var preview: ScheduleView?
         package var notes: [String] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("line", \.number, "The line number, from 1."),
@@ -125,8 +118,6 @@ package struct CrontabView: Payload {
     package var manifests: [Value]?
     package var refused = 0
     package var isDryRun = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("lines", \.lines, "The result for each line, in crontab order."),

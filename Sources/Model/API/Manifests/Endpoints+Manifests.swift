@@ -22,13 +22,11 @@ extension Manifest.Action: WireEnum {}
 
 /// The query parameters that name the set (a group of objects managed together), and say which
 /// unlisted objects to prune.
-package struct ApplyQuery: Payload {
+package struct ApplyQuery: PayloadStruct {
     package var prunes = false
     package var prunedKinds: [OpenEnum<ManifestKind>] = []
     package var marking = SetAssignment()
     package var dryRun = TrialQuery()
-
-    package init() {}
 
     /// All kinds that are pruned.
     package var pruned: Set<ManifestKind> {
@@ -69,7 +67,7 @@ package struct ApplyQuery: Payload {
 }
 
 /// Manifests that are to take effect together.
-package struct ApplyRequest: Payload {
+package struct ApplyRequest: PayloadStruct {
     /// The manifests, left undecoded so that each error is reported at the manifest that has it.
     package var manifests: [Value]?
 
@@ -83,9 +81,9 @@ package struct ApplyRequest: Payload {
 }
 
 /// The result of applying manifests, or of a dry run.
-package struct AppliedView: Payload {
+package struct AppliedView: PayloadStruct {
     /// The result for one object.
-    package struct Result: Payload {
+    package struct Result: PayloadStruct {
         package var kind = ""
         package var name = ""
         package var action = OpenEnum(Manifest.Action.unchanged)
@@ -93,8 +91,6 @@ package struct AppliedView: Payload {
         package var preview: ScheduleView?
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
-
-        package init() {}
 
         /// The object's kind and name, as in `job/etl`.
         package var title: String { "\(kind)/\(name)" }
@@ -120,8 +116,6 @@ package struct AppliedView: Payload {
     /// The number of results with each action, keyed by its `word`.
     package var summary: [String: Int] = [:]
 
-    package init() {}
-
     /// The titles of the objects that change.
     package var changed: [String] { results.filter { $0.action != .unchanged }.map(\.title) }
 
@@ -141,12 +135,10 @@ package struct AppliedView: Payload {
 }
 
 /// A draft manifest, which is not validated.
-package struct ManifestDraft: Payload {
+package struct ManifestDraft: PayloadStruct {
     package var kind: Value?
     package var name: Value?
     package var spec: Value?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [

@@ -18,16 +18,14 @@ extension Endpoints {
 }
 
 /// The recipients who are notified if a job fails.
-package struct AudienceView: Payload {
+package struct AudienceView: PayloadStruct {
     /// One escalation level of one policy.
-    package struct Item: Payload {
+    package struct Item: PayloadStruct {
         package var policy = ""
         package var channel = ""
         package var recipients: [String] = []
         package var waitMilliseconds: Int64 = 0
         package var failures = 1
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("policy", \.policy, "The policy's name.", as: "nightly"),
@@ -55,21 +53,17 @@ package struct AudienceView: Payload {
 
     package var items: [Item] = []
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The notifications, earliest first; empty if no one is notified.")
     ])
 }
 
 /// The policies and jobs that use a channel.
-package struct ChannelUseView: Payload {
+package struct ChannelUseView: PayloadStruct {
     package var policies: [String] = []
     package var jobs: [String] = []
     package var last: Encoded<MessageView>?
     package var suggestedPolicy: SpecTree<PolicySpec>?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("policies", \.policies, "The policies that use the channel.", as: ["nightly"]),

@@ -43,7 +43,7 @@ package typealias IncidentListing = Listing<IncidentView, Nothing>
 package typealias SilenceListing = Listing<SilenceView, Nothing>
 
 /// One incident of a job, a member or the store.
-package struct IncidentView: Payload {
+package struct IncidentView: PayloadStruct {
     static let exampleID: Value = "3e8b0d6a71c94f"
 
     package var id = ""
@@ -79,7 +79,9 @@ package struct IncidentView: Payload {
         labels = incident.labels
         count = incident.count
         rounds = incident.rounds
-        policies = incident.progress.mapValues(Escalation.init)
+        policies = incident.progress.mapValues {
+            Escalation(levels: $0.levels, notified: $0.notifiedAt)
+        }
         notified = incident.listeners.map(Listener.init)
         unnotified = incident.pendingListeners.map(Listener.init)
         isFull = incident.isAudienceFull
@@ -175,16 +177,9 @@ package struct IncidentView: Payload {
 
 extension IncidentView {
     /// One policy's progress in escalating an incident.
-    package struct Escalation: Payload {
+    package struct Escalation: PayloadStruct {
         package var levels = 0
         package var notified = Instant.epoch
-
-        package init() {}
-
-        init(_ progress: Incident.Progress) {
-            levels = progress.levels
-            notified = progress.notifiedAt
-        }
 
         package static let table = FieldTable<Self>([
             .always("levels", \.levels, "The number of escalation levels notified so far."),
@@ -193,7 +188,7 @@ extension IncidentView {
     }
 
     /// A recipient of an incident's notifications.
-    package struct Listener: Payload {
+    package struct Listener: PayloadStruct {
         package var channel = ""
         package var recipient = ""
         package var policy = ""
@@ -218,7 +213,7 @@ extension IncidentView {
 }
 
 /// A period in which no new notifications are sent for matching incidents.
-package struct SilenceView: Payload {
+package struct SilenceView: PayloadStruct {
     package var id = ""
     package var tenant = ""
     package var subject: String?
@@ -259,11 +254,9 @@ package struct SilenceView: Payload {
 }
 
 /// The duration of a silence or acknowledgement, and the reason for it.
-package struct QuietRequest: Payload {
+package struct QuietRequest: PayloadStruct {
     package var length: Duration?
     package var reason = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -278,12 +271,10 @@ package struct QuietRequest: Payload {
 }
 
 /// A request to silence the incidents of some jobs or nodes.
-package struct SilenceRequest: Payload {
+package struct SilenceRequest: PayloadStruct {
     package var subject = ""
     package var start: Instant?
     package var quiet = QuietRequest()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [

@@ -69,15 +69,13 @@ extension Endpoints {
 package typealias MessageListing = Listing<MessageView, Nothing>
 
 /// The filters for listing messages.
-package struct MessagesQuery: Payload {
+package struct MessagesQuery: PayloadStruct {
     package var page = PageQuery()
     package var channel: String?
     package var job: String?
     package var run: RunID?
     package var state: OpenEnum<Message.State>?
     package var searchText = ""
-
-    package init() {}
 
     /// Whether `message` matches every filter other than `run`.
     package func matches(_ message: MessageView) -> Bool {
@@ -107,10 +105,8 @@ package struct MessagesQuery: Payload {
 }
 
 /// How long the response may wait for a message's delivery outcome.
-package struct SendingQuery: Payload {
+package struct SendingQuery: PayloadStruct {
     package var wait = Duration.zero
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -134,7 +130,7 @@ package struct SendingQuery: Payload {
 }
 
 /// The response to sending: all messages, plus the inlined fields of the first unsent one.
-package struct SendingView: Payload {
+package struct SendingView: PayloadStruct {
     package var first = MessageView()
     package var items: [Encoded<MessageView>] = []
 
@@ -152,10 +148,8 @@ package struct SendingView: Payload {
 }
 
 /// The recipients of a channel's test message.
-package struct ChannelTestRequest: Payload {
+package struct ChannelTestRequest: PayloadStruct {
     package var recipients: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -182,12 +176,10 @@ package struct ReceiptPath: PathParameters {
 }
 
 /// The run and language with which a template is rendered.
-package struct FillingQuery: Payload {
+package struct FillingQuery: PayloadStruct {
     package var run = RunID("")
     /// The language to render in; an unknown one falls back to the template's own.
     package var language: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("run", \.run, "The id of the run whose values fill the template."),
@@ -196,12 +188,10 @@ package struct FillingQuery: Payload {
 }
 
 /// An unsaved template, and the run and language with which to render it.
-package struct FillingRequest: Payload {
+package struct FillingRequest: PayloadStruct {
     package var spec = SpecTree<TemplateSpec>()
     package var run: RunID?
     package var language: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("spec", \.spec, "The template.", as: ["title": "News of {{job}}"]),
@@ -215,7 +205,7 @@ package struct FillingRequest: Payload {
 }
 
 /// A rendered template.
-package struct FilledView: Payload {
+package struct FilledView: PayloadStruct {
     package var text = ""
     package var document = MessageDocumentView()
 
@@ -238,11 +228,9 @@ package struct FilledView: Payload {
 }
 
 /// Which runs the policies are tried on.
-package struct SimulationQuery: Payload {
+package struct SimulationQuery: PayloadStruct {
     /// How far back to simulate; `nil` means a week.
     package var age: Duration?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -256,11 +244,9 @@ package struct SimulationQuery: Payload {
 }
 
 /// An unsaved policy to simulate.
-package struct SimulationRequest: Payload {
+package struct SimulationRequest: PayloadStruct {
     package var name: String?
     package var spec = SpecTree<PolicySpec>()
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -274,14 +260,12 @@ package struct SimulationRequest: Payload {
 }
 
 /// What the policies would have sent.
-package struct SimulationView: Payload {
+package struct SimulationView: PayloadStruct {
     /// The alerts and messages that one channel would have received.
-    package struct Line: Payload {
+    package struct Line: PayloadStruct {
         package var channel = ""
         package var alerts = 0
         package var messages = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("channel", \.channel, "The channel's name.", as: "ops"),
@@ -305,11 +289,7 @@ package struct SimulationView: Payload {
     package init(_ simulation: PolicySimulation) {
         runs = simulation.runCount
         items = simulation.counts.sorted { $0.key < $1.key }.map { channel, count in
-            var line = Line()
-            line.channel = channel
-            line.alerts = count.alerts
-            line.messages = count.messages
-            return Encoded(line)
+            Encoded(Line(channel: channel, alerts: count.alerts, messages: count.messages))
         }
     }
 

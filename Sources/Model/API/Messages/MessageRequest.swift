@@ -39,7 +39,7 @@ package struct MessageRequest: Equatable, Sendable {
     }
 }
 
-extension MessageRequest: Payload {
+extension MessageRequest: PayloadStruct {
     package static let wireExample: Value? = ["channel": "ops", "text": "The shop is open."]
 
     package static let table = FieldTable<Self>([

@@ -8,7 +8,7 @@ extension Message.State: WireEnum {}
 extension Attempt.Outcome: WireEnum {}
 
 /// One message to one recipient.
-package struct MessageView: Payload {
+package struct MessageView: PayloadStruct {
     package var id = ""
     package var tenant = ""
     package var channel = ""
@@ -121,7 +121,7 @@ package struct MessageView: Payload {
 
 extension MessageView {
     /// The incident that a message reports.
-    package struct Alert: Payload {
+    package struct Alert: PayloadStruct {
         package var incident = ""
         package var kind = OpenEnum(Incident.Kind.failed)
         package var subject = ""
@@ -152,7 +152,7 @@ extension MessageView {
     }
 
     /// One delivery attempt; the message log stores it in this form.
-    package struct Try: Payload {
+    package struct Try: PayloadStruct {
         package var began = Instant.epoch
         package var node = NodeName("")
         package var outcome = OpenEnum(Attempt.Outcome.unknown)
@@ -199,11 +199,9 @@ extension MessageView {
     }
 
     /// A provider's delivery receipt; the message log stores it in this form.
-    package struct Receipt: Payload {
+    package struct Receipt: PayloadStruct {
         package var status = ""
         package var received = Instant.epoch
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -218,18 +216,11 @@ extension MessageView {
 }
 
 /// A message's content in plain text, before a channel formats it.
-package struct MessageDocumentView: Payload {
+package struct MessageDocumentView: PayloadStruct {
     /// A label with its text or its address.
-    package struct Pair: Payload {
+    package struct Pair: PayloadStruct {
         package var name = ""
         package var text = ""
-
-        package init() {}
-
-        init(_ pair: MessageDocument.Pair) {
-            name = pair.name
-            text = pair.value
-        }
 
         package static let table = FieldTable<Self>([
             .always("name", \.name, "The label.", as: "node"),
@@ -251,9 +242,9 @@ package struct MessageDocumentView: Payload {
     package init(_ document: MessageDocument) {
         title = document.title
         text = document.text
-        fields = document.fields.map(Pair.init)
+        fields = document.fields.map { Pair(name: $0.name, text: $0.value) }
         code = document.code
-        links = document.links.map(Pair.init)
+        links = document.links.map { Pair(name: $0.name, text: $0.value) }
         people = document.people
         cells = document.table
         attachment = document.attachment

@@ -5,7 +5,7 @@ internal import Manifests
 package import Vocabulary
 
 /// An object's metadata, whose fields are inlined next to the `spec`.
-package struct ObjectHead: Payload {
+package struct ObjectHead: PayloadStruct {
     package var kind = ""
     package var tenant = ""
     package var name = ""
@@ -61,7 +61,7 @@ package struct ObjectHead: Payload {
 }
 
 /// The response to a deletion.
-package struct DeletedView: Payload {
+package struct DeletedView: PayloadStruct {
     package var name = ""
     package var isDeleted = true
     package var revision: Revision?
@@ -87,7 +87,7 @@ package struct DeletedView: Payload {
 }
 
 /// The query parameters of a change that supports a dry run.
-package struct TrialQuery: Payload {
+package struct TrialQuery: PayloadStruct {
     /// The name of the dry run flag in queries and responses.
     package static let name = "dry_run"
 

@@ -5,7 +5,7 @@ package import Manifests
 package import Vocabulary
 
 /// A request with a whole object; the response to a GET can be sent back unchanged.
-package struct ObjectRequest<Spec: NamedSpec>: Payload {
+package struct ObjectRequest<Spec: NamedSpec>: PayloadStruct {
     package var name: String?
     package var spec = SpecTree<Spec>()
     package var tenant: String?
@@ -67,7 +67,7 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
 }
 
 /// A full or partial spec, for an object that the path names or that will not be saved.
-package struct SpecRequest<Spec: NamedSpec>: Payload {
+package struct SpecRequest<Spec: NamedSpec>: PayloadStruct {
     package var spec = SpecTree<Spec>()
 
     package init() {}

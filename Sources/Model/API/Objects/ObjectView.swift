@@ -5,7 +5,7 @@ package import Manifests
 package import Vocabulary
 
 /// The response for an object that has only a spec and an optional status.
-package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
+package struct ObjectView<Spec: NamedSpec, Status: Payload>: PayloadStruct {
     package var head = ObjectHead()
     package var spec = SpecTree<Spec>(.null)
     package var status: Status?
@@ -29,11 +29,9 @@ package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
 }
 
 /// The status of an object's encrypted values.
-package struct ObjectStatus: Payload {
+package struct ObjectStatus: PayloadStruct {
     package var missingSecrets: [String] = []
     package var valueChangedAt: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -51,12 +49,10 @@ package struct ObjectStatus: Payload {
 package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
 
 /// The current usage of a pool.
-package struct PoolStatus: Payload {
+package struct PoolStatus: PayloadStruct {
     package var running = 0
     package var waiting = 0
     package var timersDueSince: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("running", \.running, "The number of runs in progress in the pool."),
@@ -74,15 +70,13 @@ package struct PoolStatus: Payload {
 }
 
 /// A client's view of an object whose kind is not known in advance.
-package struct AnyObjectView: Payload {
+package struct AnyObjectView: PayloadStruct {
     /// The name of the description field, which is the same in every kind that has one.
     private static let descriptionField = JobSpec.name(of: \.description)
 
     package var head = ObjectHead()
     package var spec = Value.null
     package var status: ObjectStatus?
-
-    package init() {}
 
     /// The description in the object's spec; empty if there is none.
     package var purpose: String { spec.text(Self.descriptionField) }

@@ -7,12 +7,10 @@ package import Vocabulary
 extension FeedMode: WireEnum {}
 
 /// The query parameters that turn a listing into a feed of changes.
-package struct WatchQuery: Payload {
+package struct WatchQuery: PayloadStruct {
     package var isWatching = false
     package var since: String?
     package var mode: OpenEnum<FeedMode>?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("watch", \.isWatching, "Stream changes instead of returning a page."),
@@ -31,12 +29,8 @@ package struct WatchQuery: Payload {
 }
 
 /// The revision of the job list that a page shows.
-package struct ListRevisionView: Payload {
+package struct ListRevisionView: PayloadStruct {
     package var revision = Revision.zero
-
-    package init() {}
-
-    package init(_ revision: Revision) { self.revision = revision }
 
     package static let table = FieldTable<Self>([
         .always(

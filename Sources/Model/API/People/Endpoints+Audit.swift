@@ -17,10 +17,8 @@ extension Endpoints {
 package typealias AuditListing = Listing<AuditEntryView, HeadView>
 
 /// The position that a listing has reached in the audit log.
-package struct HeadView: Payload {
+package struct HeadView: PayloadStruct {
     package var head: Int64 = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -33,7 +31,7 @@ package struct HeadView: Payload {
 }
 
 /// The filters for the audit log; an entry must match any one value of each given list.
-package struct AuditQuery: Payload {
+package struct AuditQuery: PayloadStruct {
     package var page = PageQuery()
     package var actors: [String] = []
     package var actions: [String] = []
@@ -41,8 +39,6 @@ package struct AuditQuery: Payload {
     package var from: Instant?
     package var to: Instant?
     package var after: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
@@ -74,7 +70,7 @@ package struct AuditQuery: Payload {
 }
 
 /// One action recorded in the audit log.
-package struct AuditEntryView: Payload {
+package struct AuditEntryView: PayloadStruct {
     package var id: Int64 = 0
     package var time = Instant.epoch
     package var actor = ""
@@ -85,8 +81,6 @@ package struct AuditEntryView: Payload {
     package var subject = ""
     package var tenant = ""
     package var diff: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The entry's id, which increases with every entry."),

@@ -60,7 +60,7 @@ extension Endpoints {
 package typealias SessionListing = Listing<SessionView, Nothing>
 
 /// A browser's session.
-package struct SessionView: Payload {
+package struct SessionView: PayloadStruct {
     static let exampleID: Value = "c07b5e91d3a24f68b1e9047a5d2c83f6"
 
     package var id = ""
@@ -68,8 +68,6 @@ package struct SessionView: Payload {
     package var expires = Instant.epoch
     package var address = ""
     package var browser = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -91,7 +89,7 @@ package struct SessionView: Payload {
 }
 
 /// The identity and rights of the caller.
-package struct CallerView: Payload {
+package struct CallerView: PayloadStruct {
     /// The kind of principal that has authenticated.
     package enum Kind: String, WireEnum { case user, token, member }
 
@@ -108,8 +106,6 @@ package struct CallerView: Payload {
     package var language: String??
     package var zone: String??
     package var subject: String??
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -152,13 +148,11 @@ package struct CallerView: Payload {
 }
 
 /// A name with its password, a token, or the code of a link.
-package struct SignInRequest: Payload {
+package struct SignInRequest: PayloadStruct {
     package var name: String?
     package var password: String?
     package var token: String?
     package var code: String?
-
-    package init() {}
 
     package static let wireExample: Value? = ["name": "ada", "password": "PASSWORD"]
 
@@ -181,10 +175,8 @@ package struct SignInRequest: Payload {
 }
 
 /// Which sessions end.
-package struct SignOutQuery: Payload {
+package struct SignOutQuery: PayloadStruct {
     package var isEverywhere = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("all", \.isEverywhere, "End all sessions, not only the current one.")
@@ -192,11 +184,9 @@ package struct SignOutQuery: Payload {
 }
 
 /// A change of one's password.
-package struct PasswordRequest: Payload {
+package struct PasswordRequest: PayloadStruct {
     package var old = ""
     package var new = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("old_password", \.old, "The current password.", as: "OLD PASSWORD"),

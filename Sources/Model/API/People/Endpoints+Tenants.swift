@@ -38,13 +38,11 @@ extension Endpoints {
 package typealias TenantListing = Listing<TenantView, Nothing>
 
 /// A tenant.
-package struct TenantView: Payload {
+package struct TenantView: PayloadStruct {
     /// A tenant's resource usage.
-    package struct Status: Payload {
+    package struct Status: PayloadStruct {
         /// The amount used of each ``Quota``, by name.
         package var used: [String: Int] = [:]
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -61,8 +59,6 @@ package struct TenantView: Payload {
     package var spec = SpecTree<TenantSpec>()
     package var status = Status()
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "Always `tenant`.", as: "tenant"),
         .always(
@@ -77,10 +73,8 @@ package struct TenantView: Payload {
 }
 
 /// A request to change some settings of a tenant.
-package struct TenantPatchRequest: Payload {
+package struct TenantPatchRequest: PayloadStruct {
     package var spec = SpecTree<TenantSpec>()
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("spec", \.spec, "The tenant's settings.", as: ["description": "The web shop"])
@@ -88,13 +82,11 @@ package struct TenantPatchRequest: Payload {
 }
 
 /// A request to replace all settings of a tenant; the response to a GET can be sent back.
-package struct TenantRequest: Payload {
+package struct TenantRequest: PayloadStruct {
     package var settings = TenantPatchRequest()
     private var kind: Value?
     private var name: Value?
     private var status: Value?
-
-    package init() {}
 
     package static let wireExample = TenantPatchRequest.example
 

@@ -29,9 +29,9 @@ extension Endpoints {
 package typealias TokenListing = Listing<TokenView, Nothing>
 
 /// An API token; its rights are `nil` if this release cannot read the stored token.
-package struct TokenView: Payload {
+package struct TokenView: PayloadStruct {
     /// When and from where a token was used; the store keeps it in this form.
-    package struct Use: Payload {
+    package struct Use: PayloadStruct {
         package var time = Instant.epoch
         package var address = ""
 
@@ -95,15 +95,13 @@ package struct TokenView: Payload {
 }
 
 /// A request to create a token.
-package struct TokenRequest: Payload {
+package struct TokenRequest: PayloadStruct {
     package var name = ""
     package var tenant: String?
     /// The token's role; `nil` means reader.
     package var role: OpenEnum<Role>?
     package var app: String?
     package var lifetime: Duration?
-
-    package init() {}
 
     /// Returns the requested scope, in `tenant` unless the request names one.
     ///

@@ -62,7 +62,7 @@ extension Endpoints {
 package typealias UserListing = Listing<UserView, Nothing>
 
 /// The roles of a user or token, inlined into the enclosing response.
-package struct RightsView: Payload {
+package struct RightsView: PayloadStruct {
     package var roles: [String: OpenEnum<Role>] = [:]
     package var clusterRole: OpenEnum<Role>?
 
@@ -84,7 +84,7 @@ package struct RightsView: Payload {
 }
 
 /// A person who may sign in.
-package struct UserView: Payload {
+package struct UserView: PayloadStruct {
     package var kind = "user"
     package var name = ""
     package var mail: String?
@@ -150,12 +150,10 @@ package struct UserView: Payload {
 }
 
 /// A single-use sign-in link.
-package struct LinkView: Payload {
+package struct LinkView: PayloadStruct {
     static let address: Value = "https://rota.example.org/sign-in?code=CODE"
 
     package var link = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("link", \.link, "The link to open in a browser.", as: address)
@@ -163,10 +161,8 @@ package struct LinkView: Payload {
 }
 
 /// Selects whether removing a user also revokes their tokens.
-package struct UserRemovalQuery: Payload {
+package struct UserRemovalQuery: PayloadStruct {
     package var revokesTokens = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -178,11 +174,9 @@ package struct UserRemovalQuery: Payload {
 }
 
 /// The response to removing a user, with the tokens that they created.
-package struct RemovedUserView: Payload {
+package struct RemovedUserView: PayloadStruct {
     package var user = DeletedView()
     package var tokens: [TokenView] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.user),

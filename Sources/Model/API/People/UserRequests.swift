@@ -7,12 +7,10 @@ internal import Messages
 package import Vocabulary
 
 /// The profile fields that users may change themselves.
-package struct ProfileRequest: Payload {
+package struct ProfileRequest: PayloadStruct {
     package var mail: String??
     package var language: String??
     package var zone: String??
-
-    package init() {}
 
     /// Returns `user` with these changes applied.
     ///
@@ -62,12 +60,10 @@ package struct ProfileRequest: Payload {
 }
 
 /// The fields of a user that an admin may change.
-package struct UserChangeRequest: Payload {
+package struct UserChangeRequest: PayloadStruct {
     package var profile = ProfileRequest()
     package var role: OpenEnum<Role>??
     package var clusterRole: OpenEnum<Role>??
-
-    package init() {}
 
     /// Whether the request changes at most the role in one tenant.
     package var changesOnlyRole: Bool { profile == ProfileRequest() && clusterRole == .none }
@@ -108,11 +104,9 @@ package struct UserChangeRequest: Payload {
 }
 
 /// A user to be added; without any role they are a reader.
-package struct NewUserRequest: Payload {
+package struct NewUserRequest: PayloadStruct {
     package var name = ""
     package var fields = UserChangeRequest()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [

@@ -30,14 +30,12 @@ package struct CallbackPath: PathParameters {
 }
 
 /// The outcome of the work; the runner has its own parser, and a test checks that the two agree.
-package struct CallbackRequest: Payload {
+package struct CallbackRequest: PayloadStruct {
     /// The outcomes that a callback can report.
     package enum End: String, WireEnum { case succeeded, failed }
 
     package var state = OpenEnum(End.succeeded)
     package var message = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("state", \.state, "The run's final state.", as: "failed"),

@@ -12,10 +12,8 @@ extension Endpoints {
 }
 
 /// Selects the run to compare with.
-package struct RunDiffQuery: Payload {
+package struct RunDiffQuery: PayloadStruct {
     package var other: RunID?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -27,9 +25,9 @@ package struct RunDiffQuery: Payload {
 }
 
 /// The differences between two runs.
-package struct RunDiffView: Payload {
+package struct RunDiffView: PayloadStruct {
     /// One value that differs.
-    package struct Change: Payload {
+    package struct Change: PayloadStruct {
         /// The kind of value; `given` is a result received from an upstream job.
         package enum Kind: String, WireEnum { case version, node, parameter, given, result }
 
@@ -37,8 +35,6 @@ package struct RunDiffView: Payload {
         package var name = ""
         package var before: String?
         package var after: String?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("kind", \.kind, "The kind of value that differs.", as: "parameter"),
@@ -69,8 +65,6 @@ package struct RunDiffView: Payload {
     package var edits: [String] = []
     package var lines: [Encoded<LogLineView>] = []
     package var hasAllLines = true
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("other", \.other, "The run used for comparison; null if there is none."),

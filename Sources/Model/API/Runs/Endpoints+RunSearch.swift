@@ -13,12 +13,10 @@ extension Endpoints {
 }
 
 /// The search string, and the runs to search.
-package struct RunSearchQuery: Payload {
+package struct RunSearchQuery: PayloadStruct {
     package var text = ""
     package var caseMode = OpenEnum(LogSearchQuery.CaseMode.exact)
     package var runs = RunsQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -35,14 +33,12 @@ package struct RunSearchQuery: Payload {
 }
 
 /// The matches of one search request, and where to continue.
-package struct RunSearchView: Payload {
+package struct RunSearchView: PayloadStruct {
     /// One run whose log contains the search string.
-    package struct Item: Payload {
+    package struct Item: PayloadStruct {
         package var run = RunView()
         package var hits: [Encoded<LogLineView>] = []
         package var count = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run."),
@@ -57,8 +53,6 @@ package struct RunSearchView: Payload {
     package var reached: Instant?
     package var unread = 0
     package var partial = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The runs whose logs match, newest first."),

@@ -49,10 +49,8 @@ extension Endpoints {
 package typealias RunListing = Listing<RunView, TrimmingView>
 
 /// Indicates on the last page of a job's runs that older runs were pruned.
-package struct TrimmingView: Payload {
+package struct TrimmingView: PayloadStruct {
     package var setting: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -65,7 +63,7 @@ package struct TrimmingView: Payload {
 }
 
 /// The filters for listing the runs of one job.
-package struct RunFilterQuery: Payload {
+package struct RunFilterQuery: PayloadStruct {
     package var page = PageQuery()
     /// The states to include; empty means all.
     package var states: [OpenEnum<RunState>] = []
@@ -73,8 +71,6 @@ package struct RunFilterQuery: Payload {
     package var scheduledTime: Instant?
     package var from: Instant?
     package var to: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
@@ -94,13 +90,11 @@ package struct RunFilterQuery: Payload {
 }
 
 /// The filters for listing runs.
-package struct RunsQuery: Payload {
+package struct RunsQuery: PayloadStruct {
     package var filter = RunFilterQuery()
     package var job: String?
     package var terms = ""
     package var wantsLastLines = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -116,10 +110,8 @@ package struct RunsQuery: Payload {
 }
 
 /// The options for killing a run.
-package struct KillRequest: Payload {
+package struct KillRequest: PayloadStruct {
     package var grace: Duration?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("grace", \.grace, "The grace period between TERM and KILL, overriding the job's.")

@@ -39,10 +39,8 @@ extension Endpoints {
 }
 
 /// How long the response may wait for the id of the run.
-package struct WaitQuery: Payload {
+package struct WaitQuery: PayloadStruct {
     package var wait = Duration.zero
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -57,11 +55,9 @@ package struct WaitQuery: Payload {
 }
 
 /// The parameters of a manual start.
-package struct StartRequest: Payload {
+package struct StartRequest: PayloadStruct {
     /// The parameter values, left undecoded because the job defines their types.
     package var parameters: Value?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -74,10 +70,8 @@ package struct StartRequest: Payload {
 }
 
 /// A request to run a job spec once without saving it.
-package struct UnsavedRunRequest: Payload {
+package struct UnsavedRunRequest: PayloadStruct {
     package var spec = SpecTree<JobSpec>()
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted("spec", \.spec, "The job spec to run; its schedule and retries are ignored.")
@@ -85,7 +79,7 @@ package struct UnsavedRunRequest: Payload {
 }
 
 /// A start that has just been requested.
-package struct StartView: Payload {
+package struct StartView: PayloadStruct {
     package var trigger: Int64 = 0
     package var job = ""
     /// The run's scheduled time; never `nil` in a master's response.
@@ -93,8 +87,6 @@ package struct StartView: Payload {
     package var attempt = 1
     package var run: RunID?
     package var warnings: [Reason] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("trigger", \.trigger, "The id of the waiting start.", as: 17),
@@ -112,7 +104,7 @@ package struct StartView: Payload {
 }
 
 /// A pending start.
-package struct TriggerView: Payload {
+package struct TriggerView: PayloadStruct {
     /// The state of every pending start; no run has this state.
     package static let waiting = "waiting"
 
@@ -126,8 +118,6 @@ package struct TriggerView: Payload {
     package var notBefore = Instant.epoch
     package var waits = ""
     package var wait: Reason?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [
@@ -151,10 +141,8 @@ package struct TriggerView: Payload {
 package typealias TriggerListing = Listing<TriggerView, RestView>
 
 /// Indicates whether a listing without a cursor was truncated.
-package struct RestView: Payload {
+package struct RestView: PayloadStruct {
     package var hasMore = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("more", \.hasMore, "Whether more items exist than were returned.")
@@ -162,20 +150,16 @@ package struct RestView: Payload {
 }
 
 /// The job filter and the limit for listing pending starts.
-package struct TriggersQuery: Payload {
+package struct TriggersQuery: PayloadStruct {
     package var job: String?
     package var limit: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([.onlyJob(\.job), .limit(\.limit)])
 }
 
 /// How many starts one request is to cancel.
-package struct BatchQuery: Payload {
+package struct BatchQuery: PayloadStruct {
     package var limit: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .limit(\.limit, "The maximum number of starts to cancel; all by default.")
@@ -183,11 +167,9 @@ package struct BatchQuery: Payload {
 }
 
 /// The starts that were cancelled.
-package struct CancelledView: Payload {
+package struct CancelledView: PayloadStruct {
     package var items: [Encoded<TriggerView>] = []
     package var left: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The cancelled starts."),

@@ -4,21 +4,17 @@ package import Fields
 package import Vocabulary
 
 /// The options for retrying a scheduled time.
-package struct RetryQuery: Payload {
+package struct RetryQuery: PayloadStruct {
     package var waiting = WaitQuery()
     package var isRerun = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isRerun)])
 }
 
 /// The options of the retry to preview.
-package struct RetryPlanQuery: Payload {
+package struct RetryPlanQuery: PayloadStruct {
     package var isRerun = false
     package var includesChain = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .again(\.isRerun),
@@ -31,15 +27,13 @@ package struct RetryPlanQuery: Payload {
 }
 
 /// What a retry would run.
-package struct RetryPlanView: Payload {
+package struct RetryPlanView: PayloadStruct {
     package var scheduledTime = Instant.epoch
     package var attempt: Int?
     package var shards: Int?
     package var jobs: [String] = []
     package var following: [String] = []
     package var paused: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("instant", \.scheduledTime, "The scheduled time that all runs would have."),
@@ -71,7 +65,7 @@ package struct RetryPlanView: Payload {
 }
 
 /// A request to record that a person has manually done a job's work for one scheduled time.
-package struct MarkRequest: Payload {
+package struct MarkRequest: PayloadStruct {
     /// The outcomes that can be recorded manually.
     package enum End: String, WireEnum {
         case succeeded, skipped
@@ -84,8 +78,6 @@ package struct MarkRequest: Payload {
     package var reason: String?
     package var results: [String: String] = [:]
     package var isForced = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("state", \.end, "The state to record.").markedRequired,

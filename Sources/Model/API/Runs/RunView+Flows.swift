@@ -7,12 +7,10 @@ extension ApprovalTask.Fallback: WireEnum {}
 
 extension RunView {
     /// The combined status of all shards of one scheduled time.
-    package struct Parts: Payload {
+    package struct Parts: PayloadStruct {
         package var counts = GraphView.Parts()
         package var state = OpenEnum(RunState.open)
         package var failedRun: RunID?
-
-        package init() {}
 
         package static let table = FieldTable<Self>(
             .fields(of: \.counts),
@@ -28,7 +26,7 @@ extension RunView {
     }
 
     /// The question that an open approval asks.
-    package struct Approval: Payload {
+    package struct Approval: PayloadStruct {
         package var question = ""
         package var approvers: [String] = []
         package var deadline = Instant.epoch
@@ -64,7 +62,7 @@ extension RunView {
     }
 
     /// A record that a person has marked a scheduled time as done.
-    package struct Mark: Payload {
+    package struct Mark: PayloadStruct {
         package var author = ""
         package var state = OpenEnum(RunState.succeeded)
         package var run = RunID("")
@@ -91,7 +89,7 @@ extension RunView {
     }
 
     /// A result that does not reach the next job.
-    package struct DroppedResult: Payload {
+    package struct DroppedResult: PayloadStruct {
         package var name = ""
         package var why = ""
         package var reason: Reason?

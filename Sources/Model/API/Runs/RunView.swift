@@ -13,7 +13,7 @@ extension RunState: WireEnum {
 extension UnconfirmedEnd: WireEnum {}
 
 /// One run, in lists, in the feed of events and by itself.
-package struct RunView: Payload {
+package struct RunView: PayloadStruct {
     package var id = RunID("")
     package var job = ""
     package var tenant = ""
@@ -72,10 +72,16 @@ package struct RunView: Payload {
         claimed = run.claimedAt
         finished = run.finishedAt
         durationMilliseconds = run.finishedAt.map { run.claimedAt.duration(to: $0).milliseconds }
-        exit = run.exit.map(Exit.init)
+        exit = run.exit.map { status in
+            switch status {
+            case .code(let code): Exit(kind: OpenEnum(.code), number: Int(code))
+            case .signal(let signal): Exit(kind: OpenEnum(.signal), number: Int(signal))
+            case .httpStatus(let status): Exit(kind: OpenEnum(.http), number: status)
+            }
+        }
         reason = run.reason
         ending = run.ending.reason
-        kill = run.kill.map(Kill.init)
+        kill = run.kill.map { Kill(author: $0.author, ordered: $0.requestedAt, grace: $0.grace) }
         self.isLost = isLost
         mark = Mark(run)
         pod = run.values.pod.map { "\($0.site)/\($0.name)" }
@@ -197,26 +203,12 @@ package struct RunView: Payload {
 
 extension RunView {
     /// An exit code, a signal or an HTTP status.
-    package struct Exit: Payload {
+    package struct Exit: PayloadStruct {
         /// What the number is.
         package enum Kind: String, WireEnum { case code, signal, http }
 
         package var kind = OpenEnum(Kind.code)
         package var number = 0
-
-        package init() {}
-
-        init(_ status: ExitStatus) {
-            switch status {
-            case .code(let code): number = Int(code)
-            case .signal(let signal):
-                kind = OpenEnum(.signal)
-                number = Int(signal)
-            case .httpStatus(let status):
-                kind = OpenEnum(.http)
-                number = status
-            }
-        }
 
         package static let table = FieldTable<Self>([
             .always("kind", \.kind, "Whether `value` is an exit code, a signal or an HTTP status."),
@@ -225,18 +217,10 @@ extension RunView {
     }
 
     /// An order to end a run.
-    package struct Kill: Payload {
+    package struct Kill: PayloadStruct {
         package var author = ""
         package var ordered = Instant.epoch
         package var grace: Duration?
-
-        package init() {}
-
-        init(_ order: KillOrder) {
-            author = order.author
-            ordered = order.requestedAt
-            grace = order.grace
-        }
 
         package static let table = FieldTable<Self>([
             .always("by", \.author, "Who requested the kill.", as: "ada"),
@@ -250,7 +234,7 @@ extension RunView {
     }
 
     /// The reason that work may still be running although its run is no longer open.
-    package struct Doubt: Payload {
+    package struct Doubt: PayloadStruct {
         package var cause = OpenEnum(UnconfirmedEnd.nodeSilent)
         package var detail = ""
         package var hint = ""
@@ -278,7 +262,7 @@ extension RunView {
     }
 
     /// A run's reported progress.
-    package struct Progress: Payload {
+    package struct Progress: PayloadStruct {
         package var percent = 0
         package var text = ""
 
@@ -297,7 +281,7 @@ extension RunView {
 }
 
 /// The cause of a run or a start, inlined into the enclosing response.
-package struct CauseView: Payload {
+package struct CauseView: PayloadStruct {
     package var word = ""
     package var detail = ""
 

@@ -12,12 +12,10 @@ extension Endpoints {
 }
 
 /// The time range and job filter of an agenda.
-package struct AgendaQuery: Payload {
+package struct AgendaQuery: PayloadStruct {
     package var from: Instant?
     package var to: Instant?
     package var terms = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -36,9 +34,9 @@ package struct AgendaQuery: Payload {
 }
 
 /// The starts in a time range, grouped by job.
-package struct AgendaView: Payload {
+package struct AgendaView: PayloadStruct {
     /// One job that is due in the time range.
-    package struct Job: Payload {
+    package struct Job: PayloadStruct {
         package var job = ""
         package var timeZone = ""
         package var starts = 0
@@ -46,8 +44,6 @@ package struct AgendaView: Payload {
         package var suppressedStarts = 0
         package var usualMilliseconds: Int64?
         package var downstreamJobs: [String] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("job", \.job, "The job's name.", as: "report"),
@@ -80,13 +76,11 @@ package struct AgendaView: Payload {
     }
 
     /// A pause that some jobs share.
-    package struct SharedPause: Payload {
+    package struct SharedPause: PayloadStruct {
         package var from = Instant.epoch
         package var until = Instant.epoch
         package var reason = ""
         package var jobs: [String] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -103,8 +97,6 @@ package struct AgendaView: Payload {
     package var items: [Job] = []
     package var pauses: [SharedPause] = []
     package var isComplete = true
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

@@ -22,12 +22,10 @@ extension Endpoints {
 }
 
 /// The number and range of a job's scheduled times to list.
-package struct InstantsQuery: Payload {
+package struct InstantsQuery: PayloadStruct {
     package var count: Int?
     package var from: Instant?
     package var to: Instant?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional(
@@ -43,13 +41,11 @@ package struct InstantsQuery: Payload {
 }
 
 /// When one job is due.
-package struct InstantsView: Payload {
+package struct InstantsView: PayloadStruct {
     package var items: [Instant] = []
     package var scheduleDescription = ""
     package var timeZone: String?
     package var pause: PauseView?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The job's scheduled times, even if it is paused."),
@@ -60,7 +56,7 @@ package struct InstantsView: Payload {
 }
 
 /// Which of the next starts are wanted.
-package struct UpcomingQuery: Payload {
+package struct UpcomingQuery: PayloadStruct {
     package var limit: Int?
     package var text: String?
     package var label: String?
@@ -68,8 +64,6 @@ package struct UpcomingQuery: Payload {
     package var until: Instant?
     package var listsEveryStart = false
     package var perJob: Int?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .limit(\.limit, "The maximum number of starts; 20 by default."),
@@ -89,9 +83,9 @@ package struct UpcomingQuery: Payload {
 }
 
 /// The next starts of all jobs.
-package struct UpcomingView: Payload {
+package struct UpcomingView: PayloadStruct {
     /// One scheduled time of one job.
-    package struct Start: Payload {
+    package struct Start: PayloadStruct {
         package var job = ""
         package var scheduledTime = Instant.epoch
         package var scheduleDescription = ""
@@ -99,8 +93,6 @@ package struct UpcomingView: Payload {
         package var node: NodeName?
         package var nodes: [NodeName] = []
         package var ineligibility = ""
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .job(\.job),
@@ -123,8 +115,6 @@ package struct UpcomingView: Payload {
     package var isComplete = true
     package var respondedAt = Instant.epoch
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The upcoming starts, soonest first."),
         .always("jobs", \.jobs, "The number of jobs that the master has indexed so far."),
@@ -138,12 +128,10 @@ package struct UpcomingView: Payload {
 }
 
 /// The intervals in which upcoming starts are counted.
-package struct StartLoadQuery: Payload {
+package struct StartLoadQuery: PayloadStruct {
     package var from: Instant?
     package var minutes = 15
     package var count = 96
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("from", \.from, "The start of the first interval; now by default."),
@@ -158,14 +146,12 @@ package struct StartLoadQuery: Payload {
 }
 
 /// The number of starts due in each upcoming interval.
-package struct StartLoadView: Payload {
+package struct StartLoadView: PayloadStruct {
     /// One interval and its starts.
-    package struct Part: Payload {
+    package struct Part: PayloadStruct {
         package var from = Instant.epoch
         package var starts = 0
         package var jobs: [String] = []
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("from", \.from, "The start of the interval."),
@@ -181,8 +167,6 @@ package struct StartLoadView: Payload {
 
     package var items: [Part] = []
     package var isComplete = true
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The intervals, in chronological order."),

@@ -14,10 +14,8 @@ extension Endpoints {
 extension Language: WireEnum {}
 
 /// Selects the language in which schedules are described.
-package struct LanguageQuery: Payload {
+package struct LanguageQuery: PayloadStruct {
     private var word: OpenEnum<Language>?
-
-    package init() {}
 
     package var language: Language { word?.known ?? .english }
 
@@ -27,7 +25,7 @@ package struct LanguageQuery: Payload {
 }
 
 /// A schedule, with the job fields that affect it.
-package struct ScheduleRequest: Payload {
+package struct ScheduleRequest: PayloadStruct {
     /// The schedule; a list of schedules is joined into the form that ``Schedule`` parses.
     package var schedule: String?
     package var timeZone = JobSpec.blank.timeZone
@@ -37,14 +35,8 @@ package struct ScheduleRequest: Payload {
     package var seed: String?
     package var rules = ScheduleRules.standard
 
-    package init() {}
-
     package static var wireExample: Value? {
-        Self { request in
-            request.schedule = "30 2 * * *"
-            request.timeZone = "Europe/Berlin"
-            request.count = 5
-        }.value
+        Self(schedule: "30 2 * * *", timeZone: "Europe/Berlin", count: 5).value
     }
 
     package static let table = FieldTable<Self>(
@@ -75,7 +67,7 @@ package struct ScheduleRequest: Payload {
 }
 
 /// What a schedule means, and when it is due.
-package struct ScheduleView: Payload {
+package struct ScheduleView: PayloadStruct {
     package var scheduleDescription = ""
     package var sentence = ""
     package var timeZone = JobSpec.blank.timeZone

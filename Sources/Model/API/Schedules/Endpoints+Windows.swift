@@ -26,10 +26,8 @@ extension Endpoints {
 package typealias WindowListing = Listing<WindowView, Nothing>
 
 /// Selects whether ending a window also stops catching up the runs that it skipped.
-package struct WindowEndQuery: Payload {
+package struct WindowEndQuery: PayloadStruct {
     package var abandonsCatchUp = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .defaulted(
@@ -41,15 +39,13 @@ package struct WindowEndQuery: Payload {
 }
 
 /// A request to plan a maintenance window.
-package struct WindowRequest: Payload {
+package struct WindowRequest: PayloadStruct {
     package var jobs: [String] = []
     package var from: Instant?
     package var until = Instant.epoch
     package var reason = ""
     package var catchesUp = false
     package var silencesAlerts = false
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("jobs", \.jobs, "Job names; a trailing `*` matches any suffix.", as: ["db/*"]),
@@ -76,7 +72,7 @@ package struct WindowRequest: Payload {
 }
 
 /// A maintenance window.
-package struct WindowView: Payload {
+package struct WindowView: PayloadStruct {
     /// The phase of a window.
     package enum State: String, WireEnum {
         case planned, open
@@ -94,8 +90,6 @@ package struct WindowView: Payload {
     package var warnings: [Reason] = []
     package var jobsToCatchUp: [String]?
     package var catchUpFailure: Reason?
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [

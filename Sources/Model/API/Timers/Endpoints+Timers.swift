@@ -75,11 +75,9 @@ package struct HookPath: PathParameters {
 extension TimerState: WireEnum {}
 
 /// Which of a job's timers are listed.
-package struct TimersQuery: Payload {
+package struct TimersQuery: PayloadStruct {
     package var state: OpenEnum<TimerState>?
     package var page = PageQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [.optional("state", \.state, "Only timers in this state.")],
@@ -88,7 +86,7 @@ package struct TimersQuery: Payload {
 }
 
 /// A request to set a timer: its due time, payload and parameters.
-package struct TimerRequest: Payload {
+package struct TimerRequest: PayloadStruct {
     /// The policy for an existing timer with the same key.
     package enum Existing: String, WireEnum {
         case keep, replace
@@ -118,8 +116,6 @@ package struct TimerRequest: Payload {
     package var parameters: Value?
     package var existing: OpenEnum<Existing>?
     package var latest: Latest?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("at", \.at, "When the timer is due; a past time means now."),
@@ -157,7 +153,7 @@ package struct TimerRequest: Payload {
 }
 
 /// One operation in a batch of timer changes.
-package struct TimerItem: Payload {
+package struct TimerItem: PayloadStruct {
     /// What can be done to a timer.
     package enum Operation: String, WireEnum {
         case set, cancel, retry
@@ -189,12 +185,10 @@ package struct TimerItem: Payload {
 }
 
 /// Changes to timers of one job; if any is invalid, none is applied.
-package struct TimerBatchRequest: Payload {
+package struct TimerBatchRequest: PayloadStruct {
     package static let limit = 1_000
 
     package var items: [TimerItem] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

@@ -7,11 +7,9 @@ package import Vocabulary
 package typealias TimerListing = Listing<TimerView, TimerCounts>
 
 /// How many timers a job has.
-package struct TimerCounts: Payload {
+package struct TimerCounts: PayloadStruct {
     /// The number of timers in each ``TimerState``, keyed by its `word`.
     package var counts: [String: Int] = [:]
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(
@@ -24,7 +22,7 @@ package struct TimerCounts: Payload {
 }
 
 /// One timer.
-package struct TimerView: Payload {
+package struct TimerView: PayloadStruct {
     package var job = ""
     package var key = ""
     package var state = OpenEnum(TimerState.waiting)
@@ -40,8 +38,6 @@ package struct TimerView: Payload {
     package var verdict = ""
     package var reasons: [Reason] = []
     package var runs: [RunView]?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .job(\.job),
@@ -91,7 +87,7 @@ package struct TimerView: Payload {
 }
 
 /// The result of one change to a timer.
-package struct TimerChangeView: Payload {
+package struct TimerChangeView: PayloadStruct {
     /// What the store has done.
     package enum Result: String, WireEnum {
         case created, replaced, kept, cancelled, started, retried
@@ -105,8 +101,6 @@ package struct TimerChangeView: Payload {
     package var due: Instant?
     package var run: RunID?
     package var warnings: [Reason] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("key", \.key, "The timer's key.", as: "4711"),
@@ -129,10 +123,8 @@ package struct TimerChangeView: Payload {
 }
 
 /// The results of a batch of timer changes.
-package struct TimerBatchView: Payload {
+package struct TimerBatchView: PayloadStruct {
     package var items: [TimerChangeView] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "One result per change, in request order.")
@@ -140,7 +132,7 @@ package struct TimerBatchView: Payload {
 }
 
 /// The response to a webhook request.
-package struct HookView: Payload {
+package struct HookView: PayloadStruct {
     /// How a webhook request was handled.
     ///
     /// `repeated` means that it was delivered before, and `ignored` that the hook filters it out.
@@ -150,8 +142,6 @@ package struct HookView: Payload {
 
     package var result = OpenEnum(Result.accepted)
     package var key: String?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

@@ -5,7 +5,7 @@ package import Fields
 package import Vocabulary
 
 /// One page of a list; the fields of `More` are inlined next to its items.
-package struct Listing<Item: Payload, More: Payload>: Payload {
+package struct Listing<Item: Payload, More: Payload>: PayloadStruct {
     package var items: [Encoded<Item>] = []
     package var next: String?
     package var more = More()
@@ -50,7 +50,7 @@ extension ListPage {
 }
 
 /// Which page of a list is asked for.
-package struct PageQuery: Payload {
+package struct PageQuery: PayloadStruct {
     /// The page size; `nil` uses the list's default.
     package var limit: Int?
     private var rawCursor = ""

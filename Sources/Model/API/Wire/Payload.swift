@@ -9,20 +9,16 @@ package import Vocabulary
 /// decodes strictly, with `init(checking:)`. A client uses `init(lenient:)`: it ignores unknown
 /// fields, and keeps the defaults of fields that an earlier release does not send.
 package protocol Payload: Document, WireValue {
-    /// Creates a payload with every property at its default.
-    init()
     /// The schema's name in the API description; `nil` inlines the schema wherever it is used.
     static var schemaName: String? { get }
 }
 
 extension Payload {
     /// Creates a payload with default values, and lets `fill` modify it.
-    package init(_ fill: (inout Self) -> Void) {
-        self.init()
+    package init(_ fill: (inout Self) -> Void = { _ in }) {
+        self = .blank
         fill(&self)
     }
-
-    package static var blank: Self { Self() }
 
     /// A name derived from the type's: `Run` for `RunView`, and `RunExit` for `RunView.Exit`.
     package static var schemaName: String? {
@@ -56,26 +52,32 @@ extension Payload {
     package var value: Value { Self.table.write(self) }
 }
 
+/// A payload whose defaults are the initial values of its properties.
+///
+/// The protocol is internal so that the compiler's implicit `init()` satisfies it. Other modules
+/// write the same `RunView()`, and get ``Payload/init(_:)``.
+protocol PayloadStruct: Payload {
+    init()
+}
+
+extension PayloadStruct {
+    package static var blank: Self { Self() }
+}
+
 /// The absence of parameters, of a body, or of a response.
-package struct Nothing: Payload {
+package struct Nothing: PayloadStruct {
     package static let table = FieldTable<Self>([])
     package static let schemaName: String? = nil
-
-    package init() {}
 }
 
 /// A response that is `{}`, and only indicates success.
-package struct EmptyView: Payload {
+package struct EmptyView: PayloadStruct {
     package static let table = FieldTable<Self>([])
-
-    package init() {}
 }
 
 /// A body that is `{}`; a request may also have none.
-package struct EmptyRequest: Payload {
+package struct EmptyRequest: PayloadStruct {
     package static let table = FieldTable<Self>([])
-
-    package init() {}
 }
 
 extension Field where Owner: Payload {

@@ -12,17 +12,15 @@ extension Problem {
 /// Why a request was refused.
 ///
 /// - SeeAlso: RFC 9457.
-package struct ProblemView: Payload {
+package struct ProblemView: PayloadStruct {
     /// One validation error in the request.
-    package struct Fault: Payload {
+    package struct Fault: PayloadStruct {
         package var pointer = ""
         package var detail = ""
         /// The error code; it and `values` are `nil` once the errors' values exceed their size
         /// limit.
         package var code: String?
         package var values: [String: Value]?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -80,9 +78,7 @@ package struct ProblemView: Payload {
         hint = problem.hint
         var remainingBytes = Self.errorValueBytes
         errors = problem.errors.map { fieldError in
-            var view = Fault()
-            view.pointer = fieldError.pointer
-            view.detail = fieldError.detail
+            var view = Fault(pointer: fieldError.pointer, detail: fieldError.detail)
             remainingBytes -= JSON.bytes(.object(fieldError.reason.values)).count
             guard remainingBytes >= 0 else { return view }
             view.code = fieldError.reason.code

@@ -4,12 +4,10 @@ package import Fields
 package import Vocabulary
 
 /// An explanation: a code and values for programs, and a sentence for people.
-package struct ReasonView: Payload {
+package struct ReasonView: PayloadStruct {
     package var code = ""
     package var values: [String: Value] = [:]
     package var text = ""
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .reasonCode(\.code),
@@ -23,11 +21,7 @@ extension Reason: WireValue {
         ReasonView.format.converted { view, _ in
             Reason(code: view.code, values: view.values, text: view.text)
         } back: { reason in
-            ReasonView { view in
-                view.code = reason.code
-                view.values = reason.values
-                view.text = reason.text
-            }
+            ReasonView(code: reason.code, values: reason.values, text: reason.text)
         }
     }
 }

@@ -11,11 +11,9 @@ extension Endpoints {
 }
 
 /// The application and build that declare the jobs.
-package struct DeclarationQuery: Payload {
+package struct DeclarationQuery: PayloadStruct {
     package var app = ""
     package var build = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("from", \.app, "The application.", as: "billing"),
@@ -31,11 +29,9 @@ package struct DeclarationQuery: Payload {
 }
 
 /// All jobs that one application process declares.
-package struct DeclarationRequest: Payload {
+package struct DeclarationRequest: PayloadStruct {
     /// The undecoded manifests, which are checked against what code is allowed to declare.
     package var manifests: [Value]?
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         Field.optional(
@@ -64,12 +60,12 @@ package struct DeclarationRequest: Payload {
 }
 
 /// The result of a declaration.
-package struct DeclarationView: Payload {
+package struct DeclarationView: PayloadStruct {
     /// What was done to a job.
     package enum Action: String, WireEnum { case create, update, pause, unchanged }
 
     /// The result for one job.
-    package struct Outcome: Payload {
+    package struct Outcome: PayloadStruct {
         package var name = ""
         package var action = OpenEnum(Action.unchanged)
         package var kept: [String] = []

@@ -25,12 +25,10 @@ extension Endpoints {
 extension WorkReport.State: WireEnum {}
 
 /// The identity of a worker, inlined into its polls and reports.
-package struct WorkerHead: Payload {
+package struct WorkerHead: PayloadStruct {
     package var app = ""
     package var name = ""
     package var build = 0
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("app", \.app, "The application that the worker's token is for.", as: "billing"),
@@ -45,14 +43,12 @@ package struct WorkerHead: Payload {
 }
 
 /// A worker's request for runs.
-package struct PollRequest: Payload {
+package struct PollRequest: PayloadStruct {
     package var worker = WorkerHead()
     package var handlers: [String] = []
     package var free = 1
     package var slots: Int?
     package var waitMilliseconds = 25_000
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         .fields(of: \.worker),
@@ -86,9 +82,9 @@ package struct PollRequest: Payload {
 }
 
 /// The runs that a worker is offered.
-package struct OffersView: Payload {
+package struct OffersView: PayloadStruct {
     /// An offered run, which may begin once the response to its `started` report says `go`.
-    package struct Offer: Payload {
+    package struct Offer: PayloadStruct {
         /// What a worker does about a handler that ignores a cancellation.
         package enum Remedy: String, WireEnum { case exit }
 
@@ -107,8 +103,6 @@ package struct OffersView: Payload {
         package var timer: String?
         package var traceparent: String?
         package var ifUnresponsive: OpenEnum<Remedy>?
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run id, to be used in reports."),
@@ -161,17 +155,15 @@ package struct OffersView: Payload {
 
     package var offers: [Offer] = []
 
-    package init() {}
-
     package static let table = FieldTable<Self>([
         .always("runs", \.offers, "The offered runs; empty if the wait timed out.")
     ])
 }
 
 /// A worker's report on the status of all its runs.
-package struct ReportRequest: Payload {
+package struct ReportRequest: PayloadStruct {
     /// The reported status of one run.
-    package struct Item: Payload {
+    package struct Item: PayloadStruct {
         package var run = RunID("")
         package var fence: Int64 = 0
         package var state = OpenEnum(WorkReport.State.started)
@@ -179,8 +171,6 @@ package struct ReportRequest: Payload {
         package var retryMilliseconds: Int?
         package var text = ""
         package var offset = 0
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run id from the offer."),
@@ -222,8 +212,6 @@ package struct ReportRequest: Payload {
     package var isLeaving = false
     package var runs: [Item] = []
 
-    package init() {}
-
     package static let table = FieldTable<Self>(
         .fields(of: \.worker),
         [
@@ -239,16 +227,14 @@ package struct ReportRequest: Payload {
 }
 
 /// The response to a report: the worker's lease, and instructions for its runs.
-package struct LeasesView: Payload {
+package struct LeasesView: PayloadStruct {
     /// The instructions for one run.
-    package struct Order: Payload {
+    package struct Order: PayloadStruct {
         package var mayContinue = false
         package var cancellation: String?
         package var graceMilliseconds: Int64?
         package var leaseMilliseconds: Int64?
         package var isResultAccepted = false
-
-        package init() {}
 
         package static let table = FieldTable<Self>([
             .always(
@@ -281,8 +267,6 @@ package struct LeasesView: Payload {
     package var heartbeatMilliseconds: Int64 = 0
     package var leaseMilliseconds: Int64 = 0
     package var instructions: [String: Order] = [:]
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always(

@@ -35,11 +35,9 @@ extension Endpoints {
 package typealias WorkerListing = Listing<WorkerView, Nothing>
 
 /// The filters for listing workers.
-package struct WorkersQuery: Payload {
+package struct WorkersQuery: PayloadStruct {
     package var app: String?
     package var page = PageQuery()
-
-    package init() {}
 
     package static let table = FieldTable<Self>(
         [.optional("app", \.app, "Only workers of this application.", as: "billing")],
@@ -48,7 +46,7 @@ package struct WorkersQuery: Payload {
 }
 
 /// A worker, an executor of XXL-JOB, or a host that is drained.
-package struct WorkerView: Payload {
+package struct WorkerView: PayloadStruct {
     /// The kind of an entry in the list of workers.
     package enum Kind: String, WireEnum { case worker, executor, drain }
 
@@ -68,8 +66,6 @@ package struct WorkerView: Payload {
     package var slots: Int?
     package var lastSeen: Instant?
     package var isAppPaused = false
-
-    package init() {}
 
     /// Whether this entry runs on `host`, or has that name itself.
     package func isOn(_ host: String) -> Bool {
@@ -112,11 +108,9 @@ package struct WorkerView: Payload {
 }
 
 /// An application whose jobs were paused or resumed.
-package struct AppView: Payload {
+package struct AppView: PayloadStruct {
     package var name = ""
     package var jobs: [String] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("name", \.name, "The application's name.", as: "billing"),
@@ -125,11 +119,9 @@ package struct AppView: Payload {
 }
 
 /// A host whose workers were drained or undrained.
-package struct WorkerHostView: Payload {
+package struct WorkerHostView: PayloadStruct {
     package var name = ""
     package var workers: [WorkerView] = []
-
-    package init() {}
 
     package static let table = FieldTable<Self>([
         .always("name", \.name, "The name of the host, or of one worker.", as: "web3"),
