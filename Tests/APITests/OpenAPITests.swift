@@ -8,14 +8,13 @@ import Vocabulary
 
     init() {
         let put = Endpoint<String, ParcelQuery, ParcelView, Listing<ParcelView, Nothing>>(
-            .put,
+            method: .put,
             "/v1/parcels/{name}",
             "Sends a parcel",
             statuses: [201, 204],
             [.listsAllTenants]
         )
-        let health = Endpoint<Nothing, Nothing, Nothing, Nothing>(
-            .get,
+        let health = GetEndpoint<Nothing, Nothing, Nothing>(
             "/healthz",
             "Lives",
             media: ["text/plain"]

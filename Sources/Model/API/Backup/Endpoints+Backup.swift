@@ -4,28 +4,27 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let backup = Endpoint<Nothing, BackupQuery, Nothing, BackupView>(
-        .get,
+    package static let backup = GetEndpoint<Nothing, BackupQuery, BackupView>(
         "/v1/cluster/backup",
         "Reads a page of a backup"
     )
     package static let checkRestore = Endpoint<Nothing, Nothing, BackupContents, OversizeView>(
-        .post,
+        method: .post,
         "/v1/cluster/restores:check",
         "Lists the items of a backup page that are too large for the store"
     )
     package static let beginRestore = Endpoint<Nothing, Nothing, BackupHead, BackupMarkView>(
-        .post,
+        method: .post,
         "/v1/cluster/restores",
         "Begins a restore with a backup's first page"
     )
     package static let restorePage = Endpoint<String, Nothing, BackupContents, RestoredPageView>(
-        .post,
+        method: .post,
         "/v1/cluster/restores/{id}/pages",
         "Restores the next page of a backup"
     )
     package static let finishRestore = Endpoint<String, Nothing, EmptyRequest, RestoredView>(
-        .post,
+        method: .post,
         "/v1/cluster/restores/{id}:finish",
         "Finishes a restore"
     )

@@ -5,32 +5,39 @@ package import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let calendars = Endpoint<Nothing, CalendarsQuery, Nothing, CalendarListing>(
-        .get,
+    package static let calendars = GetEndpoint<Nothing, CalendarsQuery, CalendarListing>(
         ManifestKind.calendar.collectionPath,
         "Lists or watches calendars",
         media: EndpointDescription.feed,
         [.listsAllTenants]
     )
-    package static let calendar = Endpoint<String, Nothing, Nothing, CalendarView>(
-        .get,
+    package static let calendar = GetEndpoint<String, Nothing, CalendarView>(
         ManifestKind.calendar.itemPath,
         "Shows a calendar",
         statuses: [200, 304]
     )
     package static let replaceCalendar = Endpoint<
         String, TrialQuery, ObjectRequest<CalendarSpec>, CalendarView
-    >(.put, ManifestKind.calendar.itemPath, "Replaces or adds a calendar", statuses: [200, 201])
+    >(
+        method: .put,
+        ManifestKind.calendar.itemPath,
+        "Replaces or adds a calendar",
+        statuses: [200, 201]
+    )
     package static let patchCalendar = Endpoint<
         String, TrialQuery, SpecRequest<CalendarSpec>, CalendarView
-    >(.patch, ManifestKind.calendar.itemPath, "Changes some fields of a calendar")
+    >(method: .patch, ManifestKind.calendar.itemPath, "Changes some fields of a calendar")
     package static let deleteCalendar = objects(of: .calendar).delete
     package static let previewCalendar = Endpoint<
         Nothing, YearQuery, SpecRequest<CalendarSpec>, DaysView
-    >(.post, "/v1/calendars:preview", "Lists a calendar's days in one year")
+    >(method: .post, "/v1/calendars:preview", "Lists a calendar's days in one year")
     package static let readCalendar = Endpoint<
         Nothing, ICalendarQuery, ICalendarRequest, ICalendarView
-    >(.post, "/v1/calendars:read", "Reads the days from an iCalendar file, given as text or by URL")
+    >(
+        method: .post,
+        "/v1/calendars:read",
+        "Reads the days from an iCalendar file, given as text or by URL"
+    )
 }
 
 /// A page of calendars; the page after the last is empty.

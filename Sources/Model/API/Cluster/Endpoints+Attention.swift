@@ -6,14 +6,12 @@ package import Messages
 package import Vocabulary
 
 extension Endpoints {
-    package static let cluster = Endpoint<Nothing, Nothing, Nothing, ClusterView>(
-        .get,
+    package static let cluster = GetEndpoint<Nothing, Nothing, ClusterView>(
         "/v1/cluster",
         "Shows a summary of the cluster",
         [.listsAllTenants]
     )
-    package static let attention = Endpoint<Nothing, AttentionQuery, Nothing, AttentionListView>(
-        .get,
+    package static let attention = GetEndpoint<Nothing, AttentionQuery, AttentionListView>(
         "/v1/attention",
         "Lists the problems that need attention",
         [.listsAllTenants]

@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let checks = Endpoint<Nothing, Nothing, Nothing, Listing<FindingView, Nothing>>(
-        .get,
+    package static let checks = GetEndpoint<Nothing, Nothing, Listing<FindingView, Nothing>>(
         "/v1/cluster/checks",
         "Checks every host"
     )

@@ -9,14 +9,14 @@ extension Endpoints {
         "Shows the CA certificate"
     )
     package static let invite = Endpoint<Nothing, Nothing, InvitationRequest, InvitationView>(
-        .post,
+        method: .post,
         "/v1/cluster/invitations",
         "Invites a host",
         statuses: [201]
     )
     /// Admits a host; anyone may call this, so the body's size is checked before it is parsed.
     package static let join = Endpoint<Nothing, Nothing, JoinRequest, AdmissionView>(
-        .post,
+        method: .post,
         "/v1/cluster/members:join",
         "Admits a host that presents an invitation ticket",
         [.readsRawBody]

@@ -4,24 +4,23 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let keys = Endpoint<Nothing, Nothing, Nothing, KeyListing>(
-        .get,
+    package static let keys = GetEndpoint<Nothing, Nothing, KeyListing>(
         "/v1/cluster/keys",
         "Lists the encryption keys and the members that have them"
     )
     package static let addKey = Endpoint<Nothing, Nothing, KeyRequest, ChangedKeyView>(
-        .post,
+        method: .post,
         "/v1/cluster/keys",
         "Adds a key",
         statuses: [200, 201]
     )
     package static let useKey = Endpoint<String, Nothing, EmptyRequest, ChangedKeyView>(
-        .post,
+        method: .post,
         "/v1/cluster/keys/{id}:use",
         "Makes a key the active encryption key"
     )
     package static let removeKey = Endpoint<String, Nothing, Nothing, RemovedKeyView>(
-        .delete,
+        method: .delete,
         "/v1/cluster/keys/{id}",
         "Removes a key"
     )

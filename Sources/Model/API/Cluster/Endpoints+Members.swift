@@ -10,27 +10,23 @@ extension Endpoints {
         "Reports whether the member is ready"
     )
     package static let metrics = text("/metrics", "Returns Prometheus metrics")
-    package static let openAPI = Endpoint<Nothing, Nothing, Nothing, Nothing>(
-        .get,
+    package static let openAPI = GetEndpoint<Nothing, Nothing, Nothing>(
         "/v1/openapi.json",
         "Describes the API",
         media: ["application/json"]
     )
     /// Returns the release; served by masters only.
-    package static let release = Endpoint<Nothing, Nothing, Nothing, ReleaseView>(
-        .get,
+    package static let release = GetEndpoint<Nothing, Nothing, ReleaseView>(
         "/version",
         "Shows the release version"
     )
     /// Lists routes and limits; served by masters only.
-    package static let index = Endpoint<Nothing, Nothing, Nothing, IndexView>(
-        .get,
+    package static let index = GetEndpoint<Nothing, Nothing, IndexView>(
         "/v1",
         "Lists routes and limits"
     )
     /// Returns a node's status; served by nodes only.
-    package static let nodeStatus = Endpoint<Nothing, Nothing, Nothing, NodeStatusView>(
-        .get,
+    package static let nodeStatus = GetEndpoint<Nothing, Nothing, NodeStatusView>(
         "/v1/node",
         "Shows this node's status"
     )
@@ -40,7 +36,7 @@ extension Endpoints {
         _ pattern: String,
         _ summary: String
     ) -> Endpoint<Nothing, Nothing, Nothing, Nothing> {
-        Endpoint(.get, pattern, summary, media: [EndpointDescription.text])
+        Endpoint(pattern, summary, media: [EndpointDescription.text])
     }
 }
 

@@ -5,33 +5,30 @@ package import Gossip
 package import Vocabulary
 
 extension Endpoints {
-    package static let nodes = Endpoint<Nothing, PageQuery, Nothing, Listing<MemberView, Nothing>>(
-        .get,
+    package static let nodes = GetEndpoint<Nothing, PageQuery, Listing<MemberView, Nothing>>(
         "/v1/nodes",
         "Lists nodes and masters"
     )
-    package static let members = Endpoint<Nothing, PageQuery, Nothing, MemberListing>(
-        .get,
+    package static let members = GetEndpoint<Nothing, PageQuery, MemberListing>(
         "/v1/cluster/members",
         "Lists members and their problems"
     )
-    package static let viewpoints = Endpoint<Nothing, PageQuery, Nothing, ViewpointListing>(
-        .get,
+    package static let viewpoints = GetEndpoint<Nothing, PageQuery, ViewpointListing>(
         "/v1/cluster/views",
         "Shows each member's view of the other members"
     )
     package static let drainNode = Endpoint<NodeName, TrialQuery, DrainRequest, DrainView>(
-        .post,
+        method: .post,
         "/v1/nodes/{name}:drain",
         "Drains a node, so that it accepts no new runs"
     )
     package static let undrainNode = Endpoint<NodeName, TrialQuery, EmptyRequest, DrainView>(
-        .post,
+        method: .post,
         "/v1/nodes/{name}:undrain",
         "Lets a drained node accept runs again"
     )
     package static let removeMember = Endpoint<NodeName, Nothing, Nothing, RemovedMemberView>(
-        .delete,
+        method: .delete,
         "/v1/nodes/{name}",
         "Removes a member permanently"
     )

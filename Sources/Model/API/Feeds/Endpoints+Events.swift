@@ -5,8 +5,7 @@ package import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let events = Endpoint<Nothing, EventsQuery, Nothing, Nothing>(
-        .get,
+    package static let events = GetEndpoint<Nothing, EventsQuery, Nothing>(
         "/v1/events",
         "Streams live events",
         media: EndpointDescription.feed,
@@ -14,8 +13,7 @@ extension Endpoints {
         [.listsAllTenants]
     )
     /// A node's feed of job list changes; it always streams, even if no watch is requested.
-    package static let jobFeed = Endpoint<Nothing, WatchQuery, Nothing, Nothing>(
-        .get,
+    package static let jobFeed = GetEndpoint<Nothing, WatchQuery, Nothing>(
         "/v1/jobs",
         "Streams changes to the job list",
         media: EndpointDescription.feed,

@@ -4,39 +4,37 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let graph = Endpoint<String, GraphQuery, Nothing, GraphView>(
-        .get,
+    package static let graph = GetEndpoint<String, GraphQuery, GraphView>(
         "/v1/jobs/{name}/graph",
         "Shows a job's dependency graph at the latest or a given scheduled time"
     )
-    package static let tree = Endpoint<RunID, Nothing, Nothing, GraphView>(
-        .get,
+    package static let tree = GetEndpoint<RunID, Nothing, GraphView>(
         "/v1/runs/{id}/tree",
         "Shows the dependency graph of a run's job at the run's scheduled time"
     )
     package static let retryChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}/tree:retry",
         "Reruns the failed jobs in a run's chain, and their downstream jobs"
     )
     package static let continueChain = Endpoint<String, GraphQuery, Nothing, SteeredView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}/graph:retry",
         "Runs this job and its downstream jobs for a scheduled time at which the chain "
             + "stopped here, such as during a pause"
     )
     package static let killChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}/tree:kill",
         "Kills the whole chain for a run's scheduled time"
     )
     package static let approveRun = Endpoint<RunID, Nothing, ApprovalRequest, RunView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}:approve",
         "Approves a run that is waiting for approval"
     )
     package static let refuseRun = Endpoint<RunID, Nothing, ApprovalRequest, RunView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}:refuse",
         "Rejects a run that is waiting for approval"
     )

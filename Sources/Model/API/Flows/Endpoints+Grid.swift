@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let grid = Endpoint<String, GridQuery, Nothing, GridView>(
-        .get,
+    package static let grid = GetEndpoint<String, GridQuery, GridView>(
         "/v1/jobs/{name}/grid",
         "Shows the states of a chain's jobs at its recent scheduled times"
     )

@@ -4,8 +4,7 @@ package import Fields
 internal import Vocabulary
 
 extension Endpoints {
-    package static let poolUse = Endpoint<String, Nothing, Nothing, PoolUseView>(
-        .get,
+    package static let poolUse = GetEndpoint<String, Nothing, PoolUseView>(
         "/v1/pools/{name}/use",
         "Shows the runs that hold a pool's slots, and the starts waiting for one"
     )

@@ -5,23 +5,21 @@ package import Vocabulary
 
 extension Endpoints {
     package static let backfillJob = Endpoint<String, TrialQuery, BackfillRequest, BackfillView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}:backfill",
         "Runs a job for past scheduled times",
         statuses: [200, 201]
     )
-    package static let backfills = Endpoint<Nothing, TriggersQuery, Nothing, BackfillListing>(
-        .get,
+    package static let backfills = GetEndpoint<Nothing, TriggersQuery, BackfillListing>(
         "/v1/backfills",
         "Lists the backfills of the last 30 days, newest first"
     )
-    package static let backfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
-        .get,
+    package static let backfill = GetEndpoint<String, Nothing, BackfillStatusView>(
         "/v1/backfills/{id}",
         "Shows the state of each scheduled time in a backfill"
     )
     package static let cancelBackfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
-        .post,
+        method: .post,
         "/v1/backfills/{id}:cancel",
         "Cancels a backfill's runs that have not started"
     )

@@ -5,8 +5,7 @@ internal import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let jobStats = Endpoint<String, JobStatsQuery, Nothing, JobStatsView>(
-        .get,
+    package static let jobStats = GetEndpoint<String, JobStatsQuery, JobStatsView>(
         "/v1/jobs/{name}/stats",
         "Shows a job's daily totals, edits and duration trend"
     )

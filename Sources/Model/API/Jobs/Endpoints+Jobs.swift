@@ -5,45 +5,43 @@ internal import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let jobs = Endpoint<Nothing, JobsQuery, Nothing, JobListing>(
-        .get,
+    package static let jobs = GetEndpoint<Nothing, JobsQuery, JobListing>(
         ManifestKind.job.collectionPath,
         "Lists or watches jobs",
         media: EndpointDescription.feed,
         [.listsAllTenants, .selectsFields]
     )
-    package static let job = Endpoint<String, JobDetailQuery, Nothing, JobView>(
-        .get,
+    package static let job = GetEndpoint<String, JobDetailQuery, JobView>(
         ManifestKind.job.itemPath,
         "Shows a job",
         statuses: [200, 304],
         media: ["application/yaml"]
     )
     package static let addJob = Endpoint<Nothing, TrialQuery, ObjectRequest<JobSpec>, JobView>(
-        .post,
+        method: .post,
         ManifestKind.job.collectionPath,
         "Adds a job",
         statuses: [200, 201]
     )
     package static let replaceJob = Endpoint<String, TrialQuery, ObjectRequest<JobSpec>, JobView>(
-        .put,
+        method: .put,
         ManifestKind.job.itemPath,
         "Replaces or adds a job",
         statuses: [200, 201]
     )
     package static let patchJob = Endpoint<String, TrialQuery, SpecRequest<JobSpec>, JobView>(
-        .patch,
+        method: .patch,
         ManifestKind.job.itemPath,
         "Changes some fields of a job"
     )
     package static let deleteJob = objects(of: .job).delete
     package static let pauseJob = Endpoint<String, TrialQuery, PauseRequest, JobView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}:pause",
         "Pauses a job"
     )
     package static let resumeJob = Endpoint<String, TrialQuery, ResumeRequest, JobView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}:resume",
         "Resumes a job, or ends one of its pauses"
     )

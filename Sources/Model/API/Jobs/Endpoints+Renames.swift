@@ -5,7 +5,7 @@ internal import Vocabulary
 
 extension Endpoints {
     package static let renameJob = Endpoint<String, TrialQuery, RenameRequest, JobView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}:rename",
         "Renames a job, keeping its runs, timers and downstream jobs"
     )

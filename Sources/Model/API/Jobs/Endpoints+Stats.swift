@@ -5,8 +5,7 @@ internal import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let stats = Endpoint<Nothing, StatsQuery, Nothing, TotalsListing>(
-        .get,
+    package static let stats = GetEndpoint<Nothing, StatsQuery, TotalsListing>(
         "/v1/stats",
         "Shows run totals for recent days, or for each job on one day"
     )

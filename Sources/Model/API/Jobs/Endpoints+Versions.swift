@@ -4,18 +4,16 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let jobVersions = Endpoint<String, PageQuery, Nothing, JobVersionListing>(
-        .get,
+    package static let jobVersions = GetEndpoint<String, PageQuery, JobVersionListing>(
         "/v1/jobs/{name}/versions",
         "Lists a job's retained versions, newest first"
     )
-    package static let jobVersion = Endpoint<VersionPath, Nothing, Nothing, JobVersionView>(
-        .get,
+    package static let jobVersion = GetEndpoint<VersionPath, Nothing, JobVersionView>(
         "/v1/jobs/{name}/versions/{version}",
         "Shows one version of a job"
     )
     package static let restoreJob = Endpoint<VersionPath, TrialQuery, Nothing, JobView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}/versions/{version}:restore",
         "Restores a job, even a deleted one, to this version's spec",
         statuses: [200, 201]

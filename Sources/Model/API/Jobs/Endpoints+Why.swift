@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let why = Endpoint<String, WhyQuery, Nothing, VerdictView>(
-        .get,
+    package static let why = GetEndpoint<String, WhyQuery, VerdictView>(
         "/v1/jobs/{name}/why",
         "Explains why a job did or did not run at a scheduled time"
     )

@@ -4,16 +4,14 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let log = Endpoint<RunID, LogQuery, Nothing, Nothing>(
-        .get,
+    package static let log = GetEndpoint<RunID, LogQuery, Nothing>(
         "/v1/runs/{id}/log",
         "Reads or follows a run's output",
         statuses: [200, 204, 206],
         media: [EndpointDescription.text] + EndpointDescription.feed,
         lines: [LogLineView.self, LogEndView.self]
     )
-    package static let searchLog = Endpoint<RunID, LogSearchQuery, Nothing, LogHitsView>(
-        .get,
+    package static let searchLog = GetEndpoint<RunID, LogSearchQuery, LogHitsView>(
         "/v1/runs/{id}/log:search",
         "Searches a log for a string"
     )

@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension Endpoints {
     package static let importCrontab = Endpoint<Nothing, TrialQuery, CrontabRequest, CrontabView>(
-        .post,
+        method: .post,
         "/v1/import:crontab",
         "Imports a crontab's lines as jobs; importing again creates no duplicates"
     )

@@ -6,12 +6,12 @@ package import Vocabulary
 
 extension Endpoints {
     package static let apply = Endpoint<Nothing, ApplyQuery, ApplyRequest, AppliedView>(
-        .post,
+        method: .post,
         "/v1/apply",
         "Applies manifests atomically"
     )
     package static let convertManifest = Endpoint<Nothing, Nothing, ManifestDraft, ManifestDraft>(
-        .post,
+        method: .post,
         "/v1/manifests:convert",
         "Converts a manifest to JSON or YAML, according to the Accept header",
         media: ["application/yaml"]

@@ -5,13 +5,11 @@ package import Messages
 internal import Vocabulary
 
 extension Endpoints {
-    package static let audience = Endpoint<String, Nothing, Nothing, AudienceView>(
-        .get,
+    package static let audience = GetEndpoint<String, Nothing, AudienceView>(
         "/v1/jobs/{name}/audience",
         "Shows who is notified if a job fails"
     )
-    package static let channelUse = Endpoint<String, Nothing, Nothing, ChannelUseView>(
-        .get,
+    package static let channelUse = GetEndpoint<String, Nothing, ChannelUseView>(
         "/v1/channels/{name}/use",
         "Shows the policies and jobs that use a channel, and its last message"
     )

@@ -8,30 +8,28 @@ extension Incident.Kind: WireEnum {}
 extension Incident.Ending: WireEnum {}
 
 extension Endpoints {
-    package static let incidents = Endpoint<Nothing, PageQuery, Nothing, IncidentListing>(
-        .get,
+    package static let incidents = GetEndpoint<Nothing, PageQuery, IncidentListing>(
         "/v1/incidents",
         "Lists open incidents",
         [.listsAllTenants]
     )
     package static let acknowledge = Endpoint<String, Nothing, QuietRequest, SilenceView>(
-        .post,
+        method: .post,
         "/v1/incidents/{id}:acknowledge",
         "Acknowledges an incident, pausing its reminders and escalation"
     )
-    package static let silences = Endpoint<Nothing, PageQuery, Nothing, SilenceListing>(
-        .get,
+    package static let silences = GetEndpoint<Nothing, PageQuery, SilenceListing>(
         "/v1/silences",
         "Lists silences and acknowledgements"
     )
     package static let addSilence = Endpoint<Nothing, Nothing, SilenceRequest, SilenceView>(
-        .post,
+        method: .post,
         "/v1/silences",
         "Temporarily silences notifications for matching jobs or nodes",
         statuses: [201]
     )
     package static let endSilence = Endpoint<String, Nothing, Nothing, SilenceView>(
-        .delete,
+        method: .delete,
         "/v1/silences/{id}",
         "Ends a silence"
     )

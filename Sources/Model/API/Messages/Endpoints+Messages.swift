@@ -5,61 +5,55 @@ package import Messages
 package import Vocabulary
 
 extension Endpoints {
-    package static let messages = Endpoint<Nothing, MessagesQuery, Nothing, MessageListing>(
-        .get,
+    package static let messages = GetEndpoint<Nothing, MessagesQuery, MessageListing>(
         "/v1/messages",
         "Lists messages, the newest first"
     )
     package static let sendMessage = Endpoint<Nothing, SendingQuery, MessageRequest, SendingView>(
-        .post,
+        method: .post,
         "/v1/messages",
         "Sends a message; returns 202 if delivery is still pending",
         statuses: [200, 202]
     )
-    package static let message = Endpoint<String, Nothing, Nothing, MessageView>(
-        .get,
+    package static let message = GetEndpoint<String, Nothing, MessageView>(
         "/v1/messages/{id}",
         "Shows a message and its delivery attempts"
     )
     package static let resendMessage = Endpoint<String, SendingQuery, Nothing, SendingView>(
-        .post,
+        method: .post,
         "/v1/messages/{id}:resend",
         "Sends a message's text again, as a new message",
         statuses: [200, 202]
     )
     package static let receipt = Endpoint<ReceiptPath, Nothing, Nothing, EmptyView>(
-        .post,
+        method: .post,
         "/v1/messages/{id}/receipts/{token}",
         "Accepts a delivery receipt from a provider",
         [.readsRawBody]
     )
     package static let testChannel = Endpoint<String, Nothing, ChannelTestRequest, SendingView>(
-        .post,
+        method: .post,
         "/v1/channels/{name}:test",
         "Sends one test message through a channel, and shows the request and response",
         statuses: [200, 202]
     )
-    package static let previewTemplate = Endpoint<String, FillingQuery, Nothing, FilledView>(
-        .get,
+    package static let previewTemplate = GetEndpoint<String, FillingQuery, FilledView>(
         "/v1/templates/{name}/preview",
         "Renders a template with a past run's values"
     )
-    package static let simulatePolicies = Endpoint<
-        Nothing, SimulationQuery, Nothing, SimulationView
-    >(
-        .get,
+    package static let simulatePolicies = GetEndpoint<Nothing, SimulationQuery, SimulationView>(
         "/v1/policies:simulate",
         "Counts the alerts that the policies would have sent for past runs"
     )
     package static let previewDraft = Endpoint<Nothing, Nothing, FillingRequest, FilledView>(
-        .post,
+        method: .post,
         "/v1/templates:preview",
         "Renders an unsaved template"
     )
     package static let simulateDraft = Endpoint<
         Nothing, Nothing, SimulationRequest, SimulationView
     >(
-        .post,
+        method: .post,
         "/v1/policies:simulate",
         "Counts the alerts that an unsaved policy would have sent in the last week"
     )

@@ -22,9 +22,13 @@ package struct ObjectEndpoints<View: Payload>: Sendable {
 
     package init(_ kind: ManifestKind) {
         self.kind = kind
-        list = Endpoint(.get, kind.collectionPath, "Lists \(kind.plural)")
-        show = Endpoint(.get, kind.itemPath, "Shows a \(kind.rawValue)")
-        delete = Endpoint(.delete, kind.itemPath, "Deletes a \(kind.rawValue) that is not in use")
+        list = Endpoint(kind.collectionPath, "Lists \(kind.plural)")
+        show = Endpoint(kind.itemPath, "Shows a \(kind.rawValue)")
+        delete = Endpoint(
+            method: .delete,
+            kind.itemPath,
+            "Deletes a \(kind.rawValue) that is not in use"
+        )
     }
 }
 

@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let audit = Endpoint<Nothing, AuditQuery, Nothing, AuditListing>(
-        .get,
+    package static let audit = GetEndpoint<Nothing, AuditQuery, AuditListing>(
         "/v1/audit",
         "Lists the audit log, newest first",
         media: [EndpointDescription.lines],

@@ -5,51 +5,48 @@ package import Vocabulary
 
 extension Endpoints {
     package static let signIn = Endpoint<Nothing, Nothing, SignInRequest, CallerView>(
-        .post,
+        method: .post,
         "/v1/sessions",
         "Signs in, and sets a cookie",
         statuses: [201]
     )
-    package static let sessions = Endpoint<Nothing, Nothing, Nothing, SessionListing>(
-        .get,
+    package static let sessions = GetEndpoint<Nothing, Nothing, SessionListing>(
         "/v1/sessions",
         "Lists the caller's sessions"
     )
     package static let signOut = Endpoint<Nothing, SignOutQuery, Nothing, Nothing>(
-        .delete,
+        method: .delete,
         "/v1/sessions",
         "Signs out of this session, or of all sessions",
         statuses: [204]
     )
     package static let endSession = Endpoint<String, Nothing, Nothing, Nothing>(
-        .delete,
+        method: .delete,
         "/v1/sessions/{id}",
         "Ends one of the caller's sessions",
         statuses: [204]
     )
     package static let linkSession = Endpoint<Nothing, Nothing, Nothing, LinkView>(
-        .post,
+        method: .post,
         "/v1/sessions:link",
         "Creates a single-use sign-in link with this token's permissions",
         statuses: [201]
     )
-    package static let ownSession = Endpoint<Nothing, Nothing, Nothing, CallerView>(
-        .get,
+    package static let ownSession = GetEndpoint<Nothing, Nothing, CallerView>(
         "/v1/sessions/me",
         "The same as /v1/whoami"
     )
-    package static let whoami = Endpoint<Nothing, Nothing, Nothing, CallerView>(
-        .get,
+    package static let whoami = GetEndpoint<Nothing, Nothing, CallerView>(
         "/v1/whoami",
         "Shows the caller's identity and roles"
     )
     package static let changeProfile = Endpoint<Nothing, Nothing, ProfileRequest, CallerView>(
-        .patch,
+        method: .patch,
         "/v1/whoami",
         "Changes the caller's email address, language or time zone"
     )
     package static let changePassword = Endpoint<Nothing, Nothing, PasswordRequest, Nothing>(
-        .put,
+        method: .put,
         "/v1/whoami/password",
         "Changes the caller's password, and ends their other sessions",
         statuses: [204]

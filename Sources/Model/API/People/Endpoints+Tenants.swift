@@ -7,28 +7,26 @@ package import Vocabulary
 extension TenantSpec: NamedSpec {}
 
 extension Endpoints {
-    package static let tenants = Endpoint<Nothing, PageQuery, Nothing, TenantListing>(
-        .get,
+    package static let tenants = GetEndpoint<Nothing, PageQuery, TenantListing>(
         "/v1/tenants",
         "Lists the caller's tenants"
     )
-    package static let tenant = Endpoint<String, Nothing, Nothing, TenantView>(
-        .get,
+    package static let tenant = GetEndpoint<String, Nothing, TenantView>(
         "/v1/tenants/{tenant}",
         "Shows a tenant"
     )
     package static let replaceTenant = Endpoint<String, Nothing, TenantRequest, TenantView>(
-        .put,
+        method: .put,
         "/v1/tenants/{tenant}",
         "Replaces a tenant's settings; changing quotas requires a cluster admin"
     )
     package static let patchTenant = Endpoint<String, Nothing, TenantPatchRequest, TenantView>(
-        .patch,
+        method: .patch,
         "/v1/tenants/{tenant}",
         "Changes some of a tenant's settings, creating the tenant if needed"
     )
     package static let removeTenant = Endpoint<String, Nothing, Nothing, DeletedView>(
-        .delete,
+        method: .delete,
         "/v1/tenants/{tenant}",
         "Removes a tenant that has no jobs or users, with all of its other data"
     )

@@ -5,20 +5,19 @@ package import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let tokens = Endpoint<Nothing, PageQuery, Nothing, TokenListing>(
-        .get,
+    package static let tokens = GetEndpoint<Nothing, PageQuery, TokenListing>(
         "/v1/tokens",
         "Lists tokens, without their secret values",
         headers: [onlyTenantHeader]
     )
     package static let createToken = Endpoint<Nothing, Nothing, TokenRequest, TokenView>(
-        .post,
+        method: .post,
         "/v1/tokens",
         "Creates a token, whose value is shown only once",
         statuses: [201]
     )
     package static let removeToken = Endpoint<String, Nothing, Nothing, DeletedView>(
-        .delete,
+        method: .delete,
         "/v1/tokens/{id}",
         "Revokes a token",
         headers: [onlyTenantHeader]

@@ -17,41 +17,39 @@ extension Endpoints {
         help: "Restricts a cluster admin's request to the tenant in the parameter `tenant`."
     )
 
-    package static let users = Endpoint<Nothing, PageQuery, Nothing, UserListing>(
-        .get,
+    package static let users = GetEndpoint<Nothing, PageQuery, UserListing>(
         "/v1/users",
         "Lists users",
         headers: [onlyTenantHeader]
     )
     package static let addUser = Endpoint<Nothing, Nothing, NewUserRequest, UserView>(
-        .post,
+        method: .post,
         "/v1/users",
         "Adds a user, and returns their invitation link",
         statuses: [201]
     )
-    package static let user = Endpoint<String, Nothing, Nothing, UserView>(
-        .get,
+    package static let user = GetEndpoint<String, Nothing, UserView>(
         "/v1/users/{user}",
         "Shows a user with their sessions"
     )
     package static let changeUser = Endpoint<String, Nothing, UserChangeRequest, UserView>(
-        .patch,
+        method: .patch,
         "/v1/users/{user}",
         "Changes a user; null removes a field or a role"
     )
     package static let removeUser = Endpoint<String, UserRemovalQuery, Nothing, RemovedUserView>(
-        .delete,
+        method: .delete,
         "/v1/users/{user}",
         "Removes a user, and lists the tokens that they created"
     )
     package static let linkUser = Endpoint<String, Nothing, Nothing, LinkView>(
-        .post,
+        method: .post,
         "/v1/users/{user}:link",
         "Creates a password reset link for a user",
         statuses: [201]
     )
     package static let signUserOut = Endpoint<String, Nothing, Nothing, Nothing>(
-        .delete,
+        method: .delete,
         "/v1/users/{user}/sessions",
         "Signs a user out everywhere",
         statuses: [204]

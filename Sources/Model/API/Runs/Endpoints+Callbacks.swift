@@ -6,7 +6,7 @@ package import Vocabulary
 extension Endpoints {
     /// Ends a waiting run; the path's token is the only credential, so body size is checked first.
     package static let callback = Endpoint<CallbackPath, Nothing, CallbackRequest, Nothing>(
-        .post,
+        method: .post,
         "/v1/runs/{id}/callback/{token}",
         "Ends a run that waits for a callback",
         media: [EndpointDescription.text],

@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let runDiff = Endpoint<RunID, RunDiffQuery, Nothing, RunDiffView>(
-        .get,
+    package static let runDiff = GetEndpoint<RunID, RunDiffQuery, RunDiffView>(
         "/v1/runs/{id}/diff",
         "Compares a run with the last successful run before it, or with another run"
     )

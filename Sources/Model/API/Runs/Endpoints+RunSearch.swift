@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let searchRuns = Endpoint<Nothing, RunSearchQuery, Nothing, RunSearchView>(
-        .get,
+    package static let searchRuns = GetEndpoint<Nothing, RunSearchQuery, RunSearchView>(
         "/v1/runs:search",
         "Searches run logs for a string, newest first, excluding timer runs",
         [.listsAllTenants]

@@ -4,41 +4,34 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let runs = Endpoint<Nothing, RunsQuery, Nothing, RunListing>(
-        .get,
+    package static let runs = GetEndpoint<Nothing, RunsQuery, RunListing>(
         "/v1/runs",
         "Lists runs, newest first",
         [.listsAllTenants]
     )
-    package static let runsOfJob = Endpoint<String, RunFilterQuery, Nothing, RunListing>(
-        .get,
+    package static let runsOfJob = GetEndpoint<String, RunFilterQuery, RunListing>(
         "/v1/jobs/{name}/runs",
         "Lists a job's runs",
         [.listsAllTenants]
     )
-    package static let run = Endpoint<RunID, Nothing, Nothing, RunView>(
-        .get,
-        "/v1/runs/{id}",
-        "Shows a run"
-    )
+    package static let run = GetEndpoint<RunID, Nothing, RunView>("/v1/runs/{id}", "Shows a run")
     package static let killRun = Endpoint<RunID, Nothing, KillRequest, RunView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}:kill",
         "Kills a run"
     )
     package static let retryRun = Endpoint<RunID, RetryQuery, Nothing, StartView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}:retry",
         "Retries a run, as a new attempt for the same scheduled time",
         statuses: [201]
     )
-    package static let planRetry = Endpoint<RunID, RetryPlanQuery, Nothing, RetryPlanView>(
-        .get,
+    package static let planRetry = GetEndpoint<RunID, RetryPlanQuery, RetryPlanView>(
         "/v1/runs/{id}/retry-plan",
         "Shows what a retry would run"
     )
     package static let markRun = Endpoint<RunID, Nothing, MarkRequest, RunView>(
-        .post,
+        method: .post,
         "/v1/runs/{id}:mark",
         "Marks a run's work as done manually, so that downstream jobs continue",
         statuses: [201]

@@ -5,7 +5,7 @@ package import Vocabulary
 
 extension Endpoints {
     package static let startJob = Endpoint<String, WaitQuery, StartRequest, StartView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}/runs",
         "Starts a job now",
         statuses: [201],
@@ -15,24 +15,23 @@ extension Endpoints {
         ]
     )
     package static let runUnsaved = Endpoint<Nothing, Nothing, UnsavedRunRequest, StartView>(
-        .post,
+        method: .post,
         "/v1/runs",
         "Runs a spec once, without saving it as a job",
         statuses: [201]
     )
-    package static let triggers = Endpoint<Nothing, TriggersQuery, Nothing, TriggerListing>(
-        .get,
+    package static let triggers = GetEndpoint<Nothing, TriggersQuery, TriggerListing>(
         "/v1/triggers",
         "Lists waiting starts",
         [.listsAllTenants]
     )
     package static let cancelTriggers = Endpoint<String, BatchQuery, Nothing, CancelledView>(
-        .delete,
+        method: .delete,
         "/v1/jobs/{name}/triggers",
         "Cancels a job's waiting starts; with `limit`, at most that many"
     )
     package static let cancelTrigger = Endpoint<String, Nothing, Nothing, CancelledView>(
-        .delete,
+        method: .delete,
         "/v1/triggers/{id}",
         "Cancels a waiting start"
     )

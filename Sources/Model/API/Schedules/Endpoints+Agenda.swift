@@ -4,8 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let agenda = Endpoint<Nothing, AgendaQuery, Nothing, AgendaView>(
-        .get,
+    package static let agenda = GetEndpoint<Nothing, AgendaQuery, AgendaView>(
         "/v1/agenda",
         "Lists the starts and planned pauses in a time range"
     )

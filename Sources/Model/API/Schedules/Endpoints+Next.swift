@@ -4,18 +4,15 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let scheduledTimesOfJob = Endpoint<String, InstantsQuery, Nothing, InstantsView>(
-        .get,
+    package static let scheduledTimesOfJob = GetEndpoint<String, InstantsQuery, InstantsView>(
         "/v1/jobs/{name}/next",
         "Lists a job's scheduled times"
     )
-    package static let upcoming = Endpoint<Nothing, UpcomingQuery, Nothing, UpcomingView>(
-        .get,
+    package static let upcoming = GetEndpoint<Nothing, UpcomingQuery, UpcomingView>(
         "/v1/next",
         "Lists the next starts of all jobs"
     )
-    package static let load = Endpoint<Nothing, StartLoadQuery, Nothing, StartLoadView>(
-        .get,
+    package static let load = GetEndpoint<Nothing, StartLoadQuery, StartLoadView>(
         "/v1/load",
         "Counts the upcoming starts in n equal intervals"
     )

@@ -8,7 +8,7 @@ package import Vocabulary
 extension Endpoints {
     package static let previewSchedule = Endpoint<
         Nothing, LanguageQuery, ScheduleRequest, ScheduleView
-    >(.post, "/v1/schedules:preview", "Explains a schedule")
+    >(method: .post, "/v1/schedules:preview", "Explains a schedule")
 }
 
 extension Language: WireEnum {}

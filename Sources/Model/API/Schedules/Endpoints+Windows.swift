@@ -4,19 +4,18 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let windows = Endpoint<Nothing, PageQuery, Nothing, WindowListing>(
-        .get,
+    package static let windows = GetEndpoint<Nothing, PageQuery, WindowListing>(
         "/v1/windows",
         "Lists maintenance windows, the earliest first"
     )
     package static let addWindow = Endpoint<Nothing, TrialQuery, WindowRequest, WindowView>(
-        .post,
+        method: .post,
         "/v1/windows",
         "Plans a maintenance window, atomically for all its jobs",
         statuses: [201]
     )
     package static let endWindow = Endpoint<String, WindowEndQuery, Nothing, WindowView>(
-        .delete,
+        method: .delete,
         "/v1/windows/{id}",
         "Cancels a maintenance window, or ends it now"
     )

@@ -4,41 +4,39 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let timers = Endpoint<String, TimersQuery, Nothing, TimerListing>(
-        .get,
+    package static let timers = GetEndpoint<String, TimersQuery, TimerListing>(
         "/v1/jobs/{name}/timers",
         "Lists a job's timers by state and time"
     )
     package static let changeTimers = Endpoint<String, Nothing, TimerBatchRequest, TimerBatchView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}/timers:batch",
         "Sets, cancels and retries many timers, with a result for each",
         [.keepsPayloads]
     )
-    package static let timer = Endpoint<TimerPath, Nothing, Nothing, TimerView>(
-        .get,
+    package static let timer = GetEndpoint<TimerPath, Nothing, TimerView>(
         "/v1/jobs/{name}/timers/{key}",
         "Shows a timer with its outcome and its runs"
     )
     package static let setTimer = Endpoint<TimerPath, Nothing, TimerRequest, TimerChangeView>(
-        .put,
+        method: .put,
         "/v1/jobs/{name}/timers/{key}",
         "Sets a timer",
         statuses: [201, 200],
         [.keepsPayloads]
     )
     package static let cancelTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
-        .delete,
+        method: .delete,
         "/v1/jobs/{name}/timers/{key}",
         "Cancels a timer; if it has already started, returns 409 and names its run"
     )
     package static let retryTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
-        .post,
+        method: .post,
         "/v1/jobs/{name}/timers/{key}:retry",
         "Gives a timer that has failed or expired another attempt"
     )
     package static let hook = Endpoint<HookPath, Nothing, Nothing, HookView>(
-        .post,
+        method: .post,
         "/hooks/{owner}/{job}",
         "Accepts a signed webhook request for a job of the tenant `owner`",
         statuses: [202, 200],

@@ -17,7 +17,7 @@ package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Res
 
     /// Creates an endpoint; ``EndpointDescription`` documents the arguments.
     package init(
-        _ method: HTTPMethod,
+        method: HTTPMethod = .get,
         _ pattern: String,
         _ summary: String,
         statuses: [Int] = [200],
@@ -71,6 +71,10 @@ package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Res
         )
     }
 }
+
+/// An endpoint with the default method, GET, whose requests have no body.
+package typealias GetEndpoint<Path: PathParameters, Query: Payload, Response: Payload> =
+    Endpoint<Path, Query, Nothing, Response>
 
 extension Endpoint where Path == Nothing {
     /// Builds a request to this endpoint.

@@ -7,7 +7,7 @@ package import Vocabulary
 extension Endpoints {
     package static let declareJobs = Endpoint<
         Nothing, DeclarationQuery, DeclarationRequest, DeclarationView
-    >(.post, "/v1/apply", "Applies the jobs that an app declares in its code")
+    >(method: .post, "/v1/apply", "Applies the jobs that an app declares in its code")
 }
 
 /// The application and build that declare the jobs.

@@ -9,13 +9,13 @@ package import Workers
 
 extension Endpoints {
     package static let pollWork = Endpoint<Nothing, Nothing, PollRequest, OffersView>(
-        .post,
+        method: .post,
         "/v1/work:poll",
         "Waits for runs that a worker may take",
         [.readsRawBody]
     )
     package static let reportWork = Endpoint<Nothing, Nothing, ReportRequest, LeasesView>(
-        .post,
+        method: .post,
         "/v1/work:report",
         "Reports the status of all of a worker's runs",
         [.readsRawBody]

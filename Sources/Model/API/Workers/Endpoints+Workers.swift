@@ -4,28 +4,27 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let workers = Endpoint<Nothing, WorkersQuery, Nothing, WorkerListing>(
-        .get,
+    package static let workers = GetEndpoint<Nothing, WorkersQuery, WorkerListing>(
         "/v1/workers",
         "Lists workers, executors and drained hosts, by app"
     )
     package static let pauseApp = Endpoint<String, Nothing, Nothing, AppView>(
-        .post,
+        method: .post,
         "/v1/apps/{app}:pause",
         "Pauses all jobs of an app"
     )
     package static let resumeApp = Endpoint<String, Nothing, Nothing, AppView>(
-        .post,
+        method: .post,
         "/v1/apps/{app}:resume",
         "Resumes a paused app"
     )
     package static let drainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
-        .post,
+        method: .post,
         "/v1/workers/{id}:drain",
         "Stops offering runs to a host's workers"
     )
     package static let undrainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
-        .post,
+        method: .post,
         "/v1/workers/{id}:undrain",
         "Resumes offering runs to a host's workers"
     )
