@@ -79,33 +79,10 @@ package struct BackupContents: PayloadStruct {
 
     /// The fields; a `null` in place of data to restore indicates corruption, and is rejected.
     package static let table = FieldTable<Self>([
-        Field.optional(
-            "objects",
-            \.objects,
-            "Jobs and other objects, in an opaque encoding.",
-            as: ""
-        ).readingNull,
-        Field.optional(
-            "ledger",
-            \.ledger,
-            "Users, tenants and other records, in an opaque encoding.",
-            as: ""
-        )
-        .readingNull,
-        Field.optional(
-            "past",
-            \.history,
-            "Past runs or skipped times, in an opaque encoding.",
-            as: ""
-        )
-        .readingNull,
-        Field.optional(
-            "timers",
-            \.timers,
-            "Timers, in an opaque encoding; restore them after their jobs.",
-            as: ""
-        )
-        .readingNull,
+        opaque("objects", \.objects, "Jobs and other objects, in an opaque encoding."),
+        opaque("ledger", \.ledger, "Users, tenants and other records, in an opaque encoding."),
+        opaque("past", \.history, "Past runs or skipped times, in an opaque encoding."),
+        opaque("timers", \.timers, "Timers, in an opaque encoding; restore them after their jobs."),
         Field.optional("logs", \.logs, "Chunks of the runs' logs.").readingNull,
         .optional("missing", \.missing, "The logs that could not be fetched completely."),
         .optional(
@@ -115,4 +92,12 @@ package struct BackupContents: PayloadStruct {
             as: ["jobs": 120]
         ),
     ])
+
+    private static func opaque(
+        _ name: String,
+        _ path: Field<Self>.Path<String?>,
+        _ help: String
+    ) -> Field<Self> {
+        .optional(name, path, help, as: "").readingNull
+    }
 }

@@ -25,9 +25,7 @@ struct Components {
         case .patch(of: let spec):
             return Self.writer.value(of: spec)
                 .with(["description": "All fields are optional. In a patch, null removes a field."])
-        case .text, .word, .phrase, .flag, .integer, .number, .duration, .size, .scalar, .null,
-            .data, .variants:
-            return Self.writer.value(of: shape)
+        default: return Self.writer.value(of: shape)
         }
     }
 

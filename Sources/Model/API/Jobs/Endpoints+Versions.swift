@@ -21,12 +21,9 @@ extension Endpoints {
 }
 
 /// One version of one job.
-package struct VersionPath: PathParameters {
-    package static let segmentCount = 2
+package typealias VersionPath = PathPair<JobVersionView>
 
-    package let segments: [String]
-
-    package init(segments: [String]) { self.segments = segments }
+extension VersionPath {
     package init(job: String, version: String) { segments = [job, version] }
 
     package var job: String { segments.first ?? "" }

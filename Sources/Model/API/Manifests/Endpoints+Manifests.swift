@@ -140,28 +140,20 @@ package struct ManifestDraft: PayloadStruct {
     package var name: Value?
     package var spec: Value?
 
-    package static let table = FieldTable<Self>(
-        [
-            Field.optional(
-                "kind",
-                \.kind,
-                "The manifest's kind; returned without validation.",
-                as: "job"
-            ),
-            Field.optional(
-                "name",
-                \.name,
-                "The manifest's name; returned without validation.",
-                as: "report"
-            ),
-            Field.optional(
-                "spec",
-                \.spec,
-                "The manifest's spec; returned without validation.",
-                as: SpecTree<JobSpec>.wireExample
-            ),
-        ].map(\.readingNull)
-    )
+    package static let table = FieldTable<Self>([
+        unchecked("kind", \.kind, as: "job"),
+        unchecked("name", \.name, as: "report"),
+        unchecked("spec", \.spec, as: SpecTree<JobSpec>.wireExample),
+    ])
+
+    private static func unchecked(
+        _ name: String,
+        _ path: Field<Self>.Path<Value?>,
+        as example: Value?
+    ) -> Field<Self> {
+        let help = "The manifest's \(name); returned without validation."
+        return .optional(name, path, help, as: example).readingNull
+    }
 }
 
 extension Field where Owner: Payload {

@@ -157,13 +157,9 @@ package struct ChannelTestRequest: PayloadStruct {
 }
 
 /// The path to which a provider posts the delivery receipt of one message.
-package struct ReceiptPath: PathParameters {
-    package static let segmentCount = 2
+package typealias ReceiptPath = PathPair<MessageView.Receipt>
 
-    package let segments: [String]
-
-    package init(segments: [String]) { self.segments = segments }
-
+extension ReceiptPath {
     package var message: String { segments[0] }
     /// The token that proves that Rota issued this address.
     package var token: String { segments[1] }

@@ -15,18 +15,11 @@ extension Endpoints {
 }
 
 /// A run, and the token that it has given out for its callback.
-package struct CallbackPath: PathParameters {
-    package static let segmentCount = 2
+package typealias CallbackPath = PathPair<CallbackRequest>
 
-    package let run: RunID
-    package let token: String
-
-    package init(segments: [String]) {
-        run = RunID(segments.first ?? "")
-        token = segments.last ?? ""
-    }
-
-    package var segments: [String] { [run.text, token] }
+extension CallbackPath {
+    package var run: RunID { RunID(segments.first ?? "") }
+    package var token: String { segments.last ?? "" }
 }
 
 /// The outcome of the work; the runner has its own parser, and a test checks that the two agree.

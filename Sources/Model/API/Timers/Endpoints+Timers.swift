@@ -45,12 +45,9 @@ extension Endpoints {
 }
 
 /// A job's name, and the key of one of its timers.
-package struct TimerPath: PathParameters {
-    package static let segmentCount = 2
+package typealias TimerPath = PathPair<TimerView>
 
-    package let segments: [String]
-
-    package init(segments: [String]) { self.segments = segments }
+extension TimerPath {
     package init(_ key: String, of job: String) { segments = [job, key] }
 
     package var job: String { segments.first ?? "" }
@@ -58,13 +55,9 @@ package struct TimerPath: PathParameters {
 }
 
 /// A tenant, and the name of one of its jobs.
-package struct HookPath: PathParameters {
-    package static let segmentCount = 2
+package typealias HookPath = PathPair<HookView>
 
-    package let segments: [String]
-
-    package init(segments: [String]) { self.segments = segments }
-
+extension HookPath {
     package var job: ObjectKey {
         ObjectKey(tenant: segments.first ?? "", kind: .job, name: segments.last ?? "")
     }

@@ -10,6 +10,15 @@ package protocol PathParameters: Sendable {
     var segments: [String] { get }
 }
 
+/// Two path parameters; an extension for each `Subject` gives them their names.
+package struct PathPair<Subject>: PathParameters {
+    package static var segmentCount: Int { 2 }
+
+    package let segments: [String]
+
+    package init(segments: [String]) { self.segments = segments }
+}
+
 extension Nothing: PathParameters {
     package static let segmentCount = 0
 

@@ -78,9 +78,7 @@ extension Shape {
             throw Problems.queries.notANumber(name, shown, bounds?.lowerBound, bounds?.upperBound)
         case .instant where Instant(rfc3339: text) == nil:
             throw Problems.queries.notATimestamp(name, shown)
-        case .text, .word, .phrase, .number, .duration, .size, .instant, .scalar, .null, .data,
-            .map, .mapping, .variants, .oneOf, .named, .patch:
-            return .string(text)
+        default: return .string(text)
         }
     }
 }

@@ -36,11 +36,7 @@ extension Bool: WireValue {
 
 extension Int: WireValue {
     package static var wireFormat: Format<Self> {
-        Int64.wireFormat.converted { number, _ in
-            Int(number)
-        } back: {
-            Int64($0)
-        }
+        Int64.wireFormat.converted({ number, _ in Int(number) }, back: Int64.init(_:))
     }
 }
 
