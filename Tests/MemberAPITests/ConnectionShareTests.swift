@@ -170,7 +170,12 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
             client: MemberClient { "token" }
         )
         let address = "127.0.0.1:\(server.port)"
-        let log = RemoteLog(node: NodeName("n1"), at: address, .own, origin, tenant: "shop/eu")
+        let log = RemoteLog(
+            node: NodeName("n1"),
+            address: address,
+            client: origin.client,
+            tenant: "shop/eu"
+        )
         await log.wait(for: RunID("A"), beyond: 0, timeout: .seconds(1))
         let request = try #require(site.waits.withLock { $0.first })
         let call = Call(request: request, principal: member, tenant: "", captures: ["id": "A"])

@@ -129,7 +129,7 @@ import Vocabulary
         #expect(try await body.next()?.isEmpty == false)
         #expect(try await body.next()?.isEmpty == false)
         await #expect(throws: LogError.self) { try await body.next() }
-        let bytes = LogBytes(reader: FailingReader(sink, after: 1), run: run, range: 0..<100_000)
+        let bytes = LogBytes(reader: FailingReader(sink, after: 1), run: run, ranges: [0..<100_000])
         #expect(try await bytes.next()?.isEmpty == false)
         await #expect(throws: LogError.self) { try await bytes.next() }
     }
@@ -138,7 +138,7 @@ import Vocabulary
         let latin = LogLine(stream: .out, at: .epoch, text: [0x63, 0x61, 0x66, 0xE9])
         let last = LogLine(stream: .out, at: .epoch, text: Array("end".utf8), isOpen: true)
         try await print([latin, last])
-        let body = LogBytes(reader: sink, run: run, range: 0..<8)
+        let body = LogBytes(reader: sink, run: run, ranges: [0..<8])
         #expect(try await body.next() == [0x63, 0x61, 0x66, 0xE9, 0x0A] + Array("end".utf8))
         #expect(try await text(.plain).hasSuffix("\nend"))
         let lines = try await text(.lines).split(separator: "\n")

@@ -56,7 +56,7 @@ import Vocabulary
         for _ in 0..<40 {
             let lower = Int64(random.next() % UInt64(end))
             let upper = lower + 1 + Int64(random.next() % UInt64(end - lower))
-            let body = LogBytes(reader: sink, run: run, range: lower..<upper)
+            let body = LogBytes(reader: sink, run: run, ranges: [lower..<upper])
             var bytes: [UInt8] = []
             while let piece = try await body.next() { bytes += piece }
             try #require(bytes == Array(whole[Int(lower)..<Int(upper)]), "\(lower)..<\(upper)")

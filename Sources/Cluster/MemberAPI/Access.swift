@@ -25,12 +25,7 @@ package enum Access: Equatable, Sendable {
     ///
     /// Open routes are called by third-party programs, which add input of their own, and cluster
     /// members may run another release.
-    var isStrict: Bool {
-        switch self {
-        case .open, .cluster: false
-        case .signedIn, .role, .roleOrApp, .clusterRole, .worker: true
-        }
-    }
+    var isStrict: Bool { self != .open && self != .cluster }
 
     /// Whether only callers who belong to the request's tenant are admitted.
     package var isTenantScoped: Bool {

@@ -10,14 +10,6 @@ package struct Conditions: Equatable, Sendable {
     package enum Tags: Equatable, Sendable {
         case any
         case versions([Version])
-
-        /// Whether the tags match an object at `version`; `nil` means that it does not exist.
-        func hold(for version: Version?) -> Bool {
-            switch self {
-            case .any: version != nil
-            case .versions(let versions): version.map(versions.contains) ?? false
-            }
-        }
     }
 
     package let match: Tags?
@@ -55,6 +47,7 @@ package struct Conditions: Equatable, Sendable {
 
     /// Whether the client already has `present`, so that a 304 response is enough.
     package func isKnown(_ present: ObjectRecord) -> Bool {
-        noneMatch?.hold(for: present.version) ?? false
+        guard case .versions(let versions)? = noneMatch else { return noneMatch == .any }
+        return versions.contains(present.version)
     }
 }

@@ -6,6 +6,11 @@ internal import Manifests
 package import Vocabulary
 
 extension HTTPResponse {
+    /// A successful response with a `body` of the media `type`.
+    package init(_ body: [UInt8], type: String, headers: [(name: String, value: String)] = []) {
+        self.init(status: 200, headers: [("Content-Type", type)] + headers, body: .bytes(body))
+    }
+
     /// A JSON document, ending in a newline.
     package static func json(
         _ value: Value,
@@ -20,11 +25,7 @@ extension HTTPResponse {
     }
 
     package static func text(_ text: String) -> Self {
-        Self(
-            status: 200,
-            headers: [(name: "Content-Type", value: "text/plain; charset=utf-8")],
-            body: .bytes(Array(text.utf8))
-        )
+        Self(Array(text.utf8), type: "text/plain; charset=utf-8")
     }
 
     /// Returns all `items` as a single page; only for lists that are inherently short.

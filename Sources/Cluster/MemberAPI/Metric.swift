@@ -85,11 +85,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .timerDelay: ["tenant", "job"]
         case .requests: ["code", "method"]
         case .endedRuns, .spans: ["outcome"]
-        case .revision, .storeUp, .slots, .activeRuns, .waitingCompletions, .endsLate, .sessionLost,
-            .notifierWakes, .jobs, .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger,
-            .draining,
-            .clockOff, .diskFull, .stale, .waitingSpans:
-            []
+        default: []
         }
     }
 }

@@ -23,10 +23,7 @@ extension Problem {
         case .notSignedIn: headers.append((name: "WWW-Authenticate", value: "Bearer"))
         case .unavailable, .nodeDown, .rateLimited:
             headers.append((name: "Retry-After", value: "\(ProblemView(self).retryAfter ?? 1)"))
-        case .notAllowed, .notFound, .method, .badRequest, .conflict, .revisionExpired, .changed,
-            .tooLarge, .mediaType, .fieldInvalid, .scheduleInvalid, .nameTaken, .preconditionNeeded,
-            .storageFull, .range, .quota:
-            break
+        default: break
         }
         return HTTPResponse(
             status: kind.status,

@@ -50,7 +50,8 @@ extension Route {
             about.pattern,
             access,
             takes: Parameter.all(of: about),
-            body: takesBytes ? .bytes : .only(fields, not: about.unsupportedFields)
+            body: takesBytes
+                ? .bytes : BodyRule(members: fields, unsupported: about.unsupportedFields)
         ) { call async throws(Problem) in
             let request = APIRequest(
                 call: call,

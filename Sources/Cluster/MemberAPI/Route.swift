@@ -54,11 +54,7 @@ package struct Route: Sendable {
     }
 
     /// Returns a copy of this route whose requests are counted as `share`.
-    package func counted(as share: Share) -> Self {
-        var route = self
-        route.share = share
-        return route
-    }
+    package func counted(as share: Share) -> Self { modified(self) { $0.share = share } }
 
     /// Whether the route supports `tenant=*`.
     var listsAllTenants: Bool { parameters.contains(.tenants) }

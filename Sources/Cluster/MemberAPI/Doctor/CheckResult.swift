@@ -54,11 +54,7 @@ package struct CheckResult: Equatable, Sendable {
     }
 
     /// Returns this result attributed to `member`, rather than to the member that checked.
-    package func about(_ member: NodeName) -> Self {
-        var result = self
-        result.subject = member
-        return result
-    }
+    package func about(_ member: NodeName) -> Self { modified(self) { $0.subject = member } }
 
     /// This result as a problem that member `me` reports; `nil` unless the check failed.
     func failure(foundBy me: NodeName) -> FailedCheck? {

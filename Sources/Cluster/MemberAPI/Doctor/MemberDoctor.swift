@@ -161,13 +161,10 @@ extension CheckResult {
     /// This is only a warning while `releases` differ, since a newer member may have written them.
     package static func unreadableEntries(_ count: Int, releases: Set<String>) -> [Self] {
         guard count > 0 else { return [] }
-        let (detail, fix) = (
-            Reasons.checks.entriesUnreadable(count), Reasons.checks.replaceEntries()
-        )
-        return [
-            releases.count > 1
-                ? .warn(.store, detail, fix: fix) : .fail(.store, detail, fix: fix)
-        ]
+        let detail = Reasons.checks.entriesUnreadable(count)
+        let fix = Reasons.checks.replaceEntries()
+        guard releases.count > 1 else { return [.fail(.store, detail, fix: fix)] }
+        return [.warn(.store, detail, fix: fix)]
     }
 
     /// The finding for a failed call to the member `name`.

@@ -31,12 +31,9 @@ struct BodyMembers {
 
     /// Whether all names are unique, so that copying gives the same result as parsing.
     var hasUniqueNames: Bool {
-        for (index, member) in found.enumerated() {
-            for other in found[..<index] where bytes[other.name] == bytes[member.name] {
-                return false
-            }
+        found.indices.allSatisfy { index in
+            !found[..<index].contains { bytes[$0.name] == bytes[found[index].name] }
         }
-        return true
     }
 
     private var next: UInt8? { offset < bytes.count ? bytes[offset] : nil }

@@ -23,10 +23,7 @@ package enum FeedFormat: Sendable {
     }
 
     package var contentType: String {
-        switch self {
-        case .lines: "application/x-ndjson"
-        case .serverSentEvents: "text/event-stream"
-        }
+        self == .lines ? EndpointDescription.lines : "text/event-stream"
     }
 
     /// Encodes one whole event; a browser resumes from its `position`.
@@ -153,8 +150,7 @@ package final class FeedBody: HTTPBodyStream {
 
     package func next() async -> [UInt8]? {
         let (isOpening, hasEnded) = state.withLock { state in
-            defer { state.isOpening = false }
-            return (state.isOpening, state.hasEnded)
+            (exchange(&state.isOpening, with: false), state.hasEnded)
         }
         if hasEnded { return nil }
         if isOpening, form == .serverSentEvents { return Array("retry: 1000\n\n".utf8) }
@@ -166,7 +162,9 @@ package final class FeedBody: HTTPBodyStream {
                 bytes(of: isListing ? try await cursor.next(timeout: intervals.keepAlive) : changes)
             }
         } catch {
-            return endWithReset(error)
+            state.withLock { $0.hasEnded = true }
+            guard let (reason, head) = error.resetEvent else { return nil }
+            return form.event(EventView(reset: reason, error.description, head: head), at: nil)
         }
     }
 
@@ -225,16 +223,7 @@ package final class FeedBody: HTTPBodyStream {
         if isDue {
             return form.event(EventView(.bookmark, at: revision), at: FeedPosition(list: revision))
         }
-        return switch form {
-        case .lines: Array("\n".utf8)
-        case .serverSentEvents: Array(":\n\n".utf8)
-        }
-    }
-
-    private func endWithReset(_ error: FeedError) -> [UInt8]? {
-        state.withLock { $0.hasEnded = true }
-        guard let (reason, head) = error.resetEvent else { return nil }
-        return form.event(EventView(reset: reason, error.description, head: head), at: nil)
+        return Array((form == .lines ? "\n" : ":\n\n").utf8)
     }
 }
 

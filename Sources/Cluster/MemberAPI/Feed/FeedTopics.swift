@@ -38,9 +38,6 @@ struct FeedTopics: Equatable, Sendable {
     var hasEvents: Bool { hasRuns || hasSkips }
 
     func matches(_ event: RunEvent) -> Bool {
-        switch event {
-        case .claimed, .ended: hasRuns
-        case .skipped: hasSkips
-        }
+        if case .skipped = event { hasSkips } else { hasRuns }
     }
 }

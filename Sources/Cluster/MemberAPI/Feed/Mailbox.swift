@@ -19,10 +19,7 @@ final class Mailbox<Item: Sendable>: Sendable {
             let (isDone, receiver) = state.withLock {
                 state -> (Bool?, CheckedContinuation<Item?, Never>?) in
                 if state.isClosed { return (false, nil) }
-                if let receiver = state.receiver {
-                    state.receiver = nil
-                    return (true, receiver)
-                }
+                if let receiver = state.receiver.take() { return (true, receiver) }
                 guard state.item == nil else { return (nil, nil) }
                 state.item = item
                 return (true, nil)

@@ -13,16 +13,13 @@ struct NodeChanges {
 
     /// Returns the nodes changed since the last call, with a `nil` view for any no longer known.
     mutating func next(_ members: [Member]) -> [(name: NodeName, view: MemberNewsView?)] {
-        var changes: [(NodeName, MemberNewsView?)] = []
         let views = Dictionary(
             members.filter { $0.role == .node }
                 .map { ($0.name, MemberNewsView($0, tags: filter.tags(of: $0))) }
         ) { first, _ in first }
-        for (name, view) in views.sorted(by: { $0.key < $1.key }) where reported[name] != view {
-            changes.append((name, view))
-        }
-        for name in reported.keys.sorted() where views[name] == nil { changes.append((name, nil)) }
+        let changed = views.keys.filter { reported[$0] != views[$0] }.sorted()
+        let gone = reported.keys.filter { views[$0] == nil }.sorted()
         reported = views
-        return changes
+        return (changed + gone).map { ($0, views[$0]) }
     }
 }

@@ -79,8 +79,7 @@ final class TopicBody: HTTPBodyStream {
 
     func next() async -> [UInt8]? {
         let (isOpening, hasEnded) = state.withLock { state in
-            defer { state.isOpening = false }
-            return (state.isOpening, state.hasEnded)
+            (exchange(&state.isOpening, with: false), state.hasEnded)
         }
         if hasEnded { return nil }
         if isOpening {
@@ -182,12 +181,7 @@ final class TopicBody: HTTPBodyStream {
 }
 
 extension RunEvent {
-    fileprivate var kind: String {
-        switch self {
-        case .claimed, .ended: "run"
-        case .skipped: "skip"
-        }
-    }
+    fileprivate var kind: String { if case .skipped = self { "skip" } else { "run" } }
 
     fileprivate var view: Value {
         switch self {

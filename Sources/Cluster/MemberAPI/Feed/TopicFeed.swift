@@ -61,10 +61,7 @@ package struct TopicFeed: Sendable {
         }
         if let position = start.nextCommits { follow(position, for: body) }
         if topics.hasNodes { followNodes(for: body, of: call.principal) }
-        body.follow {
-            do { try await Task.sleep(for: Self.keepAliveInterval) } catch { return nil }
-            return .keepAlive
-        }
+        body.follow { await Task.pause(for: Self.keepAliveInterval) ? .keepAlive : nil }
         return FeedBody.response(form, body)
     }
 

@@ -42,10 +42,9 @@ package struct LogBackup: Sendable {
         _ run: RunRecord,
         _ origin: LogProxy
     ) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
-        let locator = LogLocator(proxy: origin)
         let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
-        guard isGone else { return try await locator.find(run) }
-        if let copy = await locator.copy(of: run) { return copy }
+        guard isGone else { return try await origin.locator.find(run) }
+        if let copy = await origin.locator.copy(of: run) { return copy }
         throw Problems.logs.logNodeDown(run.id, run.node)
     }
 

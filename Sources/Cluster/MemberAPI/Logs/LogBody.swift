@@ -99,10 +99,13 @@ package actor LogBody: HTTPBodyStream {
     }
 
     package func next() async throws -> [UInt8]? {
-        if offset < 0 { try await findStart() }
+        if offset < 0 {
+            let end = try await reader.read(run, from: 0, limit: 1).end
+            offset = max(0, end + max(offset, -end))
+        }
         while !hasEnded, !isCancelled.withLock({ $0 }) {
             guard bytesLeft > 0 else { return end() }
-            let page = try await page()
+            let page = try await reader.read(run, from: offset, limit: pageBytes)
             let start = offset
             let bytes = format == .segments ? copy(page) : encode(page, from: start)
             last = page
@@ -119,26 +122,14 @@ package actor LogBody: HTTPBodyStream {
         return nil
     }
 
-    private func findStart() async throws(LogError) {
-        let end = try await reader.read(run, from: 0, limit: 1).end
-        offset = max(0, end + max(offset, -end))
-    }
-
     package nonisolated func cancel() {
         isCancelled.withLock { $0 = true }
     }
 
-    private func page() async throws(LogError) -> LogPage {
-        if format == .segments {
-            return try await reader.read(
-                run,
-                from: offset,
-                limit: min(bytesLeft, LogPage.copyingBytes)
-            )
-        }
+    private var pageBytes: Int {
+        if format == .segments { return min(bytesLeft, LogPage.copyingBytes) }
         // When filtering by stream, the other lines do not count toward the limit.
-        let limit = streams == .both ? min(bytesLeft, LogPage.readingBytes) : LogPage.readingBytes
-        return try await reader.read(run, from: offset, limit: limit)
+        return streams == .both ? min(bytesLeft, LogPage.readingBytes) : LogPage.readingBytes
     }
 
     private func hasNoNewOutput() async -> Bool {

@@ -18,18 +18,12 @@ package enum LogByteRange: Equatable, Sendable {
         guard parts.count == 2, parts[0].lowercased() == "bytes" else { return nil }
         let bounds = parts[1].split(separator: "-", omittingEmptySubsequences: false)
         guard bounds.count == 2 else { return nil }
-        if bounds[0].isEmpty {
-            guard let count = Self.number(bounds[1]) else { return nil }
-            self = .last(count)
-            return
+        switch (Self.number(bounds[0]), Self.number(bounds[1])) {
+        case (nil, let count?) where bounds[0].isEmpty: self = .last(count)
+        case (let first?, nil) where bounds[1].isEmpty: self = .from(first, through: nil)
+        case (let first?, let last?) where last >= first: self = .from(first, through: last)
+        default: return nil
         }
-        guard let first = Self.number(bounds[0]) else { return nil }
-        guard !bounds[1].isEmpty else {
-            self = .from(first, through: nil)
-            return
-        }
-        guard let last = Self.number(bounds[1]), last >= first else { return nil }
-        self = .from(first, through: last)
     }
 
     private static func number(_ text: Substring) -> Int64? {
@@ -60,24 +54,24 @@ package enum LogByteRange: Equatable, Sendable {
     }
 }
 
-/// A response body with an exact byte range of a log.
+/// A response body with exact byte ranges of a log.
 package actor LogBytes: HTTPBodyStream {
     private let reader: any LogReader
     private let run: RunID
-    private let until: Int64
-    private var offset: Int64
+    /// The ranges that are still to be sent, in order.
+    private var rest: [Range<Int64>]
     private let isCancelled = Mutex(false)
 
-    /// Streams `range`, which must lie in the kept part of the log, as ``LogByteRange`` ensures.
-    package init(reader: any LogReader, run: RunID, range: Range<Int64>) {
+    /// Streams `ranges`, which must lie in the kept part of the log, as ``LogByteRange`` ensures.
+    package init(reader: any LogReader, run: RunID, ranges: [Range<Int64>]) {
         self.reader = reader
         self.run = run
-        until = range.upperBound
-        offset = range.lowerBound
+        rest = ranges
     }
 
     package func next() async throws -> [UInt8]? {
-        guard offset < until, !isCancelled.withLock({ $0 }) else { return nil }
+        rest.removeAll(where: \.isEmpty)
+        guard let offset = rest.first?.lowerBound, !isCancelled.withLock({ $0 }) else { return nil }
         let page = try await reader.read(run, from: offset, limit: LogPage.readingBytes)
         guard let bytes = consume(page), !bytes.isEmpty else {
             // The bytes were dropped meanwhile, so the body is shorter than its headers promise.
@@ -90,6 +84,7 @@ package actor LogBytes: HTTPBodyStream {
 
     /// The bytes of the page that are wanted; `nil` if it does not begin where the last one ended.
     private func consume(_ page: LogPage) -> [UInt8]? {
+        let (offset, until) = (rest[0].lowerBound, rest[0].upperBound)
         guard let first = page.segments.first, first.offset <= offset else { return nil }
         var bytes: [UInt8] = []
         var end = first.offset
@@ -100,7 +95,7 @@ package actor LogBytes: HTTPBodyStream {
         }
         let skipped = Int(offset - first.offset)
         let surplus = Int(max(0, end - until))
-        offset = min(end, until)
+        rest[0] = min(end, until)..<until
         return Array(bytes.dropFirst(skipped).dropLast(surplus))
     }
 

@@ -1,8 +1,6 @@
 // Maps the bytes of a GET response to offsets in the log.
 
-internal import HTTPService
 internal import LogSink
-internal import Synchronization
 
 /// A log as a sequence of bytes: its head, and its tail if the limit has dropped the middle.
 ///
@@ -33,27 +31,5 @@ struct LogExtent: Equatable {
             let shift = piece.lowerBound - start
             return wanted.isEmpty ? nil : wanted.lowerBound + shift..<wanted.upperBound + shift
         }
-    }
-}
-
-/// A response body that concatenates several others.
-actor BodyChain: HTTPBodyStream {
-    private var rest: ArraySlice<any HTTPBodyStream>
-    private let isCancelled = Mutex(false)
-
-    init(_ bodies: [any HTTPBodyStream]) {
-        rest = bodies[...]
-    }
-
-    func next() async throws -> [UInt8]? {
-        while let body = rest.first, !isCancelled.withLock({ $0 }) {
-            if let bytes = try await body.next() { return bytes }
-            rest = rest.dropFirst()
-        }
-        return nil
-    }
-
-    nonisolated func cancel() {
-        isCancelled.withLock { $0 = true }
     }
 }

@@ -28,20 +28,17 @@ struct LogLocator {
         guard !run.values.isMarkedOutcome else {
             throw Problems.logs.logOfMark(run.id, run.cause.detail)
         }
-        let failure: Problem
         do throws(Problem) {
             let own = try await originalLog(of: run)
             do throws(LogError) {
-                let page = try await own.fetchPage(run.id, from: 0, limit: 1, timeout: Self.timeout)
-                return (own, page)
+                return (own, try await own.head(of: run.id, timeout: Self.timeout))
             } catch {
-                failure = Self.problem(error, of: run)
+                throw Self.problem(error, of: run)
             }
         } catch {
-            failure = error
+            guard let copy = await copy(of: run) else { throw error }
+            return copy
         }
-        guard let copy = await copy(of: run) else { throw failure }
-        return copy
     }
 
     /// Applies `read` to the log of `run` or to its copy; `nil` if neither can be read.
@@ -83,8 +80,8 @@ struct LogLocator {
     }
 
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
-        let (store, id) = (proxy.store, run.id)
-        return RemoteLog(node: run.node, at: address, .own, proxy, tenant: run.name.tenant) {
+        let (store, id, tenant) = (proxy.store, run.id, run.name.tenant)
+        return RemoteLog(node: run.node, address: address, client: proxy.client, tenant: tenant) {
             () async throws(LogError) in
             let found: RunRecord?
             do { found = try await store.anyRun(id) } catch { throw .unavailable("\(error)") }
@@ -111,18 +108,13 @@ struct LogLocator {
             }
             let log = RemoteLog(
                 node: name,
-                at: address,
-                .copy(of: run.node),
-                proxy,
-                tenant: run.name.tenant
+                address: address,
+                client: proxy.client,
+                tenant: run.name.tenant,
+                location: .copy(of: run.node)
             )
             let page = await ifSuccessful {
-                try await log.fetchPage(
-                    run.id,
-                    from: 0,
-                    limit: 1,
-                    timeout: Self.copyTimeout
-                )
+                try await log.head(of: run.id, timeout: Self.copyTimeout)
             }
             guard let page else { continue }
             if page.end > longest?.page.end ?? -1

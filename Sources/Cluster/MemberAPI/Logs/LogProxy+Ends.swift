@@ -18,12 +18,10 @@ extension LogProxy {
         -> UnconfirmedEnd?
     {
         let task = isLost ? try await task(of: run) : nil
-        var unconfirmed = UnconfirmedEnd(of: run, isLost: isLost, task: task)
+        let unconfirmed = UnconfirmedEnd(of: run, isLost: isLost, task: task)
         // If the job was deleted, it is unknown whether its work ran inside the runner.
-        if unconfirmed == .nodeSilent, task != nil {
-            unconfirmed = await LogLocator(proxy: self).unconfirmedEndInLog(of: run)
-        }
-        return unconfirmed
+        guard unconfirmed == .nodeSilent, task != nil else { return unconfirmed }
+        return await locator.unconfirmedEndInLog(of: run)
     }
 
     private func task(of run: RunRecord) async throws(Problem) -> TaskSpec? {

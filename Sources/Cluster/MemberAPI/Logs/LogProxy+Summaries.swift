@@ -19,7 +19,7 @@ extension LogProxy {
     package func hits(of search: LogSearchOptions, in run: RunRecord) async -> LogHitsView? {
         guard !run.values.isMarkedOutcome else { return LogHitsView() }
         return await Self.withTimeout {
-            await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogHitsView()) {
+            await locator.tryRead(at: run, ifEmpty: LogHitsView()) {
                 try await $0.search(run.id, search)
             }
         }
@@ -29,7 +29,7 @@ extension LogProxy {
     package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
         guard !run.values.isMarkedOutcome else { return LogTail() }
         return await Self.withTimeout {
-            await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogTail()) {
+            await locator.tryRead(at: run, ifEmpty: LogTail()) {
                 try await $0.tail(of: run.id, bytes: bytes)
             }
         }
@@ -37,14 +37,7 @@ extension LogProxy {
 
     /// The last log line of each of `runs` that has one and whose node responds within 5 s.
     package func lastLines(of runs: some Sequence<RunRecord>) async -> [RunID: String] {
-        await withTaskGroup(of: (RunID, String?).self) { group in
-            for run in runs {
-                group.addTask { (run.id, await Self.withTimeout { await lastLine(of: run) }) }
-            }
-            var lines: [RunID: String] = [:]
-            for await (id, line) in group { lines[id] = line }
-            return lines
-        }
+        await runs.concurrentResults { run in await Self.withTimeout { await lastLine(of: run) } }
     }
 
     private static func withTimeout<Answer: Sendable>(
@@ -64,7 +57,7 @@ extension LogProxy {
 
 extension RemoteLog {
     fileprivate func tail(of run: RunID, bytes: Int) async throws(LogError) -> LogTail {
-        let first = try await fetchPage(run, from: 0, limit: 1, timeout: .seconds(5))
+        let first = try await head(of: run, timeout: .seconds(5))
         let start = max(0, first.end - Int64(bytes))
         var tail = LogTail()
         tail.isWhole = start == 0 && first.missing.isEmpty && (first.isComplete || location == .own)
@@ -78,5 +71,19 @@ extension RemoteLog {
         // The first line may be partial.
         if start > 0 { tail.lines = Array(tail.lines.dropFirst()) }
         return tail
+    }
+}
+
+extension Sequence<RunRecord> {
+    /// Calls `read` for all runs at once, and returns the results that are not `nil`.
+    package func concurrentResults<Output: Sendable>(
+        _ read: @escaping @Sendable (RunRecord) async -> Output?
+    ) async -> [RunID: Output] {
+        await withTaskGroup(of: (RunID, Output?).self) { group in
+            for run in self { group.addTask { (run.id, await read(run)) } }
+            var results: [RunID: Output] = [:]
+            for await (id, result) in group { results[id] = result }
+            return results
+        }
     }
 }

@@ -13,6 +13,7 @@ package struct LogProxy: Sendable {
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
     let client: MemberClient
+    var locator: LogLocator { LogLocator(proxy: self) }
 
     /// - Parameters:
     ///   - store: Records which node ran each run.
@@ -49,17 +50,14 @@ package struct LogProxy: Sendable {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     package func facts(of run: RunRecord) async -> RunFacts? {
-        run.values.isMarkedOutcome ? nil : await LogLocator(proxy: self).facts(of: run)
+        run.values.isMarkedOutcome ? nil : await locator.facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
     /// closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...10 {
-            guard
-                let (log, first) = await ifSuccessful({
-                    try await LogLocator(proxy: self).find(run)
-                }),
+            guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
                 first.isComplete || round == 10
             else {
                 guard members().contains(where: { $0.name == run.node && $0.state == .alive })
@@ -67,15 +65,12 @@ package struct LogProxy: Sendable {
                 await Task.pause(for: .milliseconds(50 * round))
                 continue
             }
+            let start = max(0, first.end - Int64(limit))
             let page = await ifAvailable {
-                try await log.read(
-                    run.id,
-                    from: max(0, first.end - Int64(limit)),
-                    limit: 2 * limit
-                )
+                try await log.read(run.id, from: start, limit: 2 * limit)
             }
-            let bytes = (page?.lines ?? []).filter { $0.line.stream != .note }.flatMap(
-                \.line.printed
+            let bytes = (page?.lines ?? []).map(\.line).filter { $0.stream != .note }.flatMap(
+                \.printed
             )
             return (first.end > limit ? "…\n" : "")
                 + String(decoding: bytes.suffix(limit), as: UTF8.self)
@@ -86,7 +81,7 @@ package struct LogProxy: Sendable {
     /// The last line that `run` printed; `nil` if there is none or its node is unavailable.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
-            let (log, first) = await ifAvailable({ try await LogLocator(proxy: self).find(run) }),
+            let (log, first) = await ifAvailable({ try await locator.find(run) }),
             let page = await ifAvailable({
                 try await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
             })

@@ -47,14 +47,13 @@ package struct LogRestore: Sendable {
 
     /// Returns why the upload failed, or `nil`.
     private func upload(_ logs: [Value], to node: Member) async -> String? {
-        let remote = RemoteLog(node: node.name, at: node.httpAddress, .own, proxy)
-        let body: Value = ["logs": .array(logs)]
-        do throws(LogError) {
-            let response = try await remote.send(
+        do {
+            let response = try await proxy.client.send(
                 "POST",
                 Self.path,
-                body: body,
-                timeout: Self.timeout
+                to: node.httpAddress,
+                body: ["logs": .array(logs)],
+                within: Self.timeout
             )
             if response.status == 200 { return nil }
             if response.status == 404 {
@@ -62,7 +61,7 @@ package struct LogRestore: Sendable {
             }
             return JSON.parseIfValid(response.body)?["detail"]?.string ?? "HTTP \(response.status)"
         } catch {
-            return "\(error)"
+            return "\(LogError.unavailable("\(error)"))"
         }
     }
 }

@@ -15,9 +15,7 @@ package struct LogRoutes: Sendable {
 
     package var routes: [Route] {
         [
-            Route(Endpoints.log, .role(.reader)) { request in
-                .other(try await log(request))
-            },
+            Route(Endpoints.log, .role(.reader)) { .other(try await log($0)) },
             Route(Endpoints.searchLog, .role(.reader), search),
         ]
     }
@@ -27,7 +25,7 @@ package struct LogRoutes: Sendable {
     ) async throws(Problem) -> HTTPResponse {
         let run = try await proxy.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
-        let (remote, page) = try await LogLocator(proxy: proxy).find(run)
+        let (remote, page) = try await proxy.locator.find(run)
         if let seen = options.seen, page.isComplete, seen >= page.end {
             // An EventSource keeps reconnecting until it receives a 204 (HTML, 9.2.3).
             return HTTPResponse(status: 204)
@@ -53,21 +51,17 @@ package struct LogRoutes: Sendable {
             return response
         }
         guard let bytes = range.bytes(end: extent.length, missing: 0..<0) else {
-            return Self.unsatisfiable(extent.length)
+            response = Problems.logs.rangeBeyondLog(Int(extent.length)).response
+            response.headers.append((name: "Content-Range", value: "bytes */\(extent.length)"))
+            return response
         }
         // The length of a log that still grows is not known (RFC 9110, 14.4).
         let length = page.isComplete ? "\(extent.length)" : "*"
         response.status = 206
-        response.headers.append(
-            (
-                name: "Content-Range",
-                value: "bytes \(bytes.lowerBound)-\(bytes.upperBound - 1)/\(length)"
-            )
-        )
-        let bodies = extent.offsets(of: bytes).map { offsets in
-            LogBytes(reader: remote, run: run.id, range: offsets)
-        }
-        response.body = .stream(BodyChain(bodies))
+        let sent = "bytes \(bytes.lowerBound)-\(bytes.upperBound - 1)/\(length)"
+        response.headers.append((name: "Content-Range", value: sent))
+        let ranges = extent.offsets(of: bytes)
+        response.body = .stream(LogBytes(reader: remote, run: run.id, ranges: ranges))
         return response
     }
 
@@ -91,18 +85,12 @@ package struct LogRoutes: Sendable {
         return headers
     }
 
-    private static func unsatisfiable(_ length: Int64) -> HTTPResponse {
-        var response = Problems.logs.rangeBeyondLog(Int(length)).response
-        response.headers.append((name: "Content-Range", value: "bytes */\(length)"))
-        return response
-    }
-
     private func search(
         _ request: APIRequest<RunID, LogSearchQuery, Nothing>
     ) async throws(Problem) -> LogHitsView {
         let run = try await proxy.runWithLog(of: request.call)
         let options = try LogSearchOptions(request.query)
-        let remote = try await LogLocator(proxy: proxy).find(run).log
+        let remote = try await proxy.locator.find(run).log
         do throws(LogError) {
             return try await remote.search(run.id, options)
         } catch {

@@ -22,34 +22,23 @@ struct RemoteLog: LogReader {
     }
 
     let node: NodeName
-    let location: Location
+    let address: String
+    let client: MemberClient
     /// The tenant against whose connection limit the node counts a long poll.
-    private let tenant: String?
-    private let address: String
-    private let client: MemberClient
+    var tenant: String?
+    var location = Location.own
     /// Whether a missing log may still appear; a run has none until it prints something or ends.
-    private let isAwaited: @Sendable () async throws(LogError) -> Bool
-
-    init(
-        node: NodeName,
-        at address: String,
-        _ location: Location,
-        _ origin: LogProxy,
-        tenant: String? = nil,
-        isAwaited: @escaping @Sendable () async throws(LogError) -> Bool = { false }
-    ) {
-        self.isAwaited = isAwaited
-        self.node = node
-        self.location = location
-        self.tenant = tenant
-        self.address = address
-        client = origin.client
-    }
+    var isAwaited: @Sendable () async throws(LogError) -> Bool = { false }
 
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
         let page = try await fetchPage(run, from: offset, limit: limit, timeout: .seconds(5))
         guard case .copy(let holder) = location else { return page }
         return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
+    }
+
+    /// Fetches the smallest first page, which gives the log's length and whether it is complete.
+    func head(of run: RunID, timeout: Duration) async throws(LogError) -> LogPage {
+        try await fetchPage(run, from: 0, limit: 1, timeout: timeout)
     }
 
     /// Fetches a page exactly as the node stores it.
@@ -183,18 +172,8 @@ struct RemoteLog: LogReader {
     ) async throws(LogError) -> HTTPClientResponse {
         let folder = location == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
-        return try await send("GET", path, timeout: timeout)
-    }
-
-    /// Calls the node as a member of its cluster.
-    func send(
-        _ method: String,
-        _ path: String,
-        body: Value? = nil,
-        timeout: Duration
-    ) async throws(LogError) -> HTTPClientResponse {
         do {
-            return try await client.send(method, path, to: address, body: body, within: timeout)
+            return try await client.send("GET", path, to: address, within: timeout)
         } catch {
             throw .unavailable("\(error)")
         }

@@ -54,13 +54,10 @@ package final class ConnectionShares: Sendable {
     private let tables: Mutex<[Use: ShareTable]>
 
     /// Divides up `connections`, the server's connection limit.
-    package init(connections: Int) {
+    package init(connections: Int = HTTPServerSettings().maximumConnections) {
         let empty = Use.allCases.map { ($0, $0.table(among: connections)) }
         tables = Mutex(Dictionary(uniqueKeysWithValues: empty))
     }
-
-    /// Uses the connection limit of a member's server.
-    package convenience init() { self.init(connections: HTTPServerSettings().maximumConnections) }
 
     /// Wraps `route` so that it rejects callers who exceed their share.
     func guarding(_ route: Route) -> Route {

@@ -38,14 +38,20 @@ package struct TimerRoutes: Sendable {
     package var routes: [Route] {
         let access = Access.roleOrApp(Permission.changeTimers.role)
         return [
-            Route(Endpoints.setTimer, access, replying: set),
+            Route(Endpoints.setTimer, access) { request in
+                let view = try await change(.set, request.path, request.call, request.body)
+                return .json(view, status: view.result.known == .created ? 201 : 200)
+            },
             Route(Endpoints.cancelTimer, access) { request in
                 try await change(.cancel, request.path, request.call)
             },
             Route(Endpoints.retryTimer, access) { request in
                 try await change(.retry, request.path, request.call)
             },
-            Route(Endpoints.changeTimers, access, batch),
+            Route(Endpoints.changeTimers, access) { request in
+                let items = try await change(request.body.items, of: request.path, request.call)
+                return TimerBatchView { $0.items = items }
+            },
             Route(Endpoints.timer, .roleOrApp(.reader), show),
             Route(Endpoints.timers, .roleOrApp(.reader), list),
             Route(Endpoints.hook, .open, replying: receiveWebhook),
@@ -127,20 +133,6 @@ package struct TimerRoutes: Sendable {
         case .overQuota: throw refusals.tooManyTimers(call.tenant)
         case .created, .replaced, .kept, .cancelled, .retried, nil: return view
         }
-    }
-
-    private func set(
-        _ request: APIRequest<TimerPath, Nothing, TimerRequest>
-    ) async throws(Problem) -> Reply<TimerChangeView> {
-        let view = try await change(.set, request.path, request.call, request.body)
-        return .json(view, status: view.result.known == .created ? 201 : 200)
-    }
-
-    private func batch(
-        _ request: APIRequest<String, Nothing, TimerBatchRequest>
-    ) async throws(Problem) -> TimerBatchView {
-        let items = try await change(request.body.items, of: request.path, request.call)
-        return TimerBatchView { $0.items = items }
     }
 
     private func show(

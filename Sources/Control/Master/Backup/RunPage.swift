@@ -42,15 +42,11 @@ struct RunPage {
 
     /// Adds as many `candidates` as fit, and returns the next cursor; `nil` if there were none.
     mutating func fill(with candidates: [RunRecord]) async -> BackupCursor? {
-        let openings = await withTaskGroup(of: (Int, OpenedLog).self) { [origin] group in
-            for (index, run) in candidates.enumerated() {
-                group.addTask { (index, await Self.open(run, rest: nil, origin)) }
-            }
-            var found: [(Int, OpenedLog)] = []
-            for await opening in group { found.append(opening) }
-            return found.sorted { $0.0 < $1.0 }.map { $0.1 }
+        let openings = await candidates.concurrentResults { [origin] in
+            await Self.open($0, rest: nil, origin)
         }
-        for (run, opening) in zip(candidates, openings) where byteCount < Self.byteLimit {
+        for run in candidates where byteCount < Self.byteLimit {
+            guard let opening = openings[run.id] else { continue }
             runs.append(run)
             counts["runs", default: 0] += 1
             if case .failure(let problem) = opening, problem.kind == .notFound {

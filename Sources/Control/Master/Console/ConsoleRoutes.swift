@@ -34,12 +34,9 @@ struct ConsoleRoutes: Sendable {
         }
         guard !needsSignIn else { return .redirect(to: call.request.prefix + "/sign-in") }
         return HTTPResponse(
-            status: 200,
-            headers: [
-                ("Content-Type", "text/html; charset=utf-8"),
-                ("Content-Security-Policy", Self.policy), ("Referrer-Policy", "same-origin"),
-            ],
-            body: .bytes(Array(Self.html(.current, under: call.request.prefix).utf8))
+            Array(Self.html(.current, under: call.request.prefix).utf8),
+            type: "text/html; charset=utf-8",
+            headers: [("Content-Security-Policy", Self.policy), ("Referrer-Policy", "same-origin")]
         )
     }
 
@@ -64,21 +61,16 @@ struct ConsoleRoutes: Sendable {
     }
 
     private func file(_ call: Call) throws(Problem) -> HTTPResponse {
-        let (files, path) = (
-            ConsoleFiles.current, "\(call.capture("folder"))/\(call.capture("file"))"
-        )
+        let files = ConsoleFiles.current
+        let path = "\(call.capture("folder"))/\(call.capture("file"))"
         guard let bytes = files.contents[path],
             let type = Self.types.first(where: { path.hasSuffix($0.key) })?.value
         else {
             throw Problems.routes.noSuchConsoleFile()
         }
         // During an upgrade the page may have come from a master of another release.
-        let caching =
-            call.capture("version") == files.version ? "max-age=31536000, immutable" : "no-store"
-        return HTTPResponse(
-            status: 200,
-            headers: [("Content-Type", "\(type); charset=utf-8"), ("Cache-Control", caching)],
-            body: .bytes(bytes)
-        )
+        let isCurrent = call.capture("version") == files.version
+        let caching = ("Cache-Control", isCurrent ? "max-age=31536000, immutable" : "no-store")
+        return HTTPResponse(bytes, type: "\(type); charset=utf-8", headers: [caching])
     }
 }

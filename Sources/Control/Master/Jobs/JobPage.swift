@@ -50,11 +50,7 @@ struct JobPage {
             bytes += text
         }
         bytes += frame[start.endIndex...] + [0x0A]
-        return HTTPResponse(
-            status: 200,
-            headers: [("Content-Type", "application/json")],
-            body: .bytes(bytes)
-        )
+        return HTTPResponse(bytes, type: "application/json")
     }
 
     /// Lists jobs in name order, directly from this master's replica.

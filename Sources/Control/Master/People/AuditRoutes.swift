@@ -30,13 +30,9 @@ struct AuditRoutes: RouteGroup {
         )
         let lines = EndpointDescription.lines
         guard call.request.header("accept")?.hasPrefix(lines) == true else { return .json(page) }
-        return .other(
-            HTTPResponse(
-                status: 200,
-                headers: [("Content-Type", lines)] + (page.next.map { [("Rota-Next", $0)] } ?? []),
-                body: .bytes(page.items.flatMap { JSON.bytes($0.value) + [0x0A] })
-            )
-        )
+        let body = page.items.flatMap { JSON.bytes($0.value) + [0x0A] }
+        let headers = page.next.map { [("Rota-Next", $0)] } ?? []
+        return .other(HTTPResponse(body, type: lines, headers: headers))
     }
 }
 

@@ -32,7 +32,9 @@ struct RunSearchRoutes: RouteGroup {
         let deadline = SystemClock.monotonic + Self.timeout
         repeat {
             let batch = runs.dropFirst(tally.searched).prefix(Self.logsAtOnce)
-            let hits = await hits(of: logSearch, in: batch)
+            let hits = await batch.concurrentResults {
+                await master.logs.hits(of: logSearch, in: $0)
+            }
             for run in batch { tally.add(run, hits[run.id]) }
         } while tally.searched < runs.count && !tally.isFull && SystemClock.monotonic < deadline
 
@@ -51,20 +53,6 @@ struct RunSearchRoutes: RouteGroup {
         view.unread = tally.unread
         view.partial = tally.partial
         return view
-    }
-
-    private func hits(
-        of logSearch: LogSearchOptions,
-        in runs: ArraySlice<RunRecord>
-    ) async -> [RunID: LogHitsView] {
-        await withTaskGroup(of: (RunID, LogHitsView?).self) { group in
-            for run in runs {
-                group.addTask { (run.id, await master.logs.hits(of: logSearch, in: run)) }
-            }
-            var found: [RunID: LogHitsView] = [:]
-            for await (id, hits) in group { found[id] = hits }
-            return found
-        }
     }
 }
 
