@@ -152,7 +152,11 @@ package struct Master: Sendable {
             }
             group.addTask { await pruneLedger() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
-            group.addTask { await enforceDrainDeadlines() }
+            group.addTask {
+                await context.monitor.loop("drains", every: Self.pollTimeout) {
+                    try await context.operations.drains.enforceDrainDeadlines()
+                }
+            }
             group.addTask {
                 await server.renewCertificates(
                     by: context.client,
@@ -179,12 +183,6 @@ package struct Master: Sendable {
         } catch {
             context.log.warning("welcome.failed", ["error": "\(error)"])
             return nil
-        }
-    }
-
-    private func enforceDrainDeadlines() async {
-        await context.monitor.loop("drains", every: Self.pollTimeout) {
-            try await context.operations.drains.enforceDrainDeadlines()
         }
     }
 

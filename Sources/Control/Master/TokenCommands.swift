@@ -134,7 +134,9 @@ enum TokenCommands {
         let rows = tokens.map { record -> [String] in
             let scope = TokenScope(record)
             let words = [scope?.name, scope?.tenant, scope?.role.word].map { $0 ?? "?" }
-            return [id(of: record)] + words.map(\.sanitized) + [record.createdAt.description]
+            return [TokenScope.id(of: record.key.name)] + words.map(\.sanitized) + [
+                record.createdAt.description
+            ]
         }
         let table = [["ID", "NAME", "TENANT", "ROLE", "CREATED"]] + rows
         let widths = (0..<5).map { column in table.map { $0[column].count }.max() ?? 0 }
@@ -156,7 +158,7 @@ enum TokenCommands {
         )
         try await commit(edit, to: store, by: "token rm")
         let name = TokenScope(token)?.name ?? "?"
-        print("Revoked token \(Self.id(of: token)) of \(name.sanitized).")
+        print("Revoked token \(TokenScope.id(of: token.key.name)) of \(name.sanitized).")
     }
 
     /// The one token whose id begins with `id`.
@@ -182,10 +184,6 @@ enum TokenCommands {
             )
         }
         return token
-    }
-
-    private static func id(of record: ObjectRecord) -> String {
-        TokenScope.id(of: record.key.name)
     }
 
     /// All tokens that have not been revoked, oldest first.

@@ -16,12 +16,31 @@ extension APIRequest {
 
     /// The precondition of a change that must name the version it is based on.
     func requiredExpectation() throws(Problem) -> ObjectExpectation {
-        try Conditions(call.request).required().expectation
+        let conditions = try Conditions(call.request)
+        guard !conditions.isUnconditional else { throw Problems.routes.versionNeeded() }
+        return conditions.expectation
     }
 
     /// Whether this is a dry run or a real change, with the change's request ID.
     func intent() throws(Problem) -> Intent where Query == TrialQuery {
         query.isDryRun ? .dryRun : .change(try call.requestID())
+    }
+
+    /// Validates a PUT of an object, and calls `write` with its precondition.
+    ///
+    /// That is `If-Match`, or else the `version` that a GET returned.
+    func replace<Spec>(
+        _ kind: ObjectKind,
+        _ write: (ObjectExpectation) async throws -> WrittenObject
+    ) async throws -> WrittenObject where Path == String, Body == ObjectRequest<Spec> {
+        let version = try Conditions(call.request).isUnconditional ? body.version : nil
+        let expectation = try version.map { .versions([Version($0)]) } ?? requiredExpectation()
+        try call.checkTenant(body.tenant)
+        do {
+            return try await write(expectation)
+        } catch let problem as Problem where problem == .lacking(key(kind)) {
+            throw Problems.routes.nothingToMatch(kind.rawValue, key(kind).name)
+        }
     }
 
     /// The key of the object that the path names.

@@ -38,7 +38,18 @@ struct CalendarRoutes: RouteGroup {
             guard !conditions.isKnown(record) else { return .unchanged(record) }
             return .json(try await view(record), headers: record.versionHeaders)
         }
-        Route(Endpoints.replaceCalendar, .to(.editCalendar), replying: replace)
+        Route(Endpoints.replaceCalendar, .to(.editCalendar)) { request in
+            let calendar = try await request.replace(.calendar) { expectation in
+                try await operations.calendars.put(
+                    request.path,
+                    request.body.spec.value,
+                    expecting: expectation,
+                    as: caller(request),
+                    try request.intent()
+                )
+            }
+            return try await reply(with: calendar, request.query)
+        }
         Route(Endpoints.patchCalendar, .to(.editCalendar)) { request in
             let calendar = try await operations.calendars.patchCalendar(
                 request.path,
@@ -70,27 +81,6 @@ struct CalendarRoutes: RouteGroup {
     }
 
     // MARK: Changing
-
-    private func replace(
-        _ request: APIRequest<String, TrialQuery, ObjectRequest<CalendarSpec>>
-    ) async throws(Problem) -> Reply<CalendarView> {
-        let call = request.call
-        let expectation = try call.expectation(orVersion: request.body.version)
-        try call.checkTenant(request.body.tenant)
-        let calendar: WrittenObject
-        do throws(Problem) {
-            calendar = try await operations.calendars.put(
-                request.path,
-                request.body.spec.value,
-                expecting: expectation,
-                as: caller(request),
-                try request.intent()
-            )
-        } catch {
-            throw error.naming(headersFor: request.key(.calendar))
-        }
-        return try await reply(with: calendar, request.query)
-    }
 
     private func reply(
         with calendar: WrittenObject,

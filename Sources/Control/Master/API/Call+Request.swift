@@ -10,13 +10,6 @@ internal import Vocabulary
 extension Call {
     private static let keyLimit = 255
 
-    /// The precondition of a PUT: `If-Match`, or else the `version` that a GET returned.
-    func expectation(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
-        let conditions = try Conditions(request)
-        if conditions.isUnconditional, let version { return .versions([Version(version)]) }
-        return try conditions.required().expectation
-    }
-
     /// Refuses a body whose tenant differs from the request's.
     func checkTenant(_ named: String?) throws(Problem) {
         guard let named, named != tenant else { return }
@@ -35,9 +28,11 @@ extension Call {
             ?? .random
     }
 
+    var idempotencyKey: String? { request.header("idempotency-key") }
+
     /// Caller, route and `Idempotency-Key`; `nil` without a key.
     func idempotencyScope() throws(Problem) -> [UInt8]? {
-        guard let key = request.header("idempotency-key") else { return nil }
+        guard let key = idempotencyKey else { return nil }
         guard (1...Self.keyLimit).contains(key.utf8.count) else {
             throw Problems.routes.idempotencyKeyInvalid(key.utf8.count, Self.keyLimit)
         }

@@ -16,7 +16,10 @@ struct ClusterRoutes: RouteGroup {
 
     var routes: [Route] {
         Route.health
-        Route.readiness(checkReadiness)
+        Route.readiness { () async throws(Problem) in
+            _ = try await master.withStore { try await $0.pulse() }
+            return ["store", "list"]
+        }
         Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none)
         Route.metrics { await MasterMetrics.text(of: master, for: $0) }
         Route(Endpoints.index, .role(.reader)) { _ in index }
@@ -34,11 +37,6 @@ struct ClusterRoutes: RouteGroup {
         index.routes = routes.map(\.title)
         index.inputs = Dictionary(routes.map { ($0.title, $0.input) }) { first, _ in first }
         return index
-    }
-
-    private func checkReadiness() async throws(Problem) -> [String] {
-        _ = try await master.withStore { try await $0.pulse() }
-        return ["store", "list"]
     }
 
     private func cluster(for call: Call) async throws(Problem) -> ClusterView {

@@ -14,18 +14,4 @@ extension Conditions {
         case .versions(let versions)?: .versions(versions)
         }
     }
-
-    /// Throws if no condition is set, since a change to an existing object must name a version.
-    func required() throws(Problem) -> Self {
-        guard isUnconditional else { return self }
-        throw Problems.routes.versionNeeded()
-    }
-}
-
-extension Problem {
-    /// Rewords an error about a missing `key` to name the header that required the object.
-    func naming(headersFor key: ObjectKey) -> Self {
-        guard self == .lacking(key) else { return self }
-        return Problems.routes.nothingToMatch(key.kind.rawValue, key.name)
-    }
 }

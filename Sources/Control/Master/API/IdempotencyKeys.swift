@@ -23,17 +23,16 @@ struct IdempotencyKeys {
     private static let longestWait = Duration.seconds(10)
 
     let master: MasterContext
+    private var ledger: Ledger { Ledger(master.store) }
 
     func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         // Nothing derived from a password may be stored, except its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isDryRun,
-            call.request.header("idempotency-key") != nil,
+            call.idempotencyKey != nil,
             ifValid({ try call.document() })?["password"] == nil,
             let scope = try call.idempotencyScope()
         else { return try await route.handler(call) }
-        let (ledger, period) = (
-            Ledger(master.store), master.clock.now.unixSeconds / Self.periodSeconds
-        )
+        let period = master.clock.now.unixSeconds / Self.periodSeconds
         let prefixes = [period, period - 1].map { "local/request/\($0)/" }
         let keys = prefixes.map { $0 + Hashing.digest(scope).description }
         // Unless salted with the key, the digest would let a reader of the store guess a secret.
@@ -104,7 +103,6 @@ struct IdempotencyKeys {
     ///
     /// While a master handles it, the response's key holds the time at which it began.
     private func awaitTurn(under keys: [String], isFirst: Bool) async throws(Problem) -> Value? {
-        let ledger = Ledger(master.store)
         let deadline = SystemClock.monotonic + Self.longestWait
         return try await Ledger.retrying { () async throws(Problem) in
             var seen = try await ledger.values(keys)
@@ -133,7 +131,6 @@ struct IdempotencyKeys {
 
     /// Saves the response; `nil` clears the key, so that a retry can execute the request.
     private func save(_ response: Value?, under key: String) async {
-        let ledger = Ledger(master.store)
         do throws(Problem) {
             // A slow attempt may find that another attempt has already saved its response.
             let present = try await ledger.values([key])[key]
@@ -153,9 +150,5 @@ extension Route {
     }
 
     /// This route, flagged as handling retries itself, so that its responses are not saved.
-    var markedIdempotent: Route {
-        var route = self
-        route.handlesIdempotency = true
-        return route
-    }
+    var markedIdempotent: Route { modified(self) { $0.handlesIdempotency = true } }
 }

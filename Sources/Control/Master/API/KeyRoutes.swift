@@ -194,20 +194,14 @@ extension Problem {
             self = Problems.hosts.keysChanging()
         case .lacking:
             self = Problems.hosts.keysNotReceived()
-        case .ring(let error): self.init(error)
-        }
-    }
-
-    private init(_ error: KeyRingError) {
-        switch error {
-        case .noSuchKey(let id, let have):
+        case .ring(.noSuchKey(let id, let have)):
             let names = have.map(\.description).joined(separator: ", ")
             self = Problems.hosts.noSuchKey("\(id)", names)
-        case .inUse(let id):
+        case .ring(.inUse(let id)):
             self = Problems.hosts.keyInUse("\(id)")
-        case .full(let oldest):
+        case .ring(.full(let oldest)):
             self = Problems.hosts.tooManyKeys(KeyRing.limit, "\(oldest)")
-        case .unreadable, .otherCluster: self = Problem(.unavailable, .relaying(error.description))
+        case .ring(let error): self = Problem(.unavailable, .relaying(error.description))
         }
     }
 }

@@ -18,7 +18,10 @@ struct ScheduleRoutes: RouteGroup {
         _ request: APIRequest<Nothing, LanguageQuery, ScheduleRequest>
     ) async throws(Problem) -> ScheduleView {
         let body = request.body
-        let text = try Self.cron(of: body)
+        guard var text = body.schedule else { throw Problems.routes.scheduleMissing() }
+        do { text = try ScheduleSentence.cron(of: text) } catch {
+            throw Problems.routes.scheduleInvalid(error.reason).at("#/schedule")
+        }
         let rules = try await rules(of: body, for: text, tenant: request.tenant)
         let after = try body.after.map(Self.parseTime) ?? master.clock.now
         let calendar = try await calendar(body.rules.calendar, tenant: request.tenant)
@@ -41,13 +44,6 @@ struct ScheduleRoutes: RouteGroup {
             after: after
         )
         return view
-    }
-
-    private static func cron(of body: ScheduleRequest) throws(Problem) -> String {
-        guard let text = body.schedule else { throw Problems.routes.scheduleMissing() }
-        do { return try ScheduleSentence.cron(of: text) } catch {
-            throw Problems.routes.scheduleInvalid(error.reason).at("#/schedule")
-        }
     }
 
     /// The request's rules, with the anchor that saving would give the job whose uid is the seed.

@@ -90,11 +90,7 @@ struct WorkerRoutes: RouteGroup {
             let page = WorkerListing(
                 lenient: ifAvailable { try JSON.parse(reply.get().body) } ?? .null
             )
-            return page.items.map { item in
-                var worker = item.content
-                worker.node = node
-                return worker
-            }
+            return page.items.map { item in modified(item.content) { $0.node = node } }
         }
         let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values.compactMap {
             views in
@@ -103,17 +99,14 @@ struct WorkerRoutes: RouteGroup {
             return newest
         }
         return try await workers
-            + operations.apps.registry.executors(in: tenant).map(WorkerView.init)
-    }
-}
-
-extension WorkerView {
-    fileprivate init(_ executor: AppRegistry.Executor) {
-        self.init()
-        kind = OpenEnum(.executor)
-        app = executor.app
-        name = executor.address
-        state = OpenEnum(executor.isDrained ? .draining : .registered)
-        lastSeen = executor.seen
+            + operations.apps.registry.executors(in: tenant).map { executor in
+                WorkerView { view in
+                    view.kind = OpenEnum(.executor)
+                    view.app = executor.app
+                    view.name = executor.address
+                    view.state = OpenEnum(executor.isDrained ? .draining : .registered)
+                    view.lastSeen = executor.seen
+                }
+            }
     }
 }

@@ -67,9 +67,7 @@ struct CurrentIncidents {
         let runs = try await Self.bringUpToDate(&alerts, failures: failures, besides: known, master)
         let silences = try await log.silences(at: now)
         entries = Self.merging(alerts, seen, runs: runs, forAll: tenant == nil).map { entry in
-            var entry = entry
-            entry.silence = silences.first { $0.covers(entry.incident, at: now) }
-            return entry
+            modified(entry) { $0.silence = silences.first { $0.covers(entry.incident, at: now) } }
         }
         let others = stored.filter { $0.isListed && tenant ?? $0.topic.tenant != $0.topic.tenant }
             .map(\.topic).filter { $0.kind.subject != .member }

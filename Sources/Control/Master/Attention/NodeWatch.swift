@@ -28,6 +28,8 @@ final class NodeWatch: Sendable {
     private static let missLimit = 15
 
     private let state = Mutex(State())
+    /// The latest delivery attempt for each channel, until the next check records it.
+    private let attempts = Mutex<[ObjectKey: Attempt]>([:])
 
     /// Since when some node has been alive, if one is.
     var aliveSince: Instant? { state.withLock(\.aliveSince) }
@@ -58,7 +60,6 @@ final class NodeWatch: Sendable {
     func run(_ master: MasterContext) async {
         var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
         let watch = MessageRuleCache(master.replica)
-        let results = DeliveryResults()
         await withDiscardingTaskGroup { group in
             await master.monitor.loop(
                 "node-watch",
@@ -69,7 +70,8 @@ final class NodeWatch: Sendable {
                 record(members, at: master.clock.now)
                 guard outageReason != nil || alarm.isActive else { return }
                 let rules = try await watch.current()
-                for (channel, attempt) in results.take() { alarm.record(attempt, from: channel) }
+                let results = attempts.withLock { exchange(&$0, with: [:]) }
+                for (channel, attempt) in results { alarm.record(attempt, from: channel) }
                 let deliveries = alarm.update(
                     outageReason,
                     for: master.tenants(toAlertUnder: rules),
@@ -80,23 +82,12 @@ final class NodeWatch: Sendable {
                 )
                 for delivery in deliveries {
                     group.addTask {
-                        results.add(
-                            await master.send(delivery, rules),
-                            of: delivery.message.channelKey
-                        )
+                        let attempt = await master.send(delivery, rules)
+                        self.attempts.withLock { $0[delivery.message.channelKey] = attempt }
                     }
                 }
             }
         }
-    }
-
-    private final class DeliveryResults: Sendable {
-        private let byChannel = Mutex<[ObjectKey: Attempt]>([:])
-
-        func add(_ attempt: Attempt, of channel: ObjectKey) {
-            byChannel.withLock { $0[channel] = attempt }
-        }
-        func take() -> [ObjectKey: Attempt] { byChannel.withLock { exchange(&$0, with: [:]) } }
     }
 }
 

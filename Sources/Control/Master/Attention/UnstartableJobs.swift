@@ -27,17 +27,9 @@ struct UnstartableJobs: Sendable {
         let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
         guard !names.isEmpty else { return ([], false) }
         let listed = await master.listedMembers()
-        let entries = try await entries(ofDue: names.prefix(Self.scanLimit), among: listed)
-        return (entries, names.count > Self.scanLimit)
-    }
-
-    private func entries(
-        ofDue names: ArraySlice<String>,
-        among members: [Member]
-    ) async throws(Problem) -> [CurrentIncidents.Entry] {
         let now = master.clock.now
         var records: [ObjectRecord] = []
-        for name in names {
+        for name in names.prefix(Self.scanLimit) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             guard let record = try await master.replica.object(key), !record.isDeleted else {
                 continue
@@ -60,12 +52,7 @@ struct UnstartableJobs: Sendable {
                 due.append(next)
             }
             guard let since = due.min() else { continue }
-            let reason = Placement(
-                of: record.uid,
-                job.spec,
-                tenant: record.key.tenant,
-                among: members
-            ).ineligibleSummary
+            let reason = Placement(of: record, job, among: listed).ineligibleSummary
             let name = record.key.name
             let what = Reasons.health.jobUnschedulable(since, reason)
             var view = AttentionView(.homeless, job: name, what, hint: "rota why \(name)")
@@ -74,6 +61,6 @@ struct UnstartableJobs: Sendable {
             entry.ineligibility = reason
             entries.append(entry)
         }
-        return entries
+        return (entries, names.count > Self.scanLimit)
     }
 }

@@ -149,13 +149,9 @@ struct GraphViewer {
         if let step, step.phase == .ended, step.shards.count > 0 { states = [step.state] }
         let run = try await master.runs(of: uid, at: scheduledTime, states: states, limit: 1).first
         var item = item
-        item.run = .some(
-            run.map { run in
-                var view = RunView(run)
-                view.approval = RunView.Approval(run, of: job.spec)
-                return view
-            }
-        )
+        var view = run.map { RunView($0) }
+        view?.approval = run.flatMap { RunView.Approval($0, of: job.spec) }
+        item.run = .some(view)
         guard let step else {
             item.state = OpenEnum(
                 run.map { .run($0.state) } ?? (isChainActive ? .waiting : .notRun)

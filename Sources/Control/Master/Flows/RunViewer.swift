@@ -29,14 +29,13 @@ struct RunViewer {
             }
             if run.cause.isShard { view.shards = shards[run.key.unsharded] }
             if view.state == .open {
-                if specs[run.key.job] == nil {
-                    specs[run.key.job] = .some(
-                        await ifAvailable { [master] in
-                            try await master.replica.jobSpec(of: run.key.job)
-                        }
+                let job = run.key.job
+                if specs[job] == nil {
+                    specs[job] = .some(
+                        await ifAvailable { try await master.replica.jobSpec(of: job) }
                     )
                 }
-                view.approval = specs[run.key.job]?.flatMap { RunView.Approval(run, of: $0) }
+                view.approval = specs[job]?.flatMap { RunView.Approval(run, of: $0) }
             }
             views.append(view)
         }

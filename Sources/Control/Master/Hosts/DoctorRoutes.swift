@@ -21,9 +21,8 @@ struct DoctorRoutes: RouteGroup {
     var routes: [Route] {
         master.doctor.route()
         Route(Endpoints.checks, .clusterRole(.operator)) { _ in
-            var list = Listing<FindingView, Nothing>()
-            list.items = await runChecks()
-            return list
+            let items = await runChecks()
+            return Listing<FindingView, Nothing> { $0.items = items }
         }
     }
 
@@ -80,17 +79,12 @@ struct DoctorRoutes: RouteGroup {
             switch replies[member.name] {
             case .failure(let error): seen.append(.unreachable(member.name, error))
             case .success(let response):
-                guard let own = MemberDoctor.checkResults(in: response) else {
-                    seen.append(
-                        .warn(
-                            .versions,
-                            Reasons.checks.noSelfCheck(response.status),
-                            fix: FleetChecks.upgradeHint
-                        )
-                    )
-                    break
+                if let own = MemberDoctor.checkResults(in: response) {
+                    items += own
+                } else {
+                    let reason = Reasons.checks.noSelfCheck(response.status)
+                    seen.append(.warn(.versions, reason, fix: FleetChecks.upgradeHint))
                 }
-                items += own
             case nil: break
             }
             items += seen.views(of: member.name.text)
@@ -122,22 +116,15 @@ struct DoctorRoutes: RouteGroup {
     }
 
     private func checkStore() async throws -> [CheckResult] {
-        let results =
+        var results =
             try await master.store.examine().map {
                 CheckResult.warn(.store, $0, fix: Self.storeAdvice)
             } + checkStoreDisk()
         let members = await master.listedMembers().filter(\.isPresent)
-        let connections = try await master.store.connectionBudget().map {
-            [
-                FleetChecks.connections(
-                    $0,
-                    members: members.count,
-                    nodes: members.count { $0.role == .node }
-                )
-            ]
-        }
-        return (results.isEmpty ? [.ok(.store, "the store reports no problems")] : results)
-            + (connections ?? [])
+        if results.isEmpty { results = [.ok(.store, "the store reports no problems")] }
+        guard let budget = try await master.store.connectionBudget() else { return results }
+        let nodes = members.count { $0.role == .node }
+        return results + [FleetChecks.connections(budget, members: members.count, nodes: nodes)]
     }
 
     private func checkStoreDisk() throws -> [CheckResult] {

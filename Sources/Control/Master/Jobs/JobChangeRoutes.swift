@@ -23,7 +23,18 @@ struct JobChangeRoutes: RouteGroup {
             )
             return try await master.reply(withSaved: job.record, to: request, status: job.status)
         }
-        Route(Endpoints.replaceJob, .to(.editJob), replying: replace)
+        Route(Endpoints.replaceJob, .to(.editJob)) { request in
+            let job = try await request.replace(.job) { expectation in
+                try await operations.jobs.replace(
+                    request.path,
+                    with: request.body.spec.value,
+                    expecting: expectation,
+                    as: caller(request),
+                    try request.intent()
+                )
+            }
+            return try await master.reply(withSaved: job.record, to: request, status: job.status)
+        }
         Route(Endpoints.patchJob, .to(.editJob)) { request in
             let record = try await operations.jobs.patchJob(
                 request.path,
@@ -43,26 +54,5 @@ struct JobChangeRoutes: RouteGroup {
             )
             return .deleted(record, request.query)
         }
-    }
-
-    private func replace(
-        _ request: APIRequest<String, TrialQuery, ObjectRequest<JobSpec>>
-    ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let expectation = try call.expectation(orVersion: request.body.version)
-        try call.checkTenant(request.body.tenant)
-        let job: WrittenObject
-        do throws(Problem) {
-            job = try await operations.jobs.replace(
-                request.path,
-                with: request.body.spec.value,
-                expecting: expectation,
-                as: caller(request),
-                try request.intent()
-            )
-        } catch {
-            throw error.naming(headersFor: request.key(.job))
-        }
-        return try await master.reply(withSaved: job.record, to: request, status: job.status)
     }
 }

@@ -17,10 +17,7 @@ internal import Vocabulary
 ///
 /// It assembles the JSON of a ``JobListing`` manually, since the JSON of most jobs is cached.
 struct JobPage {
-    private struct Found {
-        var page: ListPage<ObjectRecord>
-        var total: Int?
-    }
+    private typealias Found = (page: ListPage<ObjectRecord>, total: Int?)
 
     /// The most jobs scanned for one page of `q`; if few match, the page is short and has a `next`.
     private static let scanLimit = 5_000
@@ -65,7 +62,7 @@ struct JobPage {
                 after: after,
                 limit: limit + 1
             )
-            guard !records.isEmpty else { return Found(page: page) }
+            guard !records.isEmpty else { return (page, nil) }
             for record in records {
                 if filter.matches(record) {
                     let cursor = ListCursor.text(record.key, call)
@@ -78,7 +75,7 @@ struct JobPage {
             scanned += records.count
         }
         page.next = after.map { ListCursor.text($0, call) }
-        return Found(page: page)
+        return (page, nil)
     }
 
     /// Filters and sorts all jobs in the in-memory index, in O(jobs).
@@ -101,7 +98,7 @@ struct JobPage {
             }
             guard page.add(record, bytes: record.body.count, cursor: cursor) else { break }
         }
-        return Found(page: page, total: selection.total)
+        return (page, selection.total)
     }
 
     /// The JSON of as many `jobs` as fit on the page once their status and runs are added.

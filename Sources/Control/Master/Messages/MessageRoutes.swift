@@ -17,13 +17,12 @@ struct MessageRoutes: RouteGroup {
     var routes: [Route] {
         Route(Endpoints.messages, .role(.reader), list)
         Route(Endpoints.sendMessage, .to(.sendMessage)) { request in
-            let call = request.call
             let ids = try await operations.messages.send(
                 request.body,
-                key: call.request.header("idempotency-key"),
+                key: request.call.idempotencyKey,
                 as: caller(request)
             )
-            return try await response(ids, within: request.query.wait, call)
+            return try await response(ids, within: request.query.wait, request.call)
         }
         Route(Endpoints.message, .role(.reader)) { request in
             guard let entry = try await log.entry(request.path, in: request.tenant) else {
@@ -32,17 +31,15 @@ struct MessageRoutes: RouteGroup {
             return entry
         }
         Route(Endpoints.resendMessage, .to(.sendMessage)) { request in
-            let call = request.call
             let id = try await operations.messages.resend(
                 request.path,
-                key: call.request.header("idempotency-key"),
+                key: request.call.idempotencyKey,
                 as: caller(request)
             )
-            return try await response([id], within: request.query.wait, call)
+            return try await response([id], within: request.query.wait, request.call)
         }
         Route(Endpoints.receipt, .open, recordReceipt)
         Route(Endpoints.testChannel, .to(.sendMessage)) { request in
-            let call = request.call
             let key = request.key(.channel)
             let name = try await master.editor.record(key).key.name
             let ids = try await operations.messages.send(
@@ -52,11 +49,11 @@ struct MessageRoutes: RouteGroup {
                     title: "A test from Rota",
                     text: "This is a test of the channel \(name)."
                 ),
-                key: call.request.header("idempotency-key"),
+                key: request.call.idempotencyKey,
                 isTest: true,
                 as: caller(request)
             )
-            return try await response(ids, within: .seconds(3), call)
+            return try await response(ids, within: .seconds(3), request.call)
         }
     }
 

@@ -97,12 +97,7 @@ struct NextRoutes: RouteGroup {
                 return (items, true)
             }
             if let until = filter.query.until, row.due > until { continue }
-            let placement = Placement(
-                of: row.record.uid,
-                row.job.spec,
-                tenant: row.record.key.tenant,
-                among: members
-            )
+            let placement = Placement(of: row.record, row.job, among: members)
             if let node = filter.query.node, placement.eligible.first != node { continue }
             items.append(Self.view(row, placement))
             if row.number < filter.perJob { Self.add(row, to: &later) }
@@ -146,5 +141,11 @@ struct NextRoutes: RouteGroup {
             start.nodes = Array(eligible.prefix(5))
             start.ineligibility = eligible.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
         }
+    }
+}
+
+extension Placement {
+    init(of record: ObjectRecord, _ job: Job, among members: [Member]) {
+        self.init(of: record.uid, job.spec, tenant: record.key.tenant, among: members)
     }
 }

@@ -109,11 +109,10 @@ struct WhyRoutes: RouteGroup {
         }
         var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
-        if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil,
-            let started = try await newestScheduledTime(of: job, orOf: waiting),
-            started > newest.withdrawnAt ?? .startOfTime
-        {
-            requested = started
+        if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil {
+            let keys = try await master.runs(of: job, limit: 1).map(\.key) + waiting.map(\.key)
+            let withdrawnAt = newest.withdrawnAt ?? .startOfTime
+            requested = keys.map(\.scheduledTime).filter { $0 > withdrawnAt }.max()
         }
         var others = waiting.map(\.key.scheduledTime) + steps
         if let requested {
@@ -134,14 +133,6 @@ struct WhyRoutes: RouteGroup {
         }
         let before = try await master.editor.job(name, tenant: record.key.tenant)
         return try await firstJob(of: before.record, before.job)
-    }
-
-    private func newestScheduledTime(
-        of job: UID,
-        orOf waiting: [Trigger]
-    ) async throws(Problem) -> Instant? {
-        let newest = try await master.runs(of: job, limit: 1)
-        return (newest.map(\.key) + waiting.map(\.key)).map(\.scheduledTime).max()
     }
 
     /// The scheduled times with stored progress, for a job in a chain or pool, or with shards.
@@ -222,13 +213,13 @@ struct WhyRoutes: RouteGroup {
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
-        facts.skip = try await skip(record.uid, at)
+        let skips = try await master.withStore {
+            try await $0.skips(of: uid, from: at, through: at, limit: 10)
+        }
+        // A range of skipped times excludes its start.
+        facts.skip = skips.first { $0.from < at && at <= $0.through }
         if facts.skip?.reason == .overlap {
-            facts.overlappingRun = try await overlappingRun(
-                record.uid,
-                at,
-                isPooled: facts.job.spec.flow.pool != nil
-            )
+            facts.overlappingRun = try await overlappingRun(of: uid, facts)
         }
         facts.cursor = try await master.withStore { try await $0.cursors(of: [uid])[uid] }
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
@@ -240,12 +231,7 @@ struct WhyRoutes: RouteGroup {
         if let run = facts.runs.last(where: \.outlivesNode) {
             facts.podWait = await podWaitReason(run)
         }
-        facts.placement = Placement(
-            of: record.uid,
-            facts.job.spec,
-            tenant: record.key.tenant,
-            among: master.members
-        )
+        facts.placement = Placement(of: record, facts.job, among: master.members)
     }
 
     private func runs(
@@ -275,12 +261,12 @@ struct WhyRoutes: RouteGroup {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// The retained run that was running at `time`, or else one that had yet to begin.
+    /// The retained run that was running at the scheduled time, or else one that had yet to begin.
     private func overlappingRun(
-        _ job: UID,
-        _ time: Instant,
-        isPooled: Bool
+        of job: UID,
+        _ facts: WhyFacts
     ) async throws(Problem) -> RunRecord? {
+        let time = facts.at
         let day = time - .seconds(86_400)
         let unfinished = try await runs(job, in: day...time).filter { run in
             run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
@@ -288,16 +274,8 @@ struct WhyRoutes: RouteGroup {
         return unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {
                 $0.claimedAt <= time + .seconds(60)
-                    || isPooled && $0.cause.isOfSchedule
+                    || facts.job.spec.flow.pool != nil && $0.cause.isOfSchedule
             }
-    }
-
-    private func skip(_ job: UID, _ time: Instant) async throws(Problem) -> SkipRange? {
-        let skips = try await master.withStore {
-            try await $0.skips(of: job, from: time, through: time, limit: 10)
-        }
-        // A range of skipped times excludes its start.
-        return skips.first { $0.from < time && time <= $0.through }
     }
 }
 
