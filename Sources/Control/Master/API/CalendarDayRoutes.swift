@@ -18,53 +18,47 @@ struct CalendarDayRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.previewCalendar, .role(.reader), preview)
-        Route(Endpoints.readCalendar, .to(.editCalendar), read)
+        Route(Endpoints.previewCalendar, .role(.reader)) { request in
+            let year = request.query.year ?? today.year
+            let days: DaySet
+            do throws(FieldErrors) {
+                days = try CalendarDocument.decodeSpec(request.body.spec.value).calendar.days
+            } catch {
+                throw Problem(error)
+            }
+            let dates = (1...12).flatMap { month in
+                (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
+            }
+            return DaysView { $0.items = dates.filter(days.contains) }
+        }
+        Route(Endpoints.readCalendar, .to(.editCalendar)) { request in
+            let (field, bytes) =
+                switch (request.body.text, request.body.url) {
+                case (let text?, nil): ("text", Array(text.utf8))
+                case (nil, let url?): ("url", try await fetch(url, for: request.call.principal))
+                default: throw Problem.field("text", Problems.routes.textOrURL())
+                }
+            let file: ICalendar
+            do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {
+                throw Problem.field(field, .relaying(error.description))
+            }
+            let classifier = EventClassifier(
+                file.events,
+                isWorkCalendar: request.query.areDaysOff,
+                today: today
+            )
+            guard !classifier.isEmpty else {
+                throw Problem.field(field, Problems.routes.noWholeDayEvent())
+            }
+            return ICalendarView { view in
+                view.spec = SpecTree(.object(classifier.days(besides: 0).members))
+                view.notes = file.notes.map { "\($0)" }
+            }
+        }
     }
 
     private var today: CivilDate {
         CivilDate(daysSinceEpoch: master.clock.now.unixSeconds / 86_400)
-    }
-
-    private func preview(
-        _ request: APIRequest<Nothing, YearQuery, SpecRequest<CalendarSpec>>
-    ) throws(Problem) -> DaysView {
-        let year = request.query.year ?? today.year
-        let days: DaySet
-        do throws(FieldErrors) {
-            days = try CalendarDocument.decodeSpec(request.body.spec.value).calendar.days
-        } catch {
-            throw Problem(error)
-        }
-        let dates = (1...12).flatMap { month in
-            (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
-        }
-        return DaysView { $0.items = dates.filter(days.contains) }
-    }
-
-    private func read(
-        _ request: APIRequest<Nothing, ICalendarQuery, ICalendarRequest>
-    ) async throws(Problem) -> ICalendarView {
-        let (field, bytes) =
-            switch (request.body.text, request.body.url) {
-            case (let text?, nil): ("text", Array(text.utf8))
-            case (nil, let url?): ("url", try await fetch(url, for: request.call.principal))
-            default: throw .field("text", Problems.routes.textOrURL())
-            }
-        let file: ICalendar
-        do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {
-            throw .field(field, .relaying(error.description))
-        }
-        let classifier = EventClassifier(
-            file.events,
-            isWorkCalendar: request.query.areDaysOff,
-            today: today
-        )
-        guard !classifier.isEmpty else { throw .field(field, Problems.routes.noWholeDayEvent()) }
-        return ICalendarView { view in
-            view.spec = SpecTree(.object(classifier.days(besides: 0).members))
-            view.notes = file.notes.map { "\($0)" }
-        }
     }
 
     private func fetch(_ url: String, for principal: Principal) async throws(Problem) -> [UInt8] {

@@ -19,63 +19,55 @@ struct MemberRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.members, .role(.reader), all)
-        Route(Endpoints.viewpoints, .role(.reader), viewpoints)
-    }
-
-    private func viewpoints(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> ViewpointListing {
-        let members = await master.listedMembers().filter(\.isPresent)
-        // Each response lists every member, so query no more members than fit on a page.
-        let bytesOfEach = members.reduce(1) { $0 + $1.name.text.utf8.count + Self.stateBytes }
-        var page = request.query
-        page.limit = min(page.limit ?? PageLimits.items, max(1, PageLimits.bytes / bytesOfEach))
-        let queried = page.slice(of: members, by: \.name.text)
-        let replies = await master.client.fetchAll(
-            queried.items,
-            MemberRoute.path,
-            within: .seconds(2)
-        )
-        return queried.listing(
-            of: queried.items.map { member in
-                let response = ifSuccessful {
-                    try JSON.parse(replies[member.name]?.get().body ?? [])
-                }
-                var view = ViewpointView(lenient: response ?? .null)
-                view.name = member.name
-                return view
+        Route(Endpoints.members, .role(.reader)) { request in
+            let snapshot = await MemberSnapshot(master)
+            // The state from gossip is needed most while the store is unavailable.
+            let gossiped = await master.listedMembers()
+            let stored = await ifAvailable {
+                try await (
+                    members: master.allMembers(), sessions: master.store.sessionsCountingTimers()
+                )
             }
-        )
-    }
-
-    private func all(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> MemberListing {
-        let snapshot = await MemberSnapshot(master)
-        // The state from gossip is needed most while the store is unavailable.
-        let gossiped = await master.listedMembers()
-        let stored = await ifAvailable {
-            try await (
-                members: master.allMembers(), sessions: master.store.sessionsCountingTimers()
+            let members = snapshot.views(
+                of: stored?.members ?? gossiped,
+                sessions: stored?.sessions ?? [],
+                showing: TagFilter(for: request.call.principal)
+            )
+            var observer = ObserverView()
+            observer.name = master.name
+            observer.cluster = snapshot.ring.clusterFingerprint
+            observer.revision = snapshot.head.revision
+            observer.zoneData = ZoneInfoFiles.version
+            observer.activeKey = Int(snapshot.ring.used.rawValue)
+            observer.clockOffsetMilliseconds = await master.gossip.clockOffset?.milliseconds
+            observer.limits.skewedMilliseconds = MemberSnapshot.clockWarning.milliseconds
+            observer.limits.outMilliseconds = MemberSnapshot.clockLimit.milliseconds
+            observer.incidentCount = members.reduce(0) { $0 + $1.incidents.count }
+            return Listing(request.query.page(of: members), more: observer)
+        }
+        Route(Endpoints.viewpoints, .role(.reader)) { request in
+            let members = await master.listedMembers().filter(\.isPresent)
+            // Each response lists every member, so query no more members than fit on a page.
+            let bytesOfEach = members.reduce(1) { $0 + $1.name.text.utf8.count + Self.stateBytes }
+            var page = request.query
+            page.limit = min(page.limit ?? PageLimits.items, max(1, PageLimits.bytes / bytesOfEach))
+            let queried = page.slice(of: members, by: \.name.text)
+            let replies = await master.client.fetchAll(
+                queried.items,
+                MemberRoute.path,
+                within: .seconds(2)
+            )
+            return queried.listing(
+                of: queried.items.map { member in
+                    let response = ifSuccessful {
+                        try JSON.parse(replies[member.name]?.get().body ?? [])
+                    }
+                    var view = ViewpointView(lenient: response ?? .null)
+                    view.name = member.name
+                    return view
+                }
             )
         }
-        let members = snapshot.views(
-            of: stored?.members ?? gossiped,
-            sessions: stored?.sessions ?? [],
-            showing: TagFilter(for: request.call.principal)
-        )
-        var observer = ObserverView()
-        observer.name = master.name
-        observer.cluster = snapshot.ring.clusterFingerprint
-        observer.revision = snapshot.head.revision
-        observer.zoneData = ZoneInfoFiles.version
-        observer.activeKey = Int(snapshot.ring.used.rawValue)
-        observer.clockOffsetMilliseconds = await master.gossip.clockOffset?.milliseconds
-        observer.limits.skewedMilliseconds = MemberSnapshot.clockWarning.milliseconds
-        observer.limits.outMilliseconds = MemberSnapshot.clockLimit.milliseconds
-        observer.incidentCount = members.reduce(0) { $0 + $1.incidents.count }
-        return Listing(request.query.page(of: members), more: observer)
     }
 }
 

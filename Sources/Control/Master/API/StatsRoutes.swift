@@ -11,31 +11,28 @@ struct StatsRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.stats, .role(.reader), list)
+        Route(Endpoints.stats, .role(.reader)) { request in
+            let query = request.query
+            let tenant = request.tenant
+            guard
+                query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
+            else {
+                throw Problems.routes.statsQueryInvalid()
+            }
+            try await master.withStore { try await $0.addUpRuns() }
+            if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
+            var names = query.job.map { NameHistory($0) }
+            if let job = query.job,
+                let record = try await master.replica.object(
+                    ObjectKey(tenant: tenant, kind: .job, name: job)
+                )
+            {
+                names = try await operations.jobs.nameHistory(of: record)
+            }
+            let days = try await totals(ofLast: query.days ?? 7, of: names, in: tenant)
+            return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
+        }
         Route(Endpoints.jobStats, .role(.reader), jobStats)
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, StatsQuery, Nothing>
-    ) async throws(Problem) -> TotalsListing {
-        let query = request.query
-        let tenant = request.tenant
-        guard query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
-        else {
-            throw Problems.routes.statsQueryInvalid()
-        }
-        try await master.withStore { try await $0.addUpRuns() }
-        if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
-        var names = query.job.map { NameHistory($0) }
-        if let job = query.job,
-            let record = try await master.replica.object(
-                ObjectKey(tenant: tenant, kind: .job, name: job)
-            )
-        {
-            names = try await operations.jobs.nameHistory(of: record)
-        }
-        let days = try await totals(ofLast: query.days ?? 7, of: names, in: tenant)
-        return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
     }
 
     private func jobStats(

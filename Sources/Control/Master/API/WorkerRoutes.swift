@@ -15,7 +15,28 @@ struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.workers, .role(.reader), list)
+        Route(Endpoints.workers, .role(.reader)) { request in
+            let tenant = request.tenant
+            let drains = try await operations.apps.registry.drained(in: tenant).map { host in
+                WorkerView { drain in
+                    drain.kind = OpenEnum(.drain)
+                    drain.name = host
+                    drain.state = OpenEnum(.drained)
+                }
+            }
+            let all = try await workers(of: tenant) + drains
+            let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
+            let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
+            var items = listed.items
+            let pauses = items.isEmpty ? [] : try await master.jobs(in: tenant).compactMap(\.pause)
+            let owners = Set(pauses.flatMap { $0.parts.map(\.owner) })
+            for index in items.indices {
+                items[index].isAppPaused = owners.contains(
+                    Pause.Owner(.app, name: items[index].app)
+                )
+            }
+            return listed.listing(of: items)
+        }
         Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
             try await setPaused(true, request)
         }
@@ -32,29 +53,6 @@ struct WorkerRoutes: RouteGroup {
         Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
             try await setDrained(false, request)
         }
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, WorkersQuery, Nothing>
-    ) async throws(Problem) -> WorkerListing {
-        let tenant = request.tenant
-        let drains = try await operations.apps.registry.drained(in: tenant).map { host in
-            WorkerView { drain in
-                drain.kind = OpenEnum(.drain)
-                drain.name = host
-                drain.state = OpenEnum(.drained)
-            }
-        }
-        let all = try await workers(of: tenant) + drains
-        let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
-        let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
-        var items = listed.items
-        let pauses = items.isEmpty ? [] : try await master.jobs(in: tenant).compactMap(\.pause)
-        let owners = Set(pauses.flatMap { $0.parts.map(\.owner) })
-        for index in items.indices {
-            items[index].isAppPaused = owners.contains(Pause.Owner(.app, name: items[index].app))
-        }
-        return listed.listing(of: items)
     }
 
     private func setPaused(

@@ -28,7 +28,20 @@ struct RestoreRoutes: RouteGroup {
             view.hint = pieces.isEmpty ? "" : Restore.sizeHint
             return view
         }
-        Route(Endpoints.beginRestore, access, begin)
+        Route(Endpoints.beginRestore, access) { request in
+            let restore = try operations.backups.restore(as: caller(request))
+            guard request.body.pageFormat == BackupRoutes.format,
+                let marker = request.body.identity.flatMap(BackupIdentity.init)
+            else { throw Self.unreadable }
+            // A cluster without nodes is refused before anything is changed.
+            _ = try LogRestore(master.logs)
+            try await restore.begin(marker)
+            master.log.info(
+                "restore.begun",
+                ["backup": marker.id, "by": request.call.principal.name]
+            )
+            return BackupMarkView(lenient: marker.value)
+        }
         Route(Endpoints.restorePage, access) { request in
             let restore = try operations.backups.restore(as: caller(request))
             let marker = try await restore.backup(request.path)
@@ -54,20 +67,6 @@ struct RestoreRoutes: RouteGroup {
             master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
             return .json(view, headers: [view.revision.header])
         }
-    }
-
-    private func begin(
-        _ request: APIRequest<Nothing, Nothing, BackupHead>
-    ) async throws(Problem) -> BackupMarkView {
-        let restore = try operations.backups.restore(as: caller(request))
-        guard request.body.pageFormat == BackupRoutes.format,
-            let marker = request.body.identity.flatMap(BackupIdentity.init)
-        else { throw Self.unreadable }
-        // A cluster without nodes is refused before anything is changed.
-        _ = try LogRestore(master.logs)
-        try await restore.begin(marker)
-        master.log.info("restore.begun", ["backup": marker.id, "by": request.call.principal.name])
-        return BackupMarkView(lenient: marker.value)
     }
 
     private static func read<Packed, Item>(

@@ -12,7 +12,21 @@ struct JobRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.jobs, .role(.reader), replying: list)
+        Route(Endpoints.jobs, .role(.reader)) { request in
+            let call = request.call
+            if request.query.watch.isWatching {
+                if let name = request.query.search.query.first?.name {
+                    throw Problems.routes.invalidWithWatch(name)
+                }
+                return .other(
+                    try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job])
+                )
+            }
+            try await master.waitForMinRevision(of: call)
+            return .other(
+                try await JobPage(master: master, call: call, query: request.query).response()
+            )
+        }
         Route(Endpoints.job, .role(.reader)) { request in
             let call = request.call
             let key = request.key(.job)
@@ -43,22 +57,6 @@ struct JobRoutes: RouteGroup {
                 view.pause = job.pause(at: now).map(PauseView.init)
             }
         }
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, JobsQuery, Nothing>
-    ) async throws(Problem) -> Reply<JobListing> {
-        let call = request.call
-        if request.query.watch.isWatching {
-            if let name = request.query.search.query.first?.name {
-                throw Problems.routes.invalidWithWatch(name)
-            }
-            return .other(try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job]))
-        }
-        try await master.waitForMinRevision(of: call)
-        return .other(
-            try await JobPage(master: master, call: call, query: request.query).response()
-        )
     }
 }
 

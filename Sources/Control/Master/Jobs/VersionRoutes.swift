@@ -10,7 +10,23 @@ struct VersionRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.jobVersions, .role(.reader), list)
+        Route(Endpoints.jobVersions, .role(.reader)) { request in
+            var before = Int64.max
+            if let cursor = request.query.cursor {
+                guard let version = Int64(cursor), version >= 0 else {
+                    throw Problem.invalidCursor(cursor)
+                }
+                before = version
+            }
+            return Listing(
+                try await operations.jobs.versions(
+                    of: request.path,
+                    before: before,
+                    limit: request.query.limit ?? PageLimits.items,
+                    as: caller(request)
+                )
+            )
+        }
         Route(Endpoints.jobVersion, .role(.reader)) { request in
             try await operations.jobs.version(
                 request.path.version,
@@ -28,23 +44,5 @@ struct VersionRoutes: RouteGroup {
             )
             return try await master.reply(withSaved: job.record, to: request, status: job.status)
         }
-    }
-
-    private func list(
-        _ request: APIRequest<String, PageQuery, Nothing>
-    ) async throws(Problem) -> JobVersionListing {
-        var before = Int64.max
-        if let cursor = request.query.cursor {
-            guard let version = Int64(cursor), version >= 0 else { throw .invalidCursor(cursor) }
-            before = version
-        }
-        return Listing(
-            try await operations.jobs.versions(
-                of: request.path,
-                before: before,
-                limit: request.query.limit ?? PageLimits.items,
-                as: caller(request)
-            )
-        )
     }
 }

@@ -14,20 +14,18 @@ struct AudienceRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.audience, .role(.reader), audience)
-        Route(Endpoints.channelUse, .role(.reader), use)
-    }
-
-    private func audience(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> AudienceView {
-        let caller = caller(request)
-        // An app's token may read its jobs, but not policies or the addresses in them.
-        if let app = caller.app { throw Problems.callers.tokenForApp(app) }
-        let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
-        let rules = try await operations.messages.messageRules(caller)
-        var view = AudienceView()
-        view.items = rules.audience(of: record.key, owner: job.spec.owner, labels: job.spec.labels)
+        Route(Endpoints.audience, .role(.reader)) { request in
+            let caller = caller(request)
+            // An app's token may read its jobs, but not policies or the addresses in them.
+            if let app = caller.app { throw Problems.callers.tokenForApp(app) }
+            let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
+            let rules = try await operations.messages.messageRules(caller)
+            var view = AudienceView()
+            view.items = rules.audience(
+                of: record.key,
+                owner: job.spec.owner,
+                labels: job.spec.labels
+            )
             .map { level in
                 AudienceView.Item { item in
                     item.policy = level.policy
@@ -37,33 +35,31 @@ struct AudienceRoutes: RouteGroup {
                     item.failures = level.failuresInARow
                 }
             }
-        return view
-    }
-
-    private func use(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> ChannelUseView {
-        let key = request.key(.channel)
-        let record = try await master.editor.record(key)
-        let rules = try await operations.messages.messageRules(caller(request))
-        var view = ChannelUseView()
-        view.policies = rules.policies(naming: key)
-        view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
-            .firstNames
-        view.last = try await operations.messageLog.page(
-            of: key.tenant,
-            after: nil,
-            limit: 1,
-            among: { $0.channelKey == key },
-            where: { _ in true }
-        ).items.first
-        if rules.policies[key.tenant] == nil {
-            let channel = ChannelSpec(lenient: ObjectDocument.spec(of: record) ?? .null)
-            view.suggestedPolicy = PolicySpec.suggested(for: channel, called: key.name).map {
-                SpecTree($0)
-            }
+            return view
         }
-        return view
+        Route(Endpoints.channelUse, .role(.reader)) { request in
+            let key = request.key(.channel)
+            let record = try await master.editor.record(key)
+            let rules = try await operations.messages.messageRules(caller(request))
+            var view = ChannelUseView()
+            view.policies = rules.policies(naming: key)
+            view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
+                .firstNames
+            view.last = try await operations.messageLog.page(
+                of: key.tenant,
+                after: nil,
+                limit: 1,
+                among: { $0.channelKey == key },
+                where: { _ in true }
+            ).items.first
+            if rules.policies[key.tenant] == nil {
+                let channel = ChannelSpec(lenient: ObjectDocument.spec(of: record) ?? .null)
+                view.suggestedPolicy = PolicySpec.suggested(for: channel, called: key.name).map {
+                    SpecTree($0)
+                }
+            }
+            return view
+        }
     }
 }
 

@@ -11,7 +11,14 @@ struct TenantRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.tenants, .signedIn, list)
+        Route(Endpoints.tenants, .signedIn) { request in
+            let tenants = request.query.slice(of: try await names(for: request.call.principal)) {
+                $0
+            }
+            var views: [TenantView] = []
+            for name in tenants.items { views.append(try await view(name)) }
+            return tenants.listing(of: views)
+        }
         Route(Endpoints.tenant, .role(.reader)) { request in
             guard try await names(for: request.call.principal).contains(request.tenant) else {
                 throw Problem.noTenant(request.tenant)
@@ -33,15 +40,6 @@ struct TenantRoutes: RouteGroup {
     private func names(for principal: Principal) async throws(Problem) -> [String] {
         let all = principal.clusterRole == nil ? [] : try await operations.tenants.list()
         return Set(all).union(principal.roles.keys).sorted()
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> TenantListing {
-        let tenants = request.query.slice(of: try await names(for: request.call.principal)) { $0 }
-        var views: [TenantView] = []
-        for name in tenants.items { views.append(try await view(name)) }
-        return tenants.listing(of: views)
     }
 
     private func set(
