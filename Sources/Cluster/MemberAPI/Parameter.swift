@@ -41,7 +41,7 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
     /// Unsupported fields that a client might expect, each with the reason.
     package let unsupported: [String: String]
 
-    init(members: [String]?, unsupported: [String: String] = [:]) {
+    private init(members: [String]?, unsupported: [String: String] = [:]) {
         self.members = members
         self.unsupported = unsupported
     }
@@ -52,4 +52,8 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
 
     /// A raw body, which the route parses itself.
     package static let bytes = Self(members: nil)
+
+    package static func only(_ members: [String], not unsupported: [String: String]) -> Self {
+        Self(members: members, unsupported: unsupported)
+    }
 }

@@ -50,8 +50,7 @@ extension Route {
             about.pattern,
             access,
             takes: Parameter.all(of: about),
-            body: takesBytes
-                ? .bytes : BodyRule(members: fields, unsupported: about.unsupportedFields)
+            body: takesBytes ? .bytes : .only(fields, not: about.unsupportedFields)
         ) { call async throws(Problem) in
             let request = APIRequest(
                 call: call,

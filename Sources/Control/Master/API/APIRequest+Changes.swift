@@ -38,8 +38,8 @@ extension APIRequest {
         try call.checkTenant(body.tenant)
         do {
             return try await write(expectation)
-        } catch let problem as Problem where problem == .lacking(key(kind)) {
-            throw Problems.routes.nothingToMatch(kind.rawValue, key(kind).name)
+        } catch let problem as Problem {
+            throw problem.naming(headersFor: key(kind))
         }
     }
 

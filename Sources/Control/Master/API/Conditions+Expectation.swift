@@ -15,3 +15,11 @@ extension Conditions {
         }
     }
 }
+
+extension Problem {
+    /// Rewords an error about a missing `key` to name the header that required the object.
+    func naming(headersFor key: ObjectKey) -> Self {
+        guard self == .lacking(key) else { return self }
+        return Problems.routes.nothingToMatch(key.kind.rawValue, key.name)
+    }
+}

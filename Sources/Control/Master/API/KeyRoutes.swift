@@ -16,57 +16,9 @@ struct KeyRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.keys, .clusterRole(.admin)) { _ in await list() }
-        Route(Endpoints.addKey, .clusterRole(.admin)) { request in
-            let call = request.call
-            let forgetting = request.body.excluded
-            let alive = master.members.filter(\.isPresent).map(\.name)
-            for name in forgetting where alive.contains(name) {
-                throw Problems.hosts.memberToForgetPresent("\(name)")
-            }
-            let key = SecretKey.random()
-            let diff = forgetting.map { "forget: \($0)" }
-            let ring = try await master.withKeys { keys async throws(KeyChangeError) in
-                try await keys.add(
-                    key,
-                    forgetting: Set(forgetting),
-                    at: master.clock.now,
-                    by: call.principal.name,
-                    audit: master.audit("key.add", key.fingerprint, call, diff: diff)
-                )
-            }
-            guard let entry = ring.entries.last else { throw Problems.hosts.noKey() }
-            let isNew = entry.key == key
-            log("key.added", entry, call, note: isNew ? "new" : "waiting already")
-            return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
-        }
+        Route(Endpoints.addKey, .clusterRole(.admin), replying: add)
         Route(Endpoints.useKey, .clusterRole(.admin), use)
-        Route(Endpoints.removeKey, .clusterRole(.admin)) { request in
-            let call = request.call
-            let id = try key(request.path)
-            // First check for errors that don't depend on which members encrypt with the key.
-            let ring = try await master.changeKeys { ring throws(KeyRingError) in
-                _ = try ring.removing(id)
-                return ring
-            }
-            let holders = await KeyHolders.fetch(master)
-            let encrypting = holders.mayEncrypt(with: id)
-            guard encrypting.isEmpty else {
-                throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(
-                    extra: [
-                        "sealing": .of(encrypting.map(\.text))
-                    ])
-            }
-            let audit = master.audit("key.delete", "\(id)", call)
-            let changed = try await master.changeKeys(audit: audit) { ring throws(KeyRingError) in
-                ring[id] == nil ? ring : try ring.removing(id)
-            }
-            if let entry = ring[id] { log("key.removed", entry, call) }
-            var view = RemovedKeyView()
-            view.id = Int(id.rawValue)
-            view.version = changed.version
-            view.activeKey = Int(changed.used.rawValue)
-            return view
-        }
+        Route(Endpoints.removeKey, .clusterRole(.admin), remove)
     }
 
     private func list() async -> KeyListing {
@@ -90,6 +42,32 @@ struct KeyRoutes: RouteGroup {
     }
 
     // The steps of a key rotation.
+
+    private func add(
+        _ request: APIRequest<Nothing, Nothing, KeyRequest>
+    ) async throws(Problem) -> Reply<ChangedKeyView> {
+        let call = request.call
+        let forgetting = request.body.excluded
+        let alive = master.members.filter(\.isPresent).map(\.name)
+        for name in forgetting where alive.contains(name) {
+            throw Problems.hosts.memberToForgetPresent("\(name)")
+        }
+        let key = SecretKey.random()
+        let diff = forgetting.map { "forget: \($0)" }
+        let ring = try await master.withKeys { keys async throws(KeyChangeError) in
+            try await keys.add(
+                key,
+                forgetting: Set(forgetting),
+                at: master.clock.now,
+                by: call.principal.name,
+                audit: master.audit("key.add", key.fingerprint, call, diff: diff)
+            )
+        }
+        guard let entry = ring.entries.last else { throw Problems.hosts.noKey() }
+        let isNew = entry.key == key
+        log("key.added", entry, call, note: isNew ? "new" : "waiting already")
+        return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
+    }
 
     private func use(
         _ request: APIRequest<String, Nothing, EmptyRequest>
@@ -115,6 +93,36 @@ struct KeyRoutes: RouteGroup {
         }
         if let entry = changed[id] { log("key.used", entry, call) }
         return try response(id, changed)
+    }
+
+    private func remove(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> RemovedKeyView {
+        let call = request.call
+        let id = try key(request.path)
+        // First check for errors that don't depend on which members encrypt with the key.
+        let ring = try await master.changeKeys { ring throws(KeyRingError) in
+            _ = try ring.removing(id)
+            return ring
+        }
+        let holders = await KeyHolders.fetch(master)
+        let encrypting = holders.mayEncrypt(with: id)
+        guard encrypting.isEmpty else {
+            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(
+                extra: [
+                    "sealing": .of(encrypting.map(\.text))
+                ])
+        }
+        let audit = master.audit("key.delete", "\(id)", call)
+        let changed = try await master.changeKeys(audit: audit) { ring throws(KeyRingError) in
+            ring[id] == nil ? ring : try ring.removing(id)
+        }
+        if let entry = ring[id] { log("key.removed", entry, call) }
+        var view = RemovedKeyView()
+        view.id = Int(id.rawValue)
+        view.version = changed.version
+        view.activeKey = Int(changed.used.rawValue)
+        return view
     }
 
     private func response(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {

@@ -89,7 +89,7 @@ struct MemberSnapshot: Sendable {
         view.clock = OpenEnum(Self.clock(offset))
         view.roundTripMilliseconds = member.roundTrip.map(Self.roundedMilliseconds)
         view.healthScore = Int(member.healthScore)
-        view.codedIncidents = member.failures.map(\.reason) + mismatches(of: member)
+        view.codedIncidents = incidents(of: member)
         view.incidents = view.codedIncidents.map(\.text)
         if member.name == me {
             view.gossiped.zoneData = ZoneInfoFiles.version
@@ -133,6 +133,10 @@ struct MemberSnapshot: Sendable {
     }
 
     // A member's problems.
+
+    func incidents(of member: Member) -> [Reason] {
+        member.failures.map(\.reason) + mismatches(of: member)
+    }
 
     /// The problems that a master finds by comparing the member's state with its own.
     func mismatches(of member: Member) -> [Reason] {

@@ -30,7 +30,7 @@ struct AuditRoutes: RouteGroup {
         )
         let lines = EndpointDescription.lines
         guard call.request.header("accept")?.hasPrefix(lines) == true else { return .json(page) }
-        let body = page.items.flatMap { JSON.bytes($0.value) + [0x0A] }
+        let body: [UInt8] = page.items.flatMap { JSON.bytes($0.value) + [0x0A] }
         let headers = page.next.map { [("Rota-Next", $0)] } ?? []
         return .other(HTTPResponse(body, type: lines, headers: headers))
     }
