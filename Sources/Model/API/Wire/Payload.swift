@@ -9,6 +9,8 @@ package import Vocabulary
 /// decodes strictly, with `init(checking:)`. A client uses `init(lenient:)`: it ignores unknown
 /// fields, and keeps the defaults of fields that an earlier release does not send.
 package protocol Payload: Document, WireValue {
+    /// The payload with every property at its default.
+    static var blank: Self { get }
     /// The schema's name in the API description; `nil` inlines the schema wherever it is used.
     static var schemaName: String? { get }
 }
