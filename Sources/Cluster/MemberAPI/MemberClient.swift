@@ -5,7 +5,7 @@ package import Gossip
 package import HTTPClient
 package import Vocabulary
 
-/// Sends requests to other members, signed in as a member; it costs nothing before it is used.
+/// Sends requests to other members, authenticated with the cluster's member token.
 package struct MemberClient: Sendable {
     /// A member's response, or the error that prevented one.
     package typealias Reply = Result<HTTPClientResponse, HTTPClientError>

@@ -1,4 +1,4 @@
-// A running master, which edits the job list and issues kills, and holds nothing a node needs.
+// A running master, which edits the job list and issues kills, while nodes keep running without it.
 
 internal import JobIndex
 internal import Compat

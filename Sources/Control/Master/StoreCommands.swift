@@ -65,7 +65,7 @@ enum StoreCommands {
 
     static func run(_ invocation: Invocation) async throws -> Int32 {
         let url = try MemberOptions.storeURL(invocation)
-        // Only members create a store; a mistyped path, or a copy without its log, is not one.
+        // Only members create a store; opening a mistyped path would create an empty one.
         if case .sqlite(let path) = try StoreURL(url), !FileStore.exists(path) {
             throw MemberError("there is no store at \(path). Check the path")
         }

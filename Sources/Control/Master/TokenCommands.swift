@@ -180,7 +180,7 @@ enum TokenCommands {
         }
         guard found.count == 1 else {
             throw MemberError(
-                "\(found.count) tokens begin with \(id.sanitized). Give a longer prefix"
+                "\(found.count) token ids begin with \(id.sanitized). Give a longer prefix"
             )
         }
         return token

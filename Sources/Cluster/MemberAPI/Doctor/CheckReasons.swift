@@ -26,7 +26,7 @@ package final class CheckReasons: Catalogue {
     )
     package let checkCollector = PlainSentence(
         "check-collector",
-        "check the collector, and the settings otlp-endpoint and otlp-headers-file"
+        "check the trace collector, and the settings otlp-endpoint and otlp-headers-file"
     )
     package let runnerLags = Sentence<String?, Bool>(
         "check-runner-lags",
@@ -55,7 +55,7 @@ package final class CheckReasons: Catalogue {
     )
     package let logLimitReached = Sentence<Instant>(
         "check-log-limit-reached",
-        "log-limit was reached, so logs were deleted early, most recently at {at}"
+        "the node's log-limit was reached, so logs were deleted early, most recently at {at}"
     )
     package let raiseLogLimit = PlainSentence(
         "check-raise-log-limit",
@@ -70,7 +70,7 @@ package final class CheckReasons: Catalogue {
     )
     package let unserved = Sentence<String, String>(
         "check-unserved",
-        "{path}: it has lines for {tenant}, which it does not serve"
+        "{path}: the host rule has lines for tenant {tenant}, but no serve line names it"
     )
     package let sharedUser = Sentence<String, String>(
         "check-shared-user",
@@ -97,7 +97,7 @@ package final class CheckReasons: Catalogue {
         "check-start-or-remove",
         "systemctl start rota-{role}, or rota node rm {member}"
     )
-    package let silent = PlainSentence("check-silent", "it does not respond")
+    package let silent = PlainSentence("check-silent", "the member does not respond")
     package let stopped = PlainSentence("check-stopped", "the member was stopped")
     package let listStale = PlainSentence(
         "check-list-stale",
@@ -113,7 +113,7 @@ package final class CheckReasons: Catalogue {
     )
     package let noSession = PlainSentence(
         "check-no-session",
-        "it has no store session, so it starts no runs"
+        "the node has no store session, so it starts no runs"
     )
     package let ruleBroken = Sentence<String>(
         "check-rule-broken",
@@ -254,7 +254,7 @@ package final class CheckReasons: Catalogue {
     )
     package let refused = Sentence<NodeName, String>(
         "check-refused",
-        "{member} is not trusted: {error}"
+        "the TLS certificate of {member} is not trusted: {error}"
     )
     package let shareAuthority = PlainSentence(
         "check-share-authority",

@@ -33,7 +33,7 @@ package final class FeedProblems: Catalogue {
     package let releaseLacksRunEvents = ProblemType<[NodeName], String>(
         "release-lacks-run-events",
         .conflict,
-        "{members}: release {release} does not publish run events.",
+        "Runs cannot be followed: on {members}, release {release} does not publish run events.",
         hint: "Update {members} first"
     )
     package let runEventsExpired = ProblemType<String>(

@@ -4,7 +4,7 @@ internal import LogSink
 
 /// A log as a sequence of bytes: its head, and its tail if the limit has dropped the middle.
 ///
-/// Ranges count what GET sends (RFC 9110, section 14.4), and not what was printed.
+/// HTTP ranges count only the stored bytes (RFC 9110, 14.4); log offsets count dropped ones too.
 struct LogExtent: Equatable {
     /// The ranges of log offsets that are still stored, in order.
     private let pieces: [Range<Int64>]

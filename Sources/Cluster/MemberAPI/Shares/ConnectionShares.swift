@@ -4,7 +4,7 @@ internal import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// Counts every connection on which a caller waits for this member.
+/// Limits each tenant and caller to a share of this member's connections, so none takes them all.
 ///
 /// The eighth of the connections that no `Use` gets is reserved for members and `/healthz`.
 package final class ConnectionShares: Sendable {

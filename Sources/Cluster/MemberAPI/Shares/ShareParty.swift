@@ -1,4 +1,4 @@
-// Identifies the share to which a connection is charged.
+// Identifies whose connection limit a request counts against.
 
 internal import HTTPService
 package import Vocabulary

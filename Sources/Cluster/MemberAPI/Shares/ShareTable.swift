@@ -1,6 +1,6 @@
 // Connection slots that tenants and their callers acquire and release.
 
-/// Divides a fixed number of slots so that no single holder can exhaust them; pure.
+/// Divides a fixed number of slots so that no single holder can exhaust them.
 ///
 /// A tenant may hold half of the slots that other tenants leave. A caller may hold half of what the
 /// tenant's other callers leave of that. Without competition, that is a half and a quarter.

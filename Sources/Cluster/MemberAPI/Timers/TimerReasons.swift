@@ -56,6 +56,6 @@ package final class TimerReasons: Catalogue {
     )
     package let timerFollowed = Sentence<Instant>(
         "timer-followed",
-        "a replacement timer follows, due at {due}"
+        "the timer was set again while running, and is next due at {due}"
     )
 }

@@ -1,4 +1,4 @@
-// Many edits at once, declaratively: `rota apply`.
+// The route behind `rota apply`, which creates, updates and prunes objects to match manifests.
 
 internal import API
 internal import Manifests

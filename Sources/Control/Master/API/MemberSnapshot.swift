@@ -113,7 +113,7 @@ struct MemberSnapshot: Sendable {
     /// How many revisions the member's job list lags; `nil` if a store restore separates the two.
     func lag(of member: Member) -> Int64? {
         let position = position(of: member)
-        // An empty replica is the start of every history.
+        // An empty job list can be compared with one from before or after any restore.
         guard position == .start || position.revision.epoch == head.revision.epoch else {
             return nil
         }

@@ -1,4 +1,4 @@
-// Objects that only manifests make and change: list, show, delete.
+// Routes that list, show and delete the objects that only manifests create and change.
 
 internal import API
 internal import JobList
@@ -69,7 +69,7 @@ extension MasterAPI {
 extension ObjectStatus {
     /// The status of an object's encrypted values; `nil` if there is nothing to report.
     ///
-    /// It takes the keys to find out which values have survived a restore.
+    /// A value counts as missing if `vault` cannot decrypt it, as after a restore.
     fileprivate init?(of record: ObjectRecord, for vault: Vault) {
         self.init()
         let values = EncryptedValues(of: record)

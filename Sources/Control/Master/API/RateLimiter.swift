@@ -5,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Token buckets by name, each kept as the time at which it is full again; pure.
+/// Named token buckets, each stored as the time at which it will be full again.
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct RateBuckets {

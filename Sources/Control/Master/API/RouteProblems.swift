@@ -90,7 +90,7 @@ package final class RouteProblems: Catalogue {
         "{why}",
         hint: "rota help schedules"
     )
-    package let notRfc3339 = PlainSentence("not-rfc3339", "not an RFC 3339 time")
+    package let notRfc3339 = PlainSentence("not-rfc3339", "this is not an RFC 3339 timestamp")
     package let noSuchCalendar = Sentence<String>(
         "no-such-calendar",
         "there is no calendar {calendar}"
@@ -130,7 +130,7 @@ package final class RouteProblems: Catalogue {
     package let noSuchConsoleFile = PlainProblemType(
         "no-such-console-file",
         .notFound,
-        "The console has no such file.",
+        "The web console has no file at this URL.",
         hint: "Load the page again"
     )
     package let nameMissing = PlainProblemType(
@@ -180,7 +180,7 @@ package final class RouteProblems: Catalogue {
     )
     package let fromNeedsPlanned = PlainSentence(
         "from-needs-planned",
-        "this field selects a planned pause, so it requires planned: true"
+        "from selects a planned pause to cancel, so it requires planned: true"
     )
     package let textOrURL = PlainSentence(
         "text-or-url",
@@ -192,7 +192,7 @@ package final class RouteProblems: Catalogue {
     )
     package let downloadFailed = Sentence<String>(
         "download-failed",
-        "{why}. Download the file and send its contents instead"
+        "{why}. Download the iCalendar file yourself, and send its contents in the text field"
     )
     package let urlReturnedStatus = Sentence<Int>(
         "url-answers",
@@ -204,6 +204,6 @@ package final class RouteProblems: Catalogue {
     )
     package let userInEachLine = PlainSentence(
         "user-in-each-line",
-        "each crontab line already names its user; omit this field"
+        "with user_field, each crontab line names its own user; omit user"
     )
 }

@@ -31,10 +31,10 @@ final class NodeWatch: Sendable {
     /// The latest delivery attempt for each channel, until the next check records it.
     private let attempts = Mutex<[ObjectKey: Attempt]>([:])
 
-    /// Since when some node has been alive, if one is.
+    /// The time since which at least one node has been alive; `nil` if none is.
     var aliveSince: Instant? { state.withLock(\.aliveSince) }
 
-    /// Since when no node has worked, while there is a ``outageReason``.
+    /// Since when no node has worked, while there is an ``outageReason``.
     var outageStart: Instant { state.withLock(\.firstMiss) }
 
     /// The reason why no job starts, once the outage has lasted long enough.

@@ -68,7 +68,7 @@ enum FleetChecks {
         return .warn(check, Reasons.checks.differs(what, parts), fix: fix)
     }
 
-    /// The findings for a member that is `lag` revisions behind, or has another history if `nil`.
+    /// The findings for a member that is `lag` revisions behind, or has diverged if `nil`.
     static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [CheckResult] {
         let fix = Reasons.checks.startOrRemove("\(member.role)", member.name)
         switch member.state {

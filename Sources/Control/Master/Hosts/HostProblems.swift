@@ -68,7 +68,7 @@ package final class HostProblems: Catalogue {
     package let keyInUse = ProblemType<String>(
         "key-in-use",
         .conflict,
-        "Key {key} is in use: every packet is encrypted with it.",
+        "Key {key} is in use: members encrypt their gossip with it.",
         hint: "rota cluster key add, then switch to the new key with rota cluster key use"
     )
     package let tooManyKeys = ProblemType<Int, String>(

@@ -64,7 +64,7 @@ struct MemberRemover: Sendable {
 
     // MARK: Runs
 
-    /// Takes over the node's runs, since no other node may be left to; returns how many were lost.
+    /// Takes over the node's runs, as no other node may remain; returns how many were lost.
     private func closeRuns() async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
             // Wait until the node must consider its session expired, in case it is only cut off.

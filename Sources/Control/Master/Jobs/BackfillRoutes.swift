@@ -116,7 +116,7 @@ extension BackfillStatusView {
 }
 
 extension BackfillVerdict {
-    /// The API's name for the verdict, which stores save as a number.
+    /// The API's name for what the backfill does with one scheduled time.
     fileprivate var outcome: BackfillView.Outcome {
         switch self {
         case .starts: .start

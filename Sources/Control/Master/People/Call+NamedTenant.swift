@@ -1,4 +1,4 @@
-// Whether a request about tokens or users is about one tenant.
+// Lets a cluster admin restrict a request about tokens or users to one tenant.
 
 internal import API
 internal import Fields

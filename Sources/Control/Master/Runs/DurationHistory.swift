@@ -1,4 +1,4 @@
-// How long a job usually takes, and whether that has changed; pure.
+// How long a job usually takes, and whether that has changed.
 
 internal import API
 internal import LockLease

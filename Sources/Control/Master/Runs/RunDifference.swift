@@ -1,4 +1,4 @@
-// What differs between two runs; pure.
+// Finds the values and log lines that differ between two runs.
 
 internal import API
 internal import Vocabulary

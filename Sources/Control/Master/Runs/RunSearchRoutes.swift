@@ -56,7 +56,7 @@ struct RunSearchRoutes: RouteGroup {
     }
 }
 
-/// Accumulates search results run by run, until the page is full; pure.
+/// Accumulates search results run by run, until the page is full.
 struct SearchTally {
     private let limit: Int
     private var bytes = 0

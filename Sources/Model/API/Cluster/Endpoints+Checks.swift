@@ -10,7 +10,7 @@ extension Endpoints {
     )
 }
 
-/// What one check has found, and what fixes it.
+/// The result of one health check, with a suggested fix.
 package struct FindingView: PayloadStruct {
     /// What is checked; `courier` is the API's name for the notifier, the node that sends alerts.
     package enum Check: String, WireEnum {

@@ -1,4 +1,4 @@
-// Many edits at once, declaratively: `rota apply`.
+// The endpoints that apply manifests (`rota apply`), and convert them between JSON and YAML.
 
 package import Fields
 package import Manifests

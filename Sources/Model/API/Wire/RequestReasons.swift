@@ -10,7 +10,7 @@ extension Reasons {
 package final class RequestReasons: Catalogue {
     package let rangeInvalid = PlainSentence(
         "range-invalid",
-        "this is not a valid range; write two offsets, the smaller first"
+        "this is not a valid byte range; write two offsets, the smaller first"
     )
     package let messageEmpty = PlainSentence(
         "message-empty",
