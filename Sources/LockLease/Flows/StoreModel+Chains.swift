@@ -7,41 +7,28 @@ package import Vocabulary
 extension StoreModel {
     /// Records the start of an attempt at `key`, and returns its step.
     @discardableResult
-    mutating func begin(
-        _ key: RunKey,
-        _ cause: Cause,
-        of job: JobCursor,
-        _ context: ClaimContext?,
-        at now: Instant
-    ) -> FlowStep {
+    mutating func begin(_ key: RunKey, _ cause: Cause, of job: JobCursor) -> FlowStep {
         var step = step(job.uid, key.scheduledTime)
         let before = step
-        if cause.isBackfill, step.phase != .begun {
-            resetStep(&step, of: job, key.scheduledTime, at: now)
-        }
+        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime) }
         step.enter(.begun)
         if !job.flow.isFollower { step.origin = nil }
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
-        step.resolveParameters(by: context, at: key.scheduledTime)
+        step.resolveParameters(by: claimContext, at: key.scheduledTime)
         if !cause.isShard {
             step.results = [:]
             step.dropped = [:]
             step.shards = StepShards()
         }
-        if step != before { save(step, job.uid, key.scheduledTime, at: now) }
+        if step != before { save(step, job.uid, key.scheduledTime) }
         recordBegun(key.scheduledTime, of: job)
         recordStartKind(of: cause, job)
         return step
     }
 
     /// Resets a backfilled step as if it had never run, so downstream jobs wait for it again.
-    mutating func resetStep(
-        _ step: inout FlowStep,
-        of job: JobCursor,
-        _ time: Instant,
-        at now: Instant
-    ) {
+    mutating func resetStep(_ step: inout FlowStep, of job: JobCursor, _ time: Instant) {
         step.phase = .waiting
         step.reason = ""
         step.upstreamStates = [:]
@@ -49,15 +36,15 @@ extension StoreModel {
         step.shards = StepShards()
         step.isSerial = isSerialBackfill(of: job, time)
         step.clearParameters()
-        reopenFollowers(of: job, time, at: now)
+        reopenFollowers(of: job, time)
     }
 
     /// Counts an attempt that the store has opened without a claim.
-    mutating func recordAttempt(_ key: RunKey, at now: Instant) {
+    mutating func recordAttempt(_ key: RunKey) {
         guard job(key.job)?.gate.flow != nil else { return }
         var step = step(key.job, key.scheduledTime)
         step.attempt = max(step.attempt, key.attempt)
-        save(step, key.job, key.scheduledTime, at: now)
+        save(step, key.job, key.scheduledTime)
     }
 
     /// Records the outcome of the final attempt at `key`.
@@ -70,6 +57,7 @@ extension StoreModel {
         dropped: [String: ResultLoss] = [:],
         at now: Instant
     ) {
+        self.now = now
         guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isShard
         else { return }
         var step = step(job.uid, key.scheduledTime)
@@ -78,17 +66,17 @@ extension StoreModel {
         step.mergeResults(results, dropped: dropped, shard: cause.isShard ? key.shard.index : nil)
         guard cause.isShard else {
             (step.phase, step.state) = (.ended, state)
-            return end(step, of: job, key.scheduledTime, at: now)
+            return end(step, of: job, key.scheduledTime)
         }
         guard let position = step.shards.live.firstIndex(of: key.shard.index) else { return }
         step.shards.live.remove(at: position)
         step.state = step.state.worse(state)
         if !state.isSuccessful { step.shards.failed.append(key.shard.index) }
-        issueShards(step, of: job, key.scheduledTime, at: now)
+        issueShards(step, of: job, key.scheduledTime)
     }
 
     /// Removes a trigger, and ends the step that was waiting for it.
-    mutating func withdraw(_ trigger: Trigger, at now: Instant) {
+    mutating func withdraw(_ trigger: Trigger) {
         pending[trigger.id] = nil
         guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isShard else {
             return
@@ -96,69 +84,63 @@ extension StoreModel {
         var step = step(trigger.key.job, trigger.key.scheduledTime)
         if case .manual = trigger.cause, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startCancelled().text)
-            return save(step, trigger.key.job, trigger.key.scheduledTime, at: now)
+            return save(step, trigger.key.job, trigger.key.scheduledTime)
         }
         guard step.phase == .begun || trigger.cause == .after else { return }
         recordOutcome(trigger.key, trigger.cause, as: .killed, at: now)
     }
 
     /// Saves a finished step, and advances its downstream jobs.
-    mutating func end(_ step: FlowStep, of job: JobCursor, _ time: Instant, at now: Instant) {
+    mutating func end(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
         guard step.outdated.isEmpty || !job.flow.isFollower else {
             var step = step
             step.reopen(for: step.outdated)
-            save(step, job.uid, time, at: now)
-            return advanceFollower(job, time, at: now)
+            save(step, job.uid, time)
+            return advanceFollower(job, time)
         }
-        save(step, job.uid, time, at: now)
+        save(step, job.uid, time)
         for uid in step.isStandalone ? [] : job.flow.followers {
             // Request these together with the job, to save a round trip.
             for key in [FlowStep.key(uid, time), StepIndex.key(uid)] { require(.ledger(key)) }
             guard let follower = self.job(uid) else { continue }
             if follower.flow.isFollower {
-                advanceFollower(follower, time, at: now)
+                advanceFollower(follower, time)
             } else {
-                release(follower, after: job, time, at: now)
+                release(follower, after: job, time)
             }
         }
     }
 
     /// Starts or skips a job without a schedule, once all its upstream jobs have finished.
-    mutating func advanceFollower(_ job: JobCursor, _ time: Instant, at now: Instant) {
+    mutating func advanceFollower(_ job: JobCursor, _ time: Instant) {
         var step = step(job.uid, time)
         guard step.phase == .waiting else { return }
         for need in job.flow.needs where step.upstreamStates[need.name] == nil {
             copyUpstream(need, time, &step, for: job)
         }
         guard job.flow.needs.allSatisfy({ step.upstreamStates[$0.name] != nil }) else {
-            return save(step, job.uid, time, at: now)
+            return save(step, job.uid, time)
         }
         if !step.meets(job.flow) {
-            skipStep(step, of: job, time, because: .after, at: now)
+            skipStep(step, of: job, time, because: .after)
         } else if job.flow.isPaused(at: now) {
             step.pausedAt = now
             step.reason = Reasons.steps.stepPaused().text
-            skipStep(step, of: job, time, because: .paused, at: now)
+            skipStep(step, of: job, time, because: .paused)
         } else if isBacklogged(job) {
             step.reason = Reasons.steps.stepBacklogged().text
-            skipStep(step, of: job, time, because: .overlap, at: now)
+            skipStep(step, of: job, time, because: .overlap)
         } else {
-            start(step, of: job, time, .after, at: now)
+            start(step, of: job, time, .after)
         }
     }
 
     /// Creates a step's trigger, or triggers for its unsuccessful shards.
-    mutating func start(
-        _ step: FlowStep,
-        of job: JobCursor,
-        _ time: Instant,
-        _ cause: Cause,
-        at now: Instant
-    ) {
+    mutating func start(_ step: FlowStep, of job: JobCursor, _ time: Instant, _ cause: Cause) {
         var step = step
         step.enter(.begun)
-        guard step.shards.count == 0 else { return resumeShards(step, of: job, time, at: now) }
-        save(step, job.uid, time, at: now)
+        guard step.shards.count == 0 else { return resumeShards(step, of: job, time) }
+        save(step, job.uid, time)
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
         add(key, of: job.name, cause, notBefore: now)
     }
@@ -168,19 +150,18 @@ extension StoreModel {
         _ step: FlowStep,
         of job: JobCursor,
         _ time: Instant,
-        because reason: SkipReason,
-        at now: Instant
+        because reason: SkipReason
     ) {
         var step = step
         step.phase = .passed
         step.state = .skipped
         step.lastRun = nil
-        put(.single(time, because: reason), of: job.uid, at: now)
-        end(step, of: job, time, at: now)
+        put(.single(time, because: reason), of: job.uid)
+        end(step, of: job, time)
     }
 
     /// Clears the outcome of `job` downstream; steps in progress are re-evaluated when they finish.
-    mutating func reopenFollowers(of job: JobCursor, _ time: Instant, at now: Instant) {
+    mutating func reopenFollowers(of job: JobCursor, _ time: Instant) {
         var rest = [job]
         var seen: Set = [job.uid]
         while let job = rest.popLast() {
@@ -192,14 +173,14 @@ extension StoreModel {
                     isBusy(follower, at: time)
                 {
                     step.outdated.insert(job.name.name)
-                    save(step, uid, time, at: now)
+                    save(step, uid, time)
                     continue
                 }
                 // Continue past a job with no step for this time, which may have been added since.
                 if seen.insert(uid).inserted { rest.append(follower) }
                 guard !step.isBlank else { continue }
                 step.reopen(for: [job.name.name])
-                save(step, uid, time, at: now)
+                save(step, uid, time)
             }
         }
     }
@@ -259,18 +240,13 @@ extension StoreModel {
     // MARK: Jobs with a schedule of their own
 
     /// Records in `step` which upstream scheduled times it waits for, and any known outcomes.
-    mutating func resolveDependencies(
-        of step: inout FlowStep,
-        _ job: JobCursor,
-        _ time: Instant,
-        _ context: ClaimContext?
-    ) {
-        let due = time - (context?.jitter[time] ?? .zero)
+    mutating func resolveDependencies(of step: inout FlowStep, _ job: JobCursor, _ time: Instant) {
+        let due = time - (claimContext?.jitter[time] ?? .zero)
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Manual starts are in no schedule, and a time that just came due may have no step yet.
             var known = (index(of: first).map { $0.open + $0.finished } ?? []).filter { $0 <= due }
-            if let last = context?.lastDue[time]?[first] {
+            if let last = claimContext?.lastDue[time]?[first] {
                 known.append(self.scheduledTime(substitutingFor: last, of: first, begun: known))
             }
             step.awaited[need.name] = known.max()
@@ -279,23 +255,18 @@ extension StoreModel {
     }
 
     /// Makes a step wait for its upstream jobs, with a trigger that serves as the timeout.
-    mutating func wait(_ step: FlowStep, of job: JobCursor, _ key: RunKey, at now: Instant) {
+    mutating func wait(_ step: FlowStep, of job: JobCursor, _ key: RunKey) {
         guard !isBacklogged(job) else {
-            return skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
+            return skipStep(step, of: job, key.scheduledTime, because: .after)
         }
-        save(step, job.uid, key.scheduledTime, at: now)
+        save(step, job.uid, key.scheduledTime)
         // Jitter may have moved an awaited time later than this one.
         let start = max(now, step.awaited.values.max() ?? now)
         add(key, of: job.name, .after, notBefore: start + (job.flow.within ?? .zero))
     }
 
     /// Starts the steps of `job` that were waiting only for this step of `other` to finish.
-    private mutating func release(
-        _ job: JobCursor,
-        after other: JobCursor,
-        _ time: Instant,
-        at now: Instant
-    ) {
+    private mutating func release(_ job: JobCursor, after other: JobCursor, _ time: Instant) {
         guard let need = job.flow.needs.first(where: { $0.job == other.uid }) else { return }
         for trigger in triggers(of: job.uid)
         where trigger.cause == .after && trigger.notBefore > now {
@@ -304,10 +275,10 @@ extension StoreModel {
                 continue
             }
             copyUpstream(need, time, &step, for: job)
-            save(step, job.uid, trigger.key.scheduledTime, at: now)
+            save(step, job.uid, trigger.key.scheduledTime)
             guard step.meets(job.flow) else { continue }
             pending[trigger.id] = nil
-            start(step, of: job, trigger.key.scheduledTime, .after, at: now)
+            start(step, of: job, trigger.key.scheduledTime, .after)
         }
     }
 }

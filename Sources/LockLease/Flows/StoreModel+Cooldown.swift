@@ -37,7 +37,7 @@ package struct Cooldown {
 
 extension StoreModel {
     /// Starts the cooldown of the job of `run`, if it has one.
-    mutating func beginCooldown(after run: RunRecord, at now: Instant) {
+    mutating func beginCooldown(after run: RunRecord) {
         guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.gate.flow?.cooldown != nil
         else { return }
         var cooldown = cooldown(of: job)
@@ -46,8 +46,8 @@ extension StoreModel {
     }
 
     /// Records and returns the end of the current cooldown of `job`; `nil` if there is none.
-    mutating func hold(_ job: JobCursor, at now: Instant) -> Instant? {
-        guard let end = cooldownEnd(of: job, at: now) else { return nil }
+    mutating func hold(_ job: JobCursor) -> Instant? {
+        guard let end = cooldownEnd(of: job) else { return nil }
         var cooldown = cooldown(of: job)
         cooldown.heldUntil = max(cooldown.heldUntil, end)
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
@@ -55,14 +55,10 @@ extension StoreModel {
     }
 
     /// The response to a node that claims a pending start during a cooldown; `nil` if it may run.
-    mutating func cooldownRefusal(
-        of trigger: Trigger,
-        _ job: JobCursor,
-        at now: Instant
-    ) -> ClaimOutcome? {
+    mutating func cooldownRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
         guard job.flow.cooldown != nil else { return nil }
         if case .manual = trigger.cause { return nil }
-        guard let end = cooldownEnd(of: job, at: now) else {
+        guard let end = cooldownEnd(of: job) else {
             // Backfill triggers are always older, and would starve the schedule for days.
             let yields =
                 trigger.cause.isBackfill && cooldown(of: job).wasBackfill
@@ -73,7 +69,7 @@ extension StoreModel {
         guard trigger.notBefore < end, !trigger.cause.isBackfill, trigger.cause != .catchUp else {
             return .early(clock: trigger.notBefore + end.duration(to: now))
         }
-        move(trigger, to: hold(job, at: now) ?? end)
+        move(trigger, to: hold(job) ?? end)
         return .won([])
     }
 
@@ -86,9 +82,9 @@ extension StoreModel {
     }
 
     /// Moves up starts that were deferred by a longer cooldown than `job` has now.
-    mutating func shortenCooldown(of job: JobCursor, at now: Instant) {
+    mutating func shortenCooldown(of job: JobCursor) {
         guard job.gate.flow?.defersStart == true else { return }
-        let end = cooldownEnd(of: job, at: now) ?? now
+        let end = cooldownEnd(of: job) ?? now
         let later = triggers(of: job.uid).filter {
             $0.notBefore > end && $0.cause != .after && !$0.cause.isShard
         }
@@ -120,7 +116,7 @@ extension StoreModel {
         Cooldown(value(Cooldown.key(job.uid)))
     }
 
-    private mutating func cooldownEnd(of job: JobCursor, at now: Instant) -> Instant? {
+    private mutating func cooldownEnd(of job: JobCursor) -> Instant? {
         guard let length = job.gate.flow?.cooldown else { return nil }
         let end = cooldown(of: job).end(of: length, at: now)
         return end > now ? end : nil

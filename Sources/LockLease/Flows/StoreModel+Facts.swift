@@ -125,7 +125,7 @@ extension StoreModel {
         )
     }
 
-    mutating func save(_ step: FlowStep, _ job: UID, _ time: Instant, at now: Instant) {
+    mutating func save(_ step: FlowStep, _ job: UID, _ time: Instant) {
         var index = index(of: job) ?? StepIndex(horizon: now)
         ledger[FlowStep.key(job, time)] = step.bytes
         if let evicted = index.put(time, isFinished: step.isFinished) {

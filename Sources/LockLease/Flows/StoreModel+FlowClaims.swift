@@ -19,15 +19,9 @@ extension StoreModel {
     }
 
     /// Creates triggers for a scheduled time that its job defers instead of starting now.
-    mutating func postpone(
-        _ key: RunKey,
-        _ cause: Cause,
-        of job: JobCursor,
-        _ context: ClaimContext?,
-        at now: Instant
-    ) {
-        let end = hold(job, at: now)
-        guard end != nil || !holdOrShard(key, cause, of: job, context, at: now) else { return }
+    mutating func postpone(_ key: RunKey, _ cause: Cause, of job: JobCursor) {
+        let end = hold(job)
+        guard end != nil || !holdOrShard(key, cause, of: job) else { return }
         // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
         add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : end ?? now)
     }
@@ -36,46 +30,36 @@ extension StoreModel {
     mutating func outcomeWithoutRun(
         of trigger: Trigger,
         _ job: JobCursor,
-        by node: NodeName,
-        _ context: ClaimContext?,
-        at now: Instant
+        by node: NodeName
     ) -> ClaimOutcome? {
         if case .shard(let owner) = trigger.cause {
-            guard let owner, owner != node else { return poolRefusal(of: trigger, job, at: now) }
+            guard let owner, owner != node else { return poolRefusal(of: trigger, job) }
             // After the start deadline, another node claims the shard only to report it as lost.
             return trigger.notBefore.duration(to: now) < job.flow.startDeadline
-                ? .early(clock: now) : poolRefusal(of: trigger, job, at: now)
+                ? .early(clock: now) : poolRefusal(of: trigger, job)
         }
         guard job.hasCapacity else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
-        guard !job.lacksNodes(in: context) else { return .taken(cursor: job.at) }
+        guard !job.lacksNodes(in: claimContext) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
             activeTimes(of: job.uid, counting: \.isShard).count >= job.capacity
         {
             return .taken(cursor: job.at)
         }
-        if let refusal = cooldownRefusal(of: trigger, job, at: now) { return refusal }
+        if let refusal = cooldownRefusal(of: trigger, job) { return refusal }
         guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
-        guard holdOrShard(trigger.key, trigger.cause, of: job, context, at: now) else {
-            return poolRefusal(of: trigger, job, at: now)
+        guard holdOrShard(trigger.key, trigger.cause, of: job) else {
+            return poolRefusal(of: trigger, job)
         }
         pending[trigger.id] = nil
         return .won([])
     }
 
     /// Makes a step wait for upstream jobs, give up on them, or be sharded; returns whether it did.
-    private mutating func holdOrShard(
-        _ key: RunKey,
-        _ cause: Cause,
-        of job: JobCursor,
-        _ context: ClaimContext?,
-        at now: Instant
-    ) -> Bool {
-        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, context, at: now) {
-            return true
-        }
-        guard job.flow.shards != nil, !job.lacksNodes(in: context) else { return false }
-        createShards(key, cause, of: job, context, at: now)
+    private mutating func holdOrShard(_ key: RunKey, _ cause: Cause, of job: JobCursor) -> Bool {
+        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job) { return true }
+        guard job.flow.shards != nil, !job.lacksNodes(in: claimContext) else { return false }
+        createShards(key, cause, of: job)
         return true
     }
 
@@ -83,34 +67,32 @@ extension StoreModel {
     private mutating func isHeldByPrecondition(
         _ key: RunKey,
         _ cause: Cause,
-        of job: JobCursor,
-        _ context: ClaimContext?,
-        at now: Instant
+        of job: JobCursor
     ) -> Bool {
         var step = step(job.uid, key.scheduledTime)
         if cause.isBackfill, step.phase != .begun {
-            resetStep(&step, of: job, key.scheduledTime, at: now)
+            resetStep(&step, of: job, key.scheduledTime)
         }
         guard step.phase == .waiting || step.phase == .passed else { return false }
         guard cause != .after else {
-            skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
+            skipStep(step, of: job, key.scheduledTime, because: .after)
             return true
         }
-        resolveDependencies(of: &step, job, key.scheduledTime, context)
+        resolveDependencies(of: &step, job, key.scheduledTime)
         // Manual starts do not wait for preconditions.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
-            if cause.isBackfill, !canStillBeMet(step, of: job, key.scheduledTime, at: now) {
+            if cause.isBackfill, !canStillBeMet(step, of: job, key.scheduledTime) {
                 if let need = job.flow.needs.first(where: { step.upstreamStates[$0.name] == nil }) {
                     step.reason = Reasons.steps.outcomeUnknown(need.name).text
                 }
-                skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
+                skipStep(step, of: job, key.scheduledTime, because: .after)
             } else {
-                wait(step, of: job, key, at: now)
+                wait(step, of: job, key)
             }
             return true
         }
         step.phase = .begun
-        save(step, job.uid, key.scheduledTime, at: now)
+        save(step, job.uid, key.scheduledTime)
         return false
     }
 
@@ -118,8 +100,7 @@ extension StoreModel {
     private mutating func canStillBeMet(
         _ step: FlowStep,
         of job: JobCursor,
-        _ time: Instant,
-        at now: Instant
+        _ time: Instant
     ) -> Bool {
         guard now >= time + (job.flow.within ?? .zero) else { return true }
         return job.flow.needs.contains { need in

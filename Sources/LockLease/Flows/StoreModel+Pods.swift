@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Keeps `run` open for another node if only its node is gone; returns whether it did.
-    mutating func releasePod(of run: StoredRun, _ end: Completion, at now: Instant) -> Bool {
+    mutating func releasePod(of run: StoredRun, _ end: Completion) -> Bool {
         guard run.record.outlivesNode, end.state == .lost || end.state == .returned,
             !end.hasNoPod
         else { return false }
@@ -17,7 +17,7 @@ extension StoreModel {
     }
 
     /// Closes `run` as lost, when its Pod was never seen to finish.
-    mutating func abandon(_ run: StoredRun, at now: Instant) {
+    mutating func abandon(_ run: StoredRun) {
         let ending = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
         var end = Completion(
             closing: run,
@@ -25,7 +25,7 @@ extension StoreModel {
             ending.adding(note: ending.unconfirmedEnd?.note)
         )
         end.hasNoPod = true
-        _ = close(run, end, at: now)
+        _ = close(run, end)
     }
 
     /// Moves the Pod, start time and kill order of `former` to a new run, exempt from all limits.
@@ -35,8 +35,7 @@ extension StoreModel {
         _ former: StoredRun,
         as id: RunID,
         by node: NodeName,
-        _ session: SessionID,
-        at now: Instant
+        _ session: SessionID
     ) {
         let key = former.record.key
         guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
@@ -52,14 +51,14 @@ extension StoreModel {
         next.kill = former.record.kill.map {
             KillOrder(run: id, author: $0.author, grace: $0.grace, requestedAt: $0.requestedAt)
         }
-        recordAttempt(next.key, at: now)
+        recordAttempt(next.key)
         var closed = former
         closed.record.values.pod?.successor = id
         let ending = RunEnding(Reasons.endings.podTakenOver(id, node))
-        record(Completion(closing: closed, as: .returned, ending), of: closed, now)
+        record(Completion(closing: closed, as: .returned, ending), of: closed)
         amend(endOf: former.record.id, to: .attempt)
         runs[id] = StoredRun(record: next, lineage: former.lineage)
         openRuns.insert(id)
-        emit(.claimed(next), at: now)
+        emit(.claimed(next))
     }
 }

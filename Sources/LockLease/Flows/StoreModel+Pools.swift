@@ -126,18 +126,18 @@ private struct PoolUsage {
 }
 
 extension StoreModel {
-    /// Records that `job` waits for or holds a slot in its pool, or that it freed one at `now`.
-    mutating func usePool(of job: UID, freeingAt now: Instant? = nil) {
+    /// Records that `job` waits for or holds a slot in its pool, or that it has just freed one.
+    mutating func usePool(of job: UID, hasFreedSlot: Bool = false) {
         guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.usageKey
         else { return }
         var use = PoolUsage(value(key))
         if !use.jobs.contains(job) { use.jobs.append(job) }
-        use.freedAt = now ?? use.freedAt
+        if hasFreedSlot { use.freedAt = now }
         ledger[key] = use.bytes
     }
 
     /// Records that a timer freed a slot, and returns whether any job may be waiting for it.
-    mutating func free(slotIn pool: PoolName, at now: Instant) -> Bool {
+    mutating func free(slotIn pool: PoolName) -> Bool {
         var use = PoolUsage(value(pool.usageKey))
         guard !use.jobs.isEmpty else { return false }
         use.freedAt = now
@@ -146,13 +146,9 @@ extension StoreModel {
     }
 
     /// Refuses the claim of the pending start `trigger` if its pool has no slot; otherwise `nil`.
-    mutating func poolRefusal(
-        of trigger: Trigger,
-        _ job: JobCursor,
-        at now: Instant
-    ) -> ClaimOutcome? {
+    mutating func poolRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
         guard let pool = job.pool else { return nil }
-        var (free, ahead, use) = slots(in: pool, for: job, at: now) { rival, priority in
+        var (free, ahead, use) = slots(in: pool, for: job) { rival, priority in
             guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
@@ -168,7 +164,7 @@ extension StoreModel {
         guard free > use.countReservations(ahead, among: free, at: now) else {
             return .early(clock: now)
         }
-        if var pace = rateLimiter(of: pool, at: now) {
+        if var pace = rateLimiter(of: pool) {
             guard pace.available > 0 else {
                 // The node retries after `notBefore - clock`, so this makes it wait for `wait`.
                 let wait = now.duration(to: pace.halfFullAt)
@@ -194,8 +190,7 @@ extension StoreModel {
         starts: Int,
         _ call: inout TimerCall
     ) -> (free: Int, kept: Int) {
-        let now = call.now
-        var (free, ahead, use) = slots(in: pool, for: job, at: now) { $1 >= job.flow.priority }
+        var (free, ahead, use) = slots(in: pool, for: job) { $1 >= job.flow.priority }
         if free <= 0 { use.offered = [:] }
         let available = min(free, starts)
         if Set(ahead.map(\.key.job)).count >= available {
@@ -214,7 +209,7 @@ extension StoreModel {
     }
 
     /// The pool's rate limiter, or `nil` if it has no rate.
-    mutating func rateLimiter(of pool: PoolName, at now: Instant) -> StartRateLimiter? {
+    mutating func rateLimiter(of pool: PoolName) -> StartRateLimiter? {
         let rate = value(pool.rateKey).flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
         return rate.map { StartRateLimiter($0, value(pool.limiterKey), at: now) }
     }
@@ -229,7 +224,6 @@ extension StoreModel {
     private mutating func slots(
         in pool: PoolName,
         for job: JobCursor,
-        at now: Instant,
         goesFirst: (Trigger, _ priority: Int) -> Bool
     ) -> (free: Int, ahead: [Trigger], use: PoolUsage) {
         var use = PoolUsage(value(pool.usageKey))

@@ -5,7 +5,7 @@
 internal import Vocabulary
 
 extension StoreModel {
-    mutating func rerun(_ order: FlowOrder.Rerun, at now: Instant) -> FlowOutcome {
+    mutating func rerun(_ order: FlowOrder.Rerun) -> FlowOutcome {
         let time = order.scheduledTime
         let chain = chain(from: order.job)
         guard let job = chain.first else { return FlowOutcome() }
@@ -42,8 +42,8 @@ extension StoreModel {
         if step.shards.count > 0 {
             outcome.shards = step.shards.count - step.shards.ended + step.shards.failed.count
         }
-        if !step.isStandalone { reopenFollowers(of: job, time, at: now) }
-        restart(step, of: job, time, by: order.author, at: now)
+        if !step.isStandalone { reopenFollowers(of: job, time) }
+        restart(step, of: job, time, by: order.author)
         return outcome
     }
 
@@ -66,13 +66,7 @@ extension StoreModel {
     }
 
     /// Starts the next attempt of `step`, with its previous inputs.
-    mutating func restart(
-        _ step: FlowStep,
-        of job: JobCursor,
-        _ time: Instant,
-        by author: String,
-        at now: Instant
-    ) {
+    mutating func restart(_ step: FlowStep, of job: JobCursor, _ time: Instant, by author: String) {
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
         let lineage = Lineage(isManual: true)
         if job.gate.flow == nil {
@@ -81,15 +75,15 @@ extension StoreModel {
             // The precondition was never met, so it is evaluated when a node claims this trigger.
             var step = step
             step.phase = .waiting
-            save(step, job.uid, time, at: now)
+            save(step, job.uid, time)
             add(key, of: job.name, .backfill(by: author), lineage, notBefore: now)
         } else {
-            start(step, of: job, time, .manual(by: author), at: now)
+            start(step, of: job, time, .manual(by: author))
         }
     }
 
     /// Records a user-supplied outcome without running the job, and lets downstream jobs proceed.
-    mutating func mark(_ order: FlowOrder.Mark, at now: Instant) -> FlowOutcome {
+    mutating func mark(_ order: FlowOrder.Mark) -> FlowOutcome {
         let time = order.scheduledTime
         guard require(.work(order.job)), let job = job(order.job) else { return FlowOutcome() }
         var step = currentStep(of: job, time)
@@ -117,10 +111,10 @@ extension StoreModel {
         step.enter(.ended)
         step.state = order.state
         step.replaceResults(manual: order.results)
-        record(order, of: job, step, at: now)
+        record(order, of: job, step)
         if job.gate.flow != nil {
-            if !step.isStandalone { reopenFollowers(of: job, time, at: now) }
-            end(step, of: job, time, at: now)
+            if !step.isStandalone { reopenFollowers(of: job, time) }
+            end(step, of: job, time)
             recordBegun(time, of: job)
         }
         var outcome = FlowOutcome(jobs: [job.name.name])
@@ -129,12 +123,7 @@ extension StoreModel {
     }
 
     /// Writes a run record without a node, so that the mark appears among runs and events.
-    private mutating func record(
-        _ order: FlowOrder.Mark,
-        of job: JobCursor,
-        _ step: FlowStep,
-        at now: Instant
-    ) {
+    private mutating func record(_ order: FlowOrder.Mark, of job: JobCursor, _ step: FlowStep) {
         let fence = FencingToken(job.fence.rawValue + 1)
         jobs[job.uid]?.cursor.fence = fence
         var run = RunRecord(
@@ -149,7 +138,7 @@ extension StoreModel {
             state: .open,
             claimedAt: now
         )
-        emit(.claimed(run), at: now)
+        emit(.claimed(run))
         run.state = order.state
         run.finishedAt = now
         run.ending = RunEnding(.relaying(order.reason))
@@ -157,7 +146,7 @@ extension StoreModel {
         run.values.results = step.results
         run.values.isMarkedOutcome = true
         runs[run.id] = StoredRun(record: run, lineage: Lineage())
-        emit(.ended(run, .finished(order.state)), at: now)
+        emit(.ended(run, .finished(order.state)))
     }
 
     /// Returns the step, rebuilt if the job has no flow, since any stored one is then outdated.

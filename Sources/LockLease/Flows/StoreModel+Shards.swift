@@ -5,16 +5,10 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Determines the shards of `key`, and creates triggers for the first of them.
-    mutating func createShards(
-        _ key: RunKey,
-        _ cause: Cause,
-        of job: JobCursor,
-        _ context: ClaimContext?,
-        at now: Instant
-    ) {
-        let nodes = context?.nodes ?? []
+    mutating func createShards(_ key: RunKey, _ cause: Cause, of job: JobCursor) {
+        let nodes = claimContext?.nodes ?? []
         let lastAttempt = step(job.uid, key.scheduledTime).attempt
-        var step = begin(key, cause, of: job, context, at: now)
+        var step = begin(key, cause, of: job)
         (step.state, step.shards.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
         case .count(let count): step.shards.count = count
@@ -35,18 +29,13 @@ extension StoreModel {
         }
         if step.shards.count == 0 {
             if step.reason.isEmpty { step.reason = Reasons.steps.stepWithoutShards().text }
-            put(.single(key.scheduledTime, because: .after), of: job.uid, at: now)
+            put(.single(key.scheduledTime, because: .after), of: job.uid)
         }
-        issueShards(step, of: job, key.scheduledTime, at: now)
+        issueShards(step, of: job, key.scheduledTime)
     }
 
     /// Creates triggers for further shards, or ends the step after its last shard.
-    mutating func issueShards(
-        _ step: FlowStep,
-        of job: JobCursor,
-        _ time: Instant,
-        at now: Instant
-    ) {
+    mutating func issueShards(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
         var step = step
         while let number = step.shards.issue() {
             let key = RunKey(
@@ -58,18 +47,13 @@ extension StoreModel {
             let node = step.shards.nodes.dropFirst(number - 1).first
             add(key, of: job.name, .shard(on: node), notBefore: now)
         }
-        guard step.shards.live.isEmpty else { return save(step, job.uid, time, at: now) }
+        guard step.shards.live.isEmpty else { return save(step, job.uid, time) }
         step.phase = .ended
-        end(step, of: job, time, at: now)
+        end(step, of: job, time)
     }
 
     /// Reruns the shards that failed or never finished, leaving the others unchanged.
-    mutating func resumeShards(
-        _ step: FlowStep,
-        of job: JobCursor,
-        _ time: Instant,
-        at now: Instant
-    ) {
+    mutating func resumeShards(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
         var step = step
         step.clearFailedShardResults()
         step.shards.toRerun = (step.shards.toRerun + step.shards.failed + step.shards.live).sorted(
@@ -78,22 +62,22 @@ extension StoreModel {
         (step.shards.failed, step.shards.live, step.shards.isStopped) = ([], [], false)
         step.shards.firstAttempt = step.attempt + 1
         step.state = step.shards.ended > 0 ? .succeeded : .skipped
-        issueShards(step, of: job, time, at: now)
+        issueShards(step, of: job, time)
     }
 
     /// Stops creating triggers for the remaining shards of a scheduled time.
-    mutating func haltShards(of job: UID, _ time: Instant, at now: Instant) {
+    mutating func haltShards(of job: UID, _ time: Instant) {
         var step = step(job, time)
         guard step.phase == .begun, step.shards.count > 0 else { return }
         (step.shards.isStopped, step.state) = (true, step.state.worse(.killed))
-        save(step, job, time, at: now)
+        save(step, job, time)
     }
 
     /// Withdraws all waiting starts of one scheduled time.
-    mutating func stop(_ job: JobCursor, _ time: Instant, at now: Instant) {
-        haltShards(of: job.uid, time, at: now)
+    mutating func stop(_ job: JobCursor, _ time: Instant) {
+        haltShards(of: job.uid, time)
         for trigger in triggers(of: job.uid) where trigger.key.scheduledTime == time {
-            withdraw(trigger, at: now)
+            withdraw(trigger)
         }
     }
 

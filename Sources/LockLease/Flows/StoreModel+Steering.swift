@@ -6,31 +6,32 @@ package import Vocabulary
 extension StoreModel {
     /// Executes `order`; a refused order changes nothing.
     package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
+        self.now = now
         var outcome = FlowOutcome()
         switch order {
         case .retry(let job, let time, let author):
-            outcome = retry(chain(from: job), time, by: author, at: now)
+            outcome = retry(chain(from: job), time, by: author)
         case .kill(let job, let time, let author):
-            outcome.jobs = kill(chain(from: job), time, by: author, at: now).map(\.name.name)
+            outcome.jobs = kill(chain(from: job), time, by: author).map(\.name.name)
         case .forceClose(let uid, let id, let state, let reason):
             guard require(.work(uid)), let job = jobs[uid]?.cursor, let run = runs[id],
                 run.record.state.isOpen
             else { break }
-            _ = close(run, Completion(closing: run, as: state, RunEnding(reason)), at: now)
+            _ = close(run, Completion(closing: run, as: state, RunEnding(reason)))
             outcome.jobs = [job.name.name]
         case .adopt(let job, let run, let successor, let node, let session):
             guard require(.work(job)), let former = runs[run], former.record.isUnwatched else {
                 break
             }
-            adopt(former, as: successor, by: node, session, at: now)
+            adopt(former, as: successor, by: node, session)
             outcome.jobs = [former.record.name.name]
         case .abandon(let job, let id):
             guard require(.work(job)), let run = runs[id], run.record.outlivesNode else { break }
-            abandon(run, at: now)
+            abandon(run)
             outcome.jobs = [run.record.name.name]
-        case .rerun(let order): outcome = rerun(order, at: now)
-        case .mark(let order): outcome = mark(order, at: now)
-        case .cancelStarts(let starts): outcome = cancelStarts(starts, at: now)
+        case .rerun(let order): outcome = rerun(order)
+        case .mark(let order): outcome = mark(order)
+        case .cancelStarts(let starts): outcome = cancelStarts(starts)
         case .checkChainIdle(let uid):
             outcome.blocker = job(uid).flatMap { busyTime(inChainOf: $0) }.map {
                 .chainBusy($0)
@@ -62,8 +63,7 @@ extension StoreModel {
     private mutating func retry(
         _ chain: [JobCursor],
         _ time: Instant,
-        by author: String,
-        at now: Instant
+        by author: String
     ) -> FlowOutcome {
         let toRetry = chain.filter { needsRetry($0, time) }
         for job in toRetry {
@@ -81,20 +81,20 @@ extension StoreModel {
         for job in toRetry {
             var step = step(job.uid, time)
             step.phase = .waiting
-            save(step, job.uid, time, at: now)
-            reopenFollowers(of: job, time, at: now)
+            save(step, job.uid, time)
+            reopenFollowers(of: job, time)
         }
         for (job, step) in zip(toRetry, before) {
             if job.flow.isFollower, !step.isStandalone {
-                advanceFollower(job, time, at: now)
+                advanceFollower(job, time)
             } else {
-                restart(step, of: job, time, by: author, at: now)
+                restart(step, of: job, time, by: author)
             }
         }
         return FlowOutcome(jobs: toRetry.map(\.name.name))
     }
 
-    private mutating func cancelStarts(_ starts: [RunKey], at now: Instant) -> FlowOutcome {
+    private mutating func cancelStarts(_ starts: [RunKey]) -> FlowOutcome {
         guard let uid = starts.first?.job, require(.work(uid)), let job = job(uid) else {
             return FlowOutcome()
         }
@@ -104,7 +104,7 @@ extension StoreModel {
             if trigger.cause.isBackfill {
                 pending[trigger.id] = nil
             } else if trigger.cause == .after {
-                withdraw(trigger, at: now)
+                withdraw(trigger)
             } else {
                 continue
             }
@@ -135,8 +135,7 @@ extension StoreModel {
     private mutating func kill(
         _ chain: [JobCursor],
         _ time: Instant,
-        by author: String,
-        at now: Instant
+        by author: String
     ) -> [JobCursor] {
         let busy = chain.filter { isBusy($0, at: time) }
         guard let first = busy.first else { return [] }
@@ -146,20 +145,20 @@ extension StoreModel {
             if step.state == .lost || !step.shards.failed.isEmpty {
                 // A late report that the run never began must not restart it after this kill.
                 step.shards.isStopped = true
-                save(step, job.uid, time, at: now)
+                save(step, job.uid, time)
             }
             guard step.phase == .waiting else { continue }
             (step.phase, step.state, step.reason) = (
                 .passed, .killed, Reasons.steps.chainKilled(author).text
             )
-            save(step, job.uid, time, at: now)
-            put(.single(time, because: .after), of: job.uid, at: now)
+            save(step, job.uid, time)
+            put(.single(time, because: .after), of: job.uid)
         }
         for job in busy {
             var step = step(job.uid, time)
-            if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, time, at: now) }
-            stop(job, time, at: now)
-            _ = killRuns(by: author, at: now) { $0.job == job.uid && $0.scheduledTime == time }
+            if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, time) }
+            stop(job, time)
+            _ = killRuns(by: author) { $0.job == job.uid && $0.scheduledTime == time }
         }
         return busy
     }

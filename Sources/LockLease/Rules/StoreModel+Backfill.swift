@@ -10,6 +10,7 @@ extension StoreModel {
         author: String,
         at now: Instant
     ) throws(StoreError) -> [BackfillVerdict] {
+        self.now = now
         if case .backfill(let kept) = requests[id] { return kept }
         guard let record = objects[order.job], !record.isDeleted, order.job.kind == .job,
             let job = jobs[record.uid]
@@ -45,7 +46,7 @@ extension StoreModel {
             )
             try apply(piece.writes, at: now)
         }
-        remember(id, .backfill(plan.verdicts), at: now)
+        remember(id, .backfill(plan.verdicts))
         countWrite(triggers: true)
         return plan.verdicts
     }

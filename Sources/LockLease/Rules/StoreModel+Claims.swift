@@ -2,19 +2,6 @@
 
 package import Vocabulary
 
-/// The session and node that claim an item, and the time by the store's clock.
-private struct Claim {
-    let session: SessionID
-    let node: NodeName
-    let now: Instant
-    let tolerance: Duration
-    var context: ClaimContext?
-
-    func isEarly(_ time: Instant) -> Bool {
-        time > now + tolerance
-    }
-}
-
 extension ClaimOutcome {
     package var isWon: Bool {
         switch self {
@@ -32,10 +19,10 @@ extension StoreModel {
         items: [ClaimItem],
         at now: Instant
     ) throws(StoreError) -> [ClaimOutcome] {
+        self.now = now
         for item in items { item.checkPlan() }
         guard let view = sessions[session]?.view, view.isLive else { throw .sessionLost }
         if case .claim(let kept) = requests[id] { return kept }
-        let claim = Claim(session: session, node: view.node.name, now: now, tolerance: tolerance)
         let triggersBefore = counters.triggers
         // Growing a table rehashes all its keys, which would happen eight times in a batch of 250.
         runs.reserveCapacity(runs.count + items.count)
@@ -43,14 +30,13 @@ extension StoreModel {
         var hasKilled = false
         var valueBytes = 0
         let outcomes = items.map { item -> ClaimOutcome in
-            guard item.snapshot != nil else { return decide(item, for: claim, &hasKilled) }
+            claimContext = item.snapshot
+            guard item.snapshot != nil else { return decide(item, for: view, &hasKilled) }
             // Shards and values must not make the commit too large; the rest is claimed later.
             guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
                 return .early(clock: now)
             }
-            var claim = claim
-            claim.context = item.snapshot
-            let outcome = decide(item, for: claim, &hasKilled)
+            let outcome = decide(item, for: view, &hasKilled)
             for run in item.runIDs { valueBytes += runs[run]?.record.details.count ?? 0 }
             return outcome
         }
@@ -59,14 +45,14 @@ extension StoreModel {
             return outcomes
         }
         raiseBeat(of: session)
-        remember(id, .claim(outcomes), at: now)
+        remember(id, .claim(outcomes))
         countWrite(triggers: triggersBefore != counters.triggers, kills: hasKilled)
         return outcomes
     }
 
     private mutating func decide(
         _ item: ClaimItem,
-        for claim: Claim,
+        for session: SessionView,
         _ hasKilled: inout Bool
     ) -> ClaimOutcome {
         guard let job = jobs[item.job]?.cursor, !job.isDeleted else { return .gone }
@@ -80,9 +66,7 @@ extension StoreModel {
             }
             guard job.at == from else { return .taken(cursor: job.at) }
             guard job.gate.isEnabled || runs.isEmpty else { return .disabled }
-            guard !claim.isEarly(max(to, item.judgedAt ?? to)) else {
-                return .early(clock: claim.now)
-            }
+            guard max(to, item.judgedAt ?? to) <= now + tolerance else { return .early(clock: now) }
             var progress = item.catchUp == nil ? nil : catchUpProgress(of: job.uid)
             skips += item.catchUp?.apply(to: &runs, &progress) ?? []
             let isQueued = pending.values.contains {
@@ -91,23 +75,21 @@ extension StoreModel {
             let plan = OverlapPlan(runs, job: overlapView(job), isQueued: isQueued)
             let starts =
                 job.gate.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
-            guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
+            guard admit(starts, of: job.name.tenant) else { return .overQuota }
             if item.catchUp != nil { save(progress, of: job.uid) }
-            for skip in skips { put(skip, of: job.uid, at: claim.now) }
-            if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
-            if plan.killsOpen,
-                killOpenRuns(of: job.uid, author: KillOrder.replaceAuthor, at: claim.now)
-            {
+            for skip in skips { put(skip, of: job.uid) }
+            if plan.supersedesWaiting { supersedeWaiting(job.uid) }
+            if plan.killsOpen, killOpenRuns(of: job.uid, author: KillOrder.replaceAuthor) {
                 hasKilled = true
             }
-            shortenCooldown(of: job, at: claim.now)
+            shortenCooldown(of: job)
             jobs[job.uid]?.cursor.at = to
-            return .won(applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, for: claim))
+            return .won(applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, for: session))
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
             }
-            return decide(waiting, as: run, of: job, for: claim)
+            return decide(waiting, as: run, of: job, for: session)
         }
     }
 
@@ -115,22 +97,17 @@ extension StoreModel {
         _ waiting: PendingTrigger,
         as run: RunID,
         of job: JobCursor,
-        for claim: Claim
+        for session: SessionView
     ) -> ClaimOutcome {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
-        guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
-        let outcome = outcomeWithoutRun(
-            of: trigger,
-            job,
-            by: claim.node,
-            claim.context,
-            at: claim.now
-        )
-        if let outcome { return outcome }
-        guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
+        guard trigger.notBefore <= now + tolerance else { return .early(clock: now) }
+        if let outcome = outcomeWithoutRun(of: trigger, job, by: session.node.name) {
+            return outcome
+        }
+        guard admit(1, of: job.name.tenant) else { return .overQuota }
         pending[trigger.id] = nil
-        return .won([open(run, trigger.key, trigger.cause, waiting.lineage, for: claim)])
+        return .won([open(run, trigger.key, trigger.cause, waiting.lineage, for: session)])
     }
 
     /// Returns the current revision of a calendar whose digest differs from that in `item`.
@@ -147,20 +124,20 @@ extension StoreModel {
     private mutating func applyVerdicts(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
-        for claim: Claim
+        for session: SessionView
     ) -> [Grant] {
         var grants: [Grant] = []
         for (planned, verdict) in verdicts {
             let key = RunKey(job: job.uid, scheduledTime: planned.scheduledTime)
             switch verdict {
             case .start where job.gate.flow?.defersStart == true:
-                postpone(key, planned.cause, of: job, claim.context, at: claim.now)
+                postpone(key, planned.cause, of: job)
             case .start:
-                grants.append(open(planned.run, key, planned.cause, Lineage(), for: claim))
+                grants.append(open(planned.run, key, planned.cause, Lineage(), for: session))
             case .wait(let cause):
-                add(key, of: job.name, cause, notBefore: claim.now)
+                add(key, of: job.name, cause, notBefore: now)
             case .skip(let reason):
-                put(.single(planned.scheduledTime, because: reason), of: job.uid, at: claim.now)
+                put(.single(planned.scheduledTime, because: reason), of: job.uid)
             }
         }
         return grants
@@ -171,15 +148,15 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         _ lineage: Lineage,
-        for claim: Claim
+        for session: SessionView
     ) -> Grant {
         let uid = key.job
         guard var job = jobs[uid]?.cursor else {
             preconditionFailure("cannot open a run of missing job \(uid)")
         }
         let hasStep = job.gate.flow != nil || cause.isShard
-        let step = hasStep ? begin(key, cause, of: job, claim.context, at: claim.now) : nil
-        let node = if case .shard(let owner?) = cause { owner } else { claim.node }
+        let step = hasStep ? begin(key, cause, of: job) : nil
+        let node = if case .shard(let owner?) = cause { owner } else { session.node.name }
         let fence = job.issueFence()
         jobs[uid]?.cursor = job
         // A ping reports finished work, so its run is backdated to last as long as that work.
@@ -192,9 +169,9 @@ extension StoreModel {
             fence: fence,
             revision: job.revision,
             node: node,
-            session: claim.session,
+            session: session.id,
             state: .open,
-            claimedAt: claim.now - length
+            claimedAt: now - length
         )
         if let step { record.values = step.values(for: key) }
         record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
@@ -203,41 +180,35 @@ extension StoreModel {
         }
         runs[id] = StoredRun(record: record, lineage: lineage)
         openRuns.insert(id)
-        emit(.claimed(record), at: claim.now)
+        emit(.claimed(record))
         return Grant(run: id, key: key, cause: cause, fence: fence, digest: job.digest)
     }
 
-    mutating func put(_ skip: SkipRange, of job: UID, at now: Instant) {
+    mutating func put(_ skip: SkipRange, of job: UID) {
         guard let name = jobs[job]?.cursor.name else { return }
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: now)
-        emit(.skipped(job, name, skip), at: now)
+        emit(.skipped(job, name, skip))
     }
 
     /// Skips a run waiting under `overlap: replace`, because a newer one takes its place.
-    private mutating func supersedeWaiting(_ job: UID, at now: Instant) {
+    private mutating func supersedeWaiting(_ job: UID) {
         for waiting in pending.values.map(\.trigger)
         where waiting.key.job == job && waiting.cause == .replacement {
-            put(.single(waiting.key.scheduledTime, because: .superseded), of: job, at: now)
+            put(.single(waiting.key.scheduledTime, because: .superseded), of: job)
             pending[waiting.id] = nil
         }
     }
 
     /// Orders the open runs of `job` killed; returns whether any run got a new order.
-    private mutating func killOpenRuns(of job: UID, author: String, at now: Instant) -> Bool {
+    private mutating func killOpenRuns(of job: UID, author: String) -> Bool {
         if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
-            for time in activeTimes(of: job, counting: \.isShard) {
-                stop(cursor, time, at: now)
-            }
+            for time in activeTimes(of: job, counting: \.isShard) { stop(cursor, time) }
         }
-        return killRuns(by: author, at: now) { $0.job == job }
+        return killRuns(by: author) { $0.job == job }
     }
 
     /// Orders the matching open runs killed; returns whether any run got a new order.
-    mutating func killRuns(
-        by author: String,
-        at now: Instant,
-        where matches: (RunKey) -> Bool
-    ) -> Bool {
+    mutating func killRuns(by author: String, where matches: (RunKey) -> Bool) -> Bool {
         let running = open { matches($0.key) && $0.kill == nil }
         for id in running.map(\.record.id) {
             runs[id]?.record.kill = KillOrder(run: id, author: author, grace: nil, requestedAt: now)
@@ -255,6 +226,7 @@ extension StoreModel {
         inputs: [String: String] = [:],
         at now: Instant
     ) throws(StoreError) -> Trigger {
+        self.now = now
         if case .trigger(let kept) = requests[id] { return kept }
         guard let record = objects[name], !record.isDeleted, name.kind == .job,
             let job = jobs[record.uid]?.cursor
@@ -265,12 +237,12 @@ extension StoreModel {
             case .forbid:
                 let running = open { $0.key.job == job.uid }
                 if let run = running.first { throw .jobBusy(run.record.id) }
-            case .replace: hasKilled = killOpenRuns(of: job.uid, author: author, at: now)
+            case .replace: hasKilled = killOpenRuns(of: job.uid, author: author)
             case .queue, .allow: break
             }
         }
         let trigger = add(
-            RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid, at: now)),
+            RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid)),
             of: name,
             .manual(by: author),
             Lineage(isManual: true),
@@ -281,15 +253,15 @@ extension StoreModel {
             step.inputs = inputs
             step.startParameters = inputs.under(InputName.parameterPrefix)
             step.isStandalone = flow.isFollower
-            save(step, job.uid, trigger.key.scheduledTime, at: now)
+            save(step, job.uid, trigger.key.scheduledTime)
         }
-        remember(id, .trigger(trigger), at: now)
+        remember(id, .trigger(trigger))
         countWrite(triggers: true, kills: hasKilled)
         return trigger
     }
 
     /// A unique scheduled time for a manual run, avoiding the whole seconds that schedules use.
-    private func unusedTime(of job: UID, at now: Instant) -> Instant {
+    private func unusedTime(of job: UID) -> Instant {
         let taken = Set(
             runs.values.map(\.record.key).filter { $0.job == job }.map(\.scheduledTime)
                 + pending.values.map(\.trigger.key).filter { $0.job == job }.map(\.scheduledTime)
@@ -309,17 +281,19 @@ extension StoreModel {
     }
 
     package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
+        self.now = now
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
-        if trigger.cause.isShard { haltShards(of: job, trigger.key.scheduledTime, at: now) }
-        withdraw(trigger, at: now)
+        if trigger.cause.isShard { haltShards(of: job, trigger.key.scheduledTime) }
+        withdraw(trigger)
         if trigger.cause.isOfSchedule {
-            put(.single(trigger.key.scheduledTime, because: .overlap), of: job, at: now)
+            put(.single(trigger.key.scheduledTime, because: .overlap), of: job)
         }
         countWrite(triggers: true)
         return trigger
     }
 
     package mutating func kill(_ order: KillOrder) -> RunRecord? {
+        now = order.requestedAt
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key
         if jobs[key.job]?.cursor.gate.flow != nil { require(.work(key.job)) }
@@ -335,7 +309,7 @@ extension StoreModel {
             return isNextAttempt && other.job == key.job && other.scheduledTime == key.scheduledTime
                 && other.shard == key.shard && waiting.lineage.isManual == run.lineage.isManual
         }
-        for waiting in next { withdraw(waiting.trigger, at: order.requestedAt) }
+        for waiting in next { withdraw(waiting.trigger) }
         let isNew = run.record.state.isOpen && run.record.kill == nil
         if isNew { runs[order.run]?.record.kill = order }
         if isNew || !next.isEmpty { countWrite(kills: isNew) }

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Adds `event` to the batch of the current call, which will be counted as one write.
-    mutating func emit(_ event: RunEvent, at now: Instant) {
+    mutating func emit(_ event: RunEvent) {
         let event = event.withoutValues
         let commit = counters.writes + 1
         if events.last?.position.commit == commit {

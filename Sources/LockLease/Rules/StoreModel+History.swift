@@ -10,23 +10,24 @@ extension StoreModel {
     /// Makes a restored store authoritative by starting a new epoch (history generation) after
     /// `past`, ending all sessions and runs, and skipping times that may already have run.
     package mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
+        self.now = now
         epoch = max(epoch, head.revision.epoch, past) + 1
         compactedThrough = head.revision.sequence
         head = Position(
             revision: Revision(epoch: epoch, sequence: compactedThrough),
             digest: head.digest
         )
-        for (id, session) in sessions where session.view.isLive { end(id, at: now) }
+        for (id, session) in sessions where session.view.isLive { end(id) }
         for run in open(where: { _ in true }) {
-            loseWithoutRetry(run, because: StoreHistory.reason, at: now)
+            loseWithoutRetry(run, because: StoreHistory.reason)
         }
         for waiting in pending.values where waiting.trigger.cause.isOfSchedule {
             let skip = SkipRange.single(waiting.trigger.key.scheduledTime, because: .history)
-            put(skip, of: waiting.trigger.key.job, at: now)
+            put(skip, of: waiting.trigger.key.job)
         }
         pending = [:]
         for (uid, job) in jobs where !job.cursor.isDeleted && job.cursor.at < now {
-            put(StoreHistory.unknown(from: job.cursor.at, through: now), of: uid, at: now)
+            put(StoreHistory.unknown(from: job.cursor.at, through: now), of: uid)
             jobs[uid]?.cursor.at = now
         }
         let numbers = StoreHistory.firstNumber(ofEpoch: epoch)

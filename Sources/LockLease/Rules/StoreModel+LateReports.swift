@@ -31,7 +31,7 @@ extension RunRecord {
 
 extension StoreModel {
     /// Records `report` for the closed `run`; returns whether anything changed.
-    mutating func recordLate(_ report: Completion, of run: StoredRun, at now: Instant) -> Bool {
+    mutating func recordLate(_ report: Completion, of run: StoredRun) -> Bool {
         guard run.record.state == .lost, let ending = run.record.ending.amended(by: report) else {
             return false
         }
@@ -44,9 +44,9 @@ extension StoreModel {
         if report.state.isSuccessful, let waiting,
             waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
         {
-            replace(waiting, with: report, of: run, at: now)
+            replace(waiting, with: report, of: run)
         } else if report.state == .returned, waiting == nil, canStillStart(run),
-            reopenStep(of: run.record, at: now)
+            reopenStep(of: run.record)
         {
             let cause =
                 run.record.cause.isKept(after: .returned) ? run.record.cause : .nodeLoss(of: id)
@@ -72,7 +72,7 @@ extension StoreModel {
 
     /// Marks the scheduled time of `run` as in progress again, if still possible; returns whether
     /// it may restart.
-    private mutating func reopenStep(of run: RunRecord, at now: Instant) -> Bool {
+    private mutating func reopenStep(of run: RunRecord) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
         guard job.gate.flow != nil || run.cause.isShard else { return true }
@@ -95,7 +95,7 @@ extension StoreModel {
                 blockingTime(of: job, key.scheduledTime, evenAsFirst: true) == nil,
                 overtakingTime(of: step, job, key.scheduledTime) == nil
             else { return false }
-            reopenFollowers(of: job, key.scheduledTime, at: now)
+            reopenFollowers(of: job, key.scheduledTime)
         }
         step.phase = .begun
         if run.cause.isShard {
@@ -105,7 +105,7 @@ extension StoreModel {
                 step.state = step.shards.ended > 0 ? .succeeded : .skipped
             }
         }
-        save(step, job.uid, key.scheduledTime, at: now)
+        save(step, job.uid, key.scheduledTime)
         return true
     }
 
@@ -130,8 +130,7 @@ extension StoreModel {
     private mutating func replace(
         _ repetition: Trigger,
         with success: Completion,
-        of lost: StoredRun,
-        at now: Instant
+        of lost: StoredRun
     ) {
         let key = repetition.key
         guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
@@ -152,8 +151,8 @@ extension StoreModel {
         record.values = lost.record.values
         // Not for a shard, since this flag would declare all shards of the scheduled time done.
         record.values.isMarkedOutcome = !repetition.cause.isShard
-        recordAttempt(key, at: now)
-        emit(.claimed(record), at: now)
+        recordAttempt(key)
+        emit(.claimed(record))
         let run = StoredRun(record: record, lineage: lost.lineage)
         var end = Completion(
             closing: run,
@@ -162,6 +161,6 @@ extension StoreModel {
         )
         end.results = success.results
         end.dropped = success.dropped
-        _ = close(run, end, at: now)
+        _ = close(run, end)
     }
 }

@@ -36,8 +36,8 @@ extension StoreModel {
     }
 
     /// Counts `count` more runs against the quota of `tenant`, unless they would exceed it.
-    mutating func admit(_ count: Int, of tenant: String, at now: Instant) -> Bool {
-        guard count > 0, let remaining = remainingQuota(of: tenant, at: now) else { return true }
+    mutating func admit(_ count: Int, of tenant: String) -> Bool {
+        guard count > 0, let remaining = remainingQuota(of: tenant) else { return true }
         guard count <= remaining else { return false }
         var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
         starts.add(count)
@@ -53,7 +53,7 @@ extension StoreModel {
     }
 
     /// Returns how many more runs `tenant` may start, or `nil` if it has no quota.
-    mutating func remainingQuota(of tenant: String, at now: Instant) -> Int? {
+    mutating func remainingQuota(of tenant: String) -> Int? {
         guard let quota = runQuota(of: tenant) else { return nil }
         let others =
             runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }

@@ -13,6 +13,7 @@ extension StoreModel {
         author: String,
         at now: Instant
     ) throws(StoreError) -> ChangeBatch {
+        self.now = now
         if case .commit(let sequence) = requests[id] {
             guard let kept = batches.first(where: { $0.position.revision.sequence == sequence })
             else { throw .compacted(oldest: compactedRevision) }
@@ -44,7 +45,7 @@ extension StoreModel {
         var affectsTriggers = edits.contains { $0.key.kind == .pool }
         for (index, edit) in edits.enumerated() where edit.key.kind == .job {
             if let origin = edit.origin {
-                restoreJob(records[index], from: origin, at: now)
+                restoreJob(records[index], from: origin)
             } else if let tombstone = tombstones[index] {
                 let record = records[index]
                 handOverFences(of: record.uid, to: tombstone, from: previous[index])
@@ -61,7 +62,7 @@ extension StoreModel {
         let batch = ChangeBatch(previous: head, position: position, records: records)
         batches.append(batch)
         head = batch.position
-        remember(id, .commit(revision.sequence), at: now)
+        remember(id, .commit(revision.sequence))
         countWrite(triggers: affectsTriggers)
         return batch
     }

@@ -28,7 +28,7 @@ struct ObjectOrigin: Equatable, Sendable {
 
 extension StoreModel {
     /// Makes a restored job resume after every scheduled time that the old cluster may have run.
-    mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin, at now: Instant) {
+    mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin) {
         var job = JobCursor(absent: record.uid, record.key, since: record.updatedAt)
         // This store's clock may be behind the old one's.
         job.at = max(now, origin.backup.createdAt, origin.saved.cursor)
@@ -44,10 +44,11 @@ extension StoreModel {
 
     /// Adds a backup's runs and skipped times; runs that were still open become lost.
     package mutating func restore(past: [RunEvent], at now: Instant) {
+        self.now = now
         for event in past {
             if jobs[event.job] == nil { add(JobCursor(absent: event.job, event.name, since: now)) }
             switch event {
-            case .claimed(let run), .ended(let run, _): restore(run, at: now)
+            case .claimed(let run), .ended(let run, _): restore(run)
             case .skipped(let job, _, let range):
                 jobs[job]?.skips[range.through] = StoredSkip(range: range, at: now)
             }
@@ -55,7 +56,7 @@ extension StoreModel {
         if !past.isEmpty { countWrite() }
     }
 
-    private mutating func restore(_ saved: RunRecord, at now: Instant) {
+    private mutating func restore(_ saved: RunRecord) {
         guard runs[saved.id] == nil else { return }
         var run = saved
         if run.state.isOpen {

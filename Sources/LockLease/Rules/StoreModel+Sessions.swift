@@ -22,9 +22,10 @@ extension StoreModel {
         term: Duration,
         at now: Instant
     ) throws(StoreError) -> SessionID {
+        self.now = now
         for view in views() where view.isLive && view.node.name == node.name {
             guard view.isGone else { throw .nodeNameInUse(view) }
-            end(view.id, at: now)
+            end(view.id)
         }
         counters.sessions += 1
         let id = SessionID(counters.sessions)
@@ -67,22 +68,24 @@ extension StoreModel {
 
     /// Ends `session` if its renewal count (beat) is still `observed`; returns whether it did.
     package mutating func expire(_ session: SessionID, observed: Beat, at now: Instant) -> Bool {
+        self.now = now
         guard isLive(session) == true, sessions[session]?.view.beat == observed else {
             return false
         }
-        end(session, at: now)
+        end(session)
         countWrite()
         return true
     }
 
     package mutating func closeSession(_ session: SessionID, at now: Instant) throws(StoreError) {
+        self.now = now
         guard let isLive = isLive(session) else { throw .sessionLost }
         guard isLive else { return }
-        end(session, at: now)
+        end(session)
         var affectsTriggers = false
         for run in open(where: { $0.session == session }) {
             let reason = Reasons.endings.sessionClosed(run.record.node)
-            affectsTriggers = lose(run, because: reason, at: now) || affectsTriggers
+            affectsTriggers = lose(run, because: reason) || affectsTriggers
         }
         countWrite(triggers: affectsTriggers)
     }
@@ -95,15 +98,15 @@ extension StoreModel {
         sparing spared: Set<RunID> = [],
         at now: Instant
     ) throws(StoreError) -> [RunRecord] {
+        self.now = now
         guard isLive(session) == true else { throw .sessionLost }
         guard isLive(dead) == false else { return [] }
         let lost = open { $0.session == dead && !spared.contains($0.id) }.prefix(max(0, limit))
         guard !lost.isEmpty else { return [] }
         var affectsTriggers = false
         for run in lost {
-            affectsTriggers =
-                lose(run, because: Reasons.endings.nodeLost(run.record.node), at: now)
-                || affectsTriggers
+            let reason = Reasons.endings.nodeLost(run.record.node)
+            affectsTriggers = lose(run, because: reason) || affectsTriggers
         }
         countWrite(triggers: affectsTriggers)
         return lost.compactMap { runs[$0.record.id]?.record }
@@ -114,6 +117,7 @@ extension StoreModel {
         completions: [Completion],
         at now: Instant
     ) -> [FinishOutcome] {
+        self.now = now
         var affectsTriggers = false
         var hasChanged = false
         let outcomes = completions.map { completion -> FinishOutcome in
@@ -126,11 +130,11 @@ extension StoreModel {
                 return .stale(run.record.state)
             }
             guard run.record.state.isOpen else {
-                hasChanged = recordLate(completion, of: run, at: now) || hasChanged
+                hasChanged = recordLate(completion, of: run) || hasChanged
                 let isRepeated = run.record.state == completion.state
                 return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
             }
-            let (retry, hasMoved) = close(run, completion, at: now)
+            let (retry, hasMoved) = close(run, completion)
             affectsTriggers = affectsTriggers || hasMoved
             hasChanged = true
             return .recorded(retry: retry)
@@ -151,38 +155,33 @@ extension StoreModel {
         return beat
     }
 
-    mutating func end(_ session: SessionID, at now: Instant) {
+    mutating func end(_ session: SessionID) {
         sessions[session]?.view.isLive = false
         sessions[session]?.endedAt = now
     }
 
-    mutating func loseWithoutRetry(_ run: StoredRun, because reason: Reason, at now: Instant) {
+    mutating func loseWithoutRetry(_ run: StoredRun, because reason: Reason) {
         jobs[run.record.key.job]?.cursor.open -= 1
         // The SQL stores close all these runs in one statement, which writes only the reason's
         // text.
-        record(
-            Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)),
-            of: run,
-            now
-        )
+        record(Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)), of: run)
     }
 
     /// Closes a run whose node cannot confirm its end; returns whether any trigger may now be due.
-    private mutating func lose(_ run: StoredRun, because reason: Reason, at now: Instant) -> Bool {
+    private mutating func lose(_ run: StoredRun, because reason: Reason) -> Bool {
         let ending = RunEnding(reason, unconfirmedEnd: .nodeSilent)
-        return close(run, Completion(closing: run, as: .lost, ending), at: now).hasMovedTriggers
+        return close(run, Completion(closing: run, as: .lost, ending)).hasMovedTriggers
     }
 
     /// Ends `run` and schedules any retry; also returns whether its job has pending starts.
     mutating func close(
         _ run: StoredRun,
-        _ completion: Completion,
-        at now: Instant
+        _ completion: Completion
     ) -> (retry: TriggerID?, hasMovedTriggers: Bool) {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
-        if releasePod(of: run, completion, at: now) { return (nil, false) }
+        if releasePod(of: run, completion) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
             let next = run.lineage.next(
@@ -197,9 +196,9 @@ extension StoreModel {
             let due = now + max(.zero, completion.retryDelay)
             run.retry = add(key.nextAttempt, of: job.name, cause, next.lineage, notBefore: due).id
         }
-        record(completion, of: run, now)
-        if completion.state != .returned { beginCooldown(after: run.record, at: now) }
-        usePool(of: key.job, freeingAt: now)
+        record(completion, of: run)
+        if completion.state != .returned { beginCooldown(after: run.record) }
+        usePool(of: key.job, hasFreedSlot: true)
         if run.retry == nil {
             // Only a kill or a deletion prevents the retry of a run given back unstarted.
             let state = completion.state == .returned ? .killed : completion.state
@@ -217,7 +216,7 @@ extension StoreModel {
         return (run.retry, hasPending(key.job))
     }
 
-    mutating func record(_ completion: Completion, of run: StoredRun, _ now: Instant) {
+    mutating func record(_ completion: Completion, of run: StoredRun) {
         var run = run
         run.record.state = completion.state
         run.record.exit = completion.exit
@@ -232,7 +231,7 @@ extension StoreModel {
         }
         runs[run.record.id] = run
         openRuns.remove(run.record.id)
-        emit(.ended(run.record, run.retry == nil ? .finished(completion.state) : .attempt), at: now)
+        emit(.ended(run.record, run.retry == nil ? .finished(completion.state) : .attempt))
     }
 
     /// Adds the overall state of the scheduled time to the end event just recorded for `shard`.

@@ -86,6 +86,10 @@ package struct StoreModel {
     package var facts: SliceFacts?
     /// Whether the current call involves a chain, shards or a pool, so triggers may be due.
     var isInFlow = false
+    /// The store's clock during the current call; each call that depends on the time sets it first.
+    var now = Instant.epoch
+    /// What the node sent with the claim item that is being decided.
+    var claimContext: ClaimContext?
     package var requests: [RequestID: RequestOutcome] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 
@@ -103,7 +107,7 @@ package struct StoreModel {
         if kills { counters.killPulse += 1 }
     }
 
-    mutating func remember(_ id: RequestID, _ outcome: RequestOutcome, at now: Instant) {
+    mutating func remember(_ id: RequestID, _ outcome: RequestOutcome) {
         let oldest = now - requestMemory
         for old in requestAges.prefix(2).prefix(while: { $0.at < oldest }) {
             requests[old.id] = nil

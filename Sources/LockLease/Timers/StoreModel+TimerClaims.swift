@@ -13,7 +13,6 @@ extension StoreModel {
         on node: NodeName,
         _ call: inout TimerCall
     ) {
-        let now = call.now
         let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.earliest }
         let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(
             max(0, claim.limit)
@@ -63,9 +62,9 @@ extension StoreModel {
         for found in due where bytes < Self.claimBytes {
             guard var timer = timer(found.id, call) else { continue }
             bytes += timer.plan.data.byteCount
-            let wait = (timer.firstDueTime ?? timer.at).duration(to: call.now)
+            let wait = (timer.firstDueTime ?? timer.at).duration(to: now)
             if let deadline, !timer.hasStarted, wait > deadline {
-                timer.enter(.expired, at: call.now)
+                timer.enter(.expired, at: now)
             }
             if timer.state != .waiting {
                 save(timer, &call)

@@ -62,11 +62,10 @@ extension StoreModel {
         of job: JobCursor,
         _ call: inout TimerCall
     ) -> TimerAdmission {
-        let now = call.now
         var admission = TimerAdmission(count: wanted)
         guard wanted > 0 else { return admission }
         let tenant = job.name.tenant
-        if let available = remainingQuota(of: tenant, at: now) {
+        if let available = remainingQuota(of: tenant) {
             let key = TimerUsage.key(tenant: tenant)
             let share = runQuota(of: tenant)?.running.map(TimerUsage.share) ?? .max
             let own = share - TimerUsage.count(value(key))
@@ -79,7 +78,7 @@ extension StoreModel {
         }
         if let pool = job.pool {
             admission.usageKeys.append(TimerUsage.key(pool))
-            let limiter = rateLimiter(of: pool, at: now)
+            let limiter = rateLimiter(of: pool)
             let (free, reservedForOthers) = poolCapacity(
                 forTimersOf: job,
                 in: pool,
@@ -101,15 +100,15 @@ extension StoreModel {
             }
         }
         guard admission.count > 0 else { return admission }
-        _ = admit(admission.count, of: tenant, at: now)
+        _ = admit(admission.count, of: tenant)
         for key in admission.usageKeys { add(admission.count, to: key) }
         return admission
     }
 
     /// Decrements the count under `key`; returns whether other jobs may be waiting for the slot.
-    mutating func releaseSlot(_ key: String, at now: Instant) -> Bool {
+    mutating func releaseSlot(_ key: String) -> Bool {
         add(-1, to: key)
-        return TimerUsage.pool(of: key).map { free(slotIn: $0, at: now) } ?? false
+        return TimerUsage.pool(of: key).map { free(slotIn: $0) } ?? false
     }
 
     private mutating func add(_ number: Int, to key: String) {

@@ -45,8 +45,10 @@ extension StoreModel {
         _ order: TimerOrder,
         at now: Instant
     ) throws(StoreError) -> TimerOutcome {
+        self.now = now
         let job = jobs[order.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
-        var call = TimerCall(HistoryAcceptance(ledger[HistoryAcceptance.key]), at: now)
+        let acceptance = HistoryAcceptance(ledger[HistoryAcceptance.key])
+        var call = TimerCall(acceptance: acceptance, outcome: TimerOutcome(at: now))
         switch order.action {
         case .change(let changes, let revision, let capacity):
             guard let job else { return TimerOutcome(.gone, at: now) }
@@ -86,13 +88,13 @@ extension StoreModel {
         guard var timer = timers[id] else { return nil }
         let accepted = call.acceptance
         if timer.state == .waiting, timer.epoch < accepted.epoch, timer.at <= accepted.at {
-            timer.failUnconfirmed(at: call.now)
+            timer.failUnconfirmed(at: now)
         }
         return timer
     }
 
     mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
-        if timer.state == .waiting, timer.at <= call.now + TimerClaim.horizon {
+        if timer.state == .waiting, timer.at <= now + TimerClaim.horizon {
             call.outcome.dueSoon.append(timer.position)
         }
         let old = timers[timer.id]
@@ -112,7 +114,6 @@ extension StoreModel {
         _ call: inout TimerCall
     ) {
         let id = TimerID(change.key, of: job)
-        let now = call.now
         var timer = timer(id, call)
         if let result = timer?.earlierResult(of: change) {
             return call.outcome.responses.append(TimerResponse(result: result, timer: timer))
@@ -147,23 +148,21 @@ extension StoreModel {
             let attempt = timer.attempts.last(where: { $0.run == completion.run })
         else { return call.outcome.ends.append(.noSuchRun) }
         guard attempt.state.isOpen else {
-            if timer.epoch >= call.acceptance.epoch { timer.recordLate(completion, at: call.now) }
+            if timer.epoch >= call.acceptance.epoch { timer.recordLate(completion, at: now) }
             save(timer, &call)
             let isRepeated = attempt.state == completion.state
             return call.outcome.ends.append(
                 isRepeated ? .recorded(retry: nil) : .stale(attempt.state)
             )
         }
-        for key in attempt.ledgerKeys {
-            call.freesPool = releaseSlot(key, at: call.now) || call.freesPool
-        }
+        for key in attempt.ledgerKeys { call.freesPool = releaseSlot(key) || call.freesPool }
         // Writes that the store lost may have ended this run, and even run the timer's replacement.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
         let link = timer.plan.traceContext
-        timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
+        timer.end(completion, under: isOfLostHistory ? nil : gate, at: now)
         if let span = RunSpan(lastOf: timer, link: link) { call.outcome.spans.append(span) }
         if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
-            timer.failUnconfirmed(at: call.now)
+            timer.failUnconfirmed(at: now)
         }
         save(timer, &call)
         call.outcome.ends.append(.recorded(retry: nil))
@@ -173,9 +172,9 @@ extension StoreModel {
         var timer = saved
         if let run = timer.run, run.state.isOpen {
             let reason = Reasons.endings.openInBackup()
-            timer.end(Completion(losing: run, because: reason), under: nil, at: call.now)
+            timer.end(Completion(losing: run, because: reason), under: nil, at: now)
         }
-        if timer.state == .waiting, timer.at <= call.now { timer.failUnconfirmed(at: call.now) }
+        if timer.state == .waiting, timer.at <= now { timer.failUnconfirmed(at: now) }
         save(timer, &call)
     }
 }
@@ -186,13 +185,6 @@ struct TimerCall {
     var outcome: TimerOutcome
     /// Whether the order has freed slots in a pool that other jobs use.
     var freesPool = false
-
-    init(_ acceptance: HistoryAcceptance, at now: Instant) {
-        self.acceptance = acceptance
-        outcome = TimerOutcome(at: now)
-    }
-
-    var now: Instant { outcome.clock }
 }
 
 extension Completion {
