@@ -6,11 +6,12 @@ package import Vocabulary
 package struct PackedBytes {
     var writer = ByteWriter(capacity: 16)
 
-    package init() {}
+    init() {}
+    package init(_ digest: Digest) { put(digest) }
 
     package var bytes: [UInt8] { writer.bytes }
 
-    package mutating func put(_ digest: Digest) { writer.put(digest) }
+    mutating func put(_ digest: Digest) { writer.put(digest) }
     mutating func put(_ number: Int64) { writer.put(fixed: UInt64(bitPattern: number)) }
     mutating func put(_ text: String) { writer.put(fixed: text) }
 

@@ -60,9 +60,9 @@ package struct SessionView: Equatable, Sendable {
     package let node: NodeIdentity
     package internal(set) var beat: Beat
     package let term: Duration
-    package internal(set) var isLive: Bool
+    package var isLive: Bool
     /// Whether the session's process is certainly gone; only a single-host store can detect this.
-    package internal(set) var isGone: Bool
+    package var isGone: Bool
     package var openRuns: Int
 
     package init(
@@ -156,10 +156,10 @@ package struct JobGate: Equatable, Sendable {
 
     package init(
         isEnabled: Bool,
-        overlap: OverlapPolicy,
-        retries: RetryPolicy,
-        nodeLoss: NodeLossPolicy,
-        keep: Retention
+        overlap: OverlapPolicy = .forbid,
+        retries: RetryPolicy = RetryPolicy(),
+        nodeLoss: NodeLossPolicy = .lost,
+        keep: Retention = Retention()
     ) {
         self.isEnabled = isEnabled
         self.overlap = overlap

@@ -148,11 +148,3 @@ package struct ClaimContext: Equatable, Sendable {
 
     package init() {}
 }
-
-extension JobGate {
-    /// Decodes the flow from a column, which may be empty; returns whether it was valid.
-    package mutating func readFlow(_ bytes: [UInt8]) -> Bool {
-        flow = bytes.isEmpty ? nil : ifValid { try JobFlow(bytes) }
-        return bytes.isEmpty || flow != nil
-    }
-}

@@ -1,4 +1,4 @@
-// The strings that the SQL stores use in their columns for overlap policies and exit statuses.
+// The values that the SQL stores use in their columns for job policies and exit statuses.
 
 package import Vocabulary
 
@@ -19,7 +19,7 @@ extension OverlapPolicy {
         }
     }
 
-    package init?(columnValue: String, limit: Int?) {
+    init?(columnValue: String, limit: Int?) {
         switch columnValue {
         case "forbid": self = .forbid
         case "queue": self = .queue
@@ -30,8 +30,22 @@ extension OverlapPolicy {
     }
 }
 
+extension NodeLossPolicy {
+    package var columnValue: Int64? {
+        if case .retry(let limit) = self { Int64(limit) } else { nil }
+    }
+}
+
 extension ExitStatus {
-    package init?(kind: String?, number: Int64) {
+    package var columns: (kind: String, number: Int64) {
+        switch self {
+        case .code(let code): ("code", Int64(code))
+        case .signal(let number): ("signal", Int64(number))
+        case .httpStatus(let status): ("http", Int64(status))
+        }
+    }
+
+    init?(kind: String?, number: Int64) {
         switch kind {
         case "code": self = .code(Int32(clamping: number))
         case "signal": self = .signal(Int32(clamping: number))

@@ -9,11 +9,7 @@ extension Parameter {
     static func text(_ uid: UID) -> Self { .text(uid.text) }
     static func integer(_ session: SessionID) -> Self { .integer(session.rawValue) }
 
-    static func digest(_ digest: Digest) -> Self {
-        var packed = PackedBytes()
-        packed.put(digest)
-        return .bytes(packed.bytes)
-    }
+    static func digest(_ digest: Digest) -> Self { .bytes(PackedBytes(digest).bytes) }
     static func epoch(_ revision: Revision) -> Self { .integer(Int64(revision.epoch)) }
     static func sequence(_ revision: Revision) -> Self {
         .integer(Int64(clamping: revision.sequence))
@@ -131,7 +127,7 @@ extension JobCursor {
             .text(uid), .text(name.tenant), .text(name.name), .epoch(revision),
             .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.columnValue),
             .integer(gate.overlap.limit.map { Int64($0) }), .integer(gate.retries.limit),
-            .integer(gate.nodeLoss.limit.map { Int64($0) }), .integer(gate.keep.runs),
+            .integer(gate.nodeLoss.columnValue), .integer(gate.keep.runs),
             .integer(gate.keep.age.milliseconds), .digest(digest), .instant(at),
             .integer(fence.rawValue), .integer(open), .instant(deletedAt),
         ]
@@ -143,15 +139,6 @@ extension JobCursor {
     /// Returns the values of ``moveColumns``.
     func move(in turn: Int64?) -> [Parameter] {
         [.text(uid), .instant(at), .integer(fence.rawValue), .integer(open), .integer(turn)]
-    }
-}
-
-extension NodeLossPolicy {
-    fileprivate var limit: Int? {
-        switch self {
-        case .lost: nil
-        case .retry(let limit): limit
-        }
     }
 }
 
@@ -222,8 +209,8 @@ extension StoredRun {
     var ending: [Parameter] {
         [
             .text(record.id.text), .text(record.state.rawValue), .instant(record.finishedAt),
-            .text(record.exit?.kind), .integer(record.exit?.number), .text(record.reason),
-            .integer(retry?.rawValue),
+            .text(record.exit?.columns.kind), .integer(record.exit?.columns.number),
+            .text(record.reason), .integer(retry?.rawValue),
         ]
     }
 
@@ -236,23 +223,6 @@ extension StoredRun {
             .text(record.id.text), .text(record.kill?.author),
             .integer(record.kill?.grace?.milliseconds), .instant(record.kill?.requestedAt),
         ]
-    }
-}
-
-extension ExitStatus {
-    fileprivate var kind: String {
-        switch self {
-        case .code: "code"
-        case .signal: "signal"
-        case .httpStatus: "http"
-        }
-    }
-
-    fileprivate var number: Int64 {
-        switch self {
-        case .code(let number), .signal(let number): Int64(number)
-        case .httpStatus(let status): Int64(status)
-        }
     }
 }
 

@@ -35,20 +35,13 @@ extension PostgresLeaseStore {
             .openRuns(where: within, values),
             .closedRuns(where: within, values),
             .triggers(where: within, values),
-            SliceRead(step: Step(skips, values)) { try $0.addSkips($1) },
+            SliceRead(step: Step(skips, values)) { slice, rows in
+                let found = try rows.all("a skip") { (UID($0.text()), $0.skip()) }
+                for (uid, skip) in found { slice.model.add(skip, of: uid) }
+            },
         ]
         return try loadRequest(id, for: order.job, with: reads) { recorded in
             recorded.backfill(of: order).map { .backfill($0) }
         }
-    }
-}
-
-extension Slice {
-    fileprivate mutating func addSkips(_ rows: Rows) throws(StoreError) {
-        let skips = try rows.all("a skip") { columns -> (UID, SkipRange)? in
-            let uid = UID(columns.text())
-            return SkipRange(&columns).map { (uid, $0) }
-        }
-        for (uid, skip) in skips { model.add(skip, of: uid) }
     }
 }

@@ -246,8 +246,8 @@ extension Slice {
         guard rows.first?.integer(2) != nil else { return }
         let view = try rows.first("a session") { columns -> SessionView? in
             _ = columns.integer()
-            _ = columns.optionalBytes()
-            return SessionView(&columns)
+            columns.ignoreColumn()
+            return columns.session()
         }
         if let view { model.add(view) }
     }

@@ -44,13 +44,7 @@ extension PostgresLeaseStore {
         guard let oldest = results[0].first?.integer(0), oldest <= position.commit else {
             return nil
         }
-        return try results[1].all("an event") { columns in
-            let number = columns.integer()
-            let at = columns.instant()
-            guard let events = ifValid({ try [RunEvent](columns.bytes()) }) else { return nil }
-            let position = EventPosition(epoch: position.epoch, commit: number)
-            return RunEventBatch(position: position, at: at, events: events)
-        }
+        return try results[1].all("an event") { $0.events(in: position.epoch) }
     }
 
     /// The highest position below which no transaction can still add an event.

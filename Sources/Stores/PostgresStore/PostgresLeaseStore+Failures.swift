@@ -25,7 +25,7 @@ extension PostgresLeaseStore {
                 "SELECT \(StoredRun.postgresColumns.names()) \(Self.lastFailure)",
                 [.texts(jobs)]
             )
-            .all("a run") { StoredRun(&$0)?.record }
+            .all("a run") { $0.run().record }
             guard jobs.count == Self.jobBatchSize else { break }
             last = next.text
             await Task.yield()

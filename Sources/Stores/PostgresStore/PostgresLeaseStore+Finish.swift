@@ -88,9 +88,8 @@ extension PostgresLeaseStore {
                 slice.isRepeated = slice.model.sessions[session] != nil
                 return slice
             }
-            if let view = slice.model.sessions[session]?.view {
-                slice.model.sessions[session]?.view = view.revived
-            }
+            // Treat it as live, so that later batches can keep closing its runs.
+            slice.model.sessions[session]?.view.isLive = true
             for index in [0, 2, 3, 4] { try reads[index].add(&slice, results[index]) }
             try requireJobsOfOpenRuns(in: slice)
             return slice
@@ -133,21 +132,6 @@ extension PostgresLeaseStore {
         let sql = "SELECT DISTINCT uid FROM open_run WHERE \(Self.oldestRuns)"
         let uids = try client.roundTrip([.begin, Step(sql, values)])[1].all("a run") { $0.text() }
         return .texts(uids)
-    }
-}
-
-extension SessionView {
-    /// A copy marked as live, so that later batches can keep closing the session's runs.
-    fileprivate var revived: Self {
-        Self(
-            id: id,
-            node: node,
-            beat: beat,
-            term: term,
-            isLive: true,
-            isGone: isGone,
-            openRuns: openRuns
-        )
     }
 }
 

@@ -63,7 +63,7 @@ extension PostgresLeaseStore {
     private func slice(_ columns: inout RowReader) -> Slice? {
         var slice = Slice(settings: settings)
         slice.now = columns.instant()
-        _ = columns.optionalBytes()
+        columns.ignoreColumn()
         slice.model.head = columns.position()
         slice.model.epoch = UInt32(clamping: columns.integer())
         slice.model.compactedThrough = UInt64(clamping: columns.integer())
@@ -72,7 +72,7 @@ extension PostgresLeaseStore {
     }
 
     package func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
-        try client.read(SliceQuery.object, key.parameters).first("\(key)") { ObjectRecord(&$0) }
+        try client.read(SliceQuery.object, key.parameters).first("\(key)") { $0.object() }
     }
 
     package func changes(
@@ -119,7 +119,7 @@ extension PostgresLeaseStore {
         _ records: Rows
     ) throws(StoreError) -> [ChangeBatch] {
         let changed = Dictionary(
-            grouping: try records.all("a change") { ObjectRecord(&$0) },
+            grouping: try records.all("a change") { $0.object() },
             by: \.revision
         )
         return try batches.all("a commit") { columns in
@@ -148,7 +148,7 @@ extension PostgresLeaseStore {
             Step("SELECT head_epoch, sequence, digest FROM meta"),
         ])
         let position = try results[1].first("the store") { $0.position() }
-        return (try results[0].all("an object") { ObjectRecord(&$0) }, position ?? .start)
+        return (try results[0].all("an object") { $0.object() }, position ?? .start)
     }
 
     /// Clamps `limit` between 0 and ``PostgresStoreSettings/rowLimit``.

@@ -14,7 +14,7 @@ extension PostgresLeaseStore {
             UNION ALL SELECT \(columns) FROM closed_run WHERE id=$1 LIMIT 1
             """,
             [.text(id.text)]
-        ).first("run \(id)") { StoredRun(&$0)?.record }
+        ).first("run \(id)") { $0.run().record }
     }
 
     package func runs(_ filter: RunFilter) throws(StoreError) -> [RunRecord] {
@@ -79,7 +79,7 @@ extension PostgresLeaseStore {
             Step(SliceQuery.sessions(where: "session.live")),
         ])
         let found = try (results[0].runs() + results[1].runs()).map(\.record)
-        return RecentRuns(found, sessions: try results[2].all("a session") { SessionView(&$0) })
+        return RecentRuns(found, sessions: try results[2].all("a session") { $0.session() })
     }
 
     package func skips(
@@ -94,7 +94,7 @@ extension PostgresLeaseStore {
             WHERE uid=$1 AND through>=$2 AND since<$3 ORDER BY through, at DESC LIMIT $4
             """,
             [.text(job), .instant(from), .instant(through), .integer(bounded(limit))]
-        ).all("a skip") { SkipRange(&$0) }
+        ).all("a skip") { $0.skip() }
     }
 }
 

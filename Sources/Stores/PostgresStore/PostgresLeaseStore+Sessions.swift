@@ -33,12 +33,12 @@ extension PostgresLeaseStore {
         try client.read(
             SliceQuery.sessions(where: "id=$1", openRuns: Self.openRunCount),
             [.integer(session)]
-        ).first("a session") { SessionView(&$0) }
+        ).first("a session") { $0.session() }
     }
 
     package func sessions() throws(StoreError) -> [SessionView] {
         let sql = SliceQuery.sessions(where: "true ORDER BY id", openRuns: Self.openRunCount)
-        return try client.read(sql).all("a session") { SessionView(&$0) }
+        return try client.read(sql).all("a session") { $0.session() }
     }
 
     /// Ends `session` if its renewal counter is still `observed`, and returns whether it did.

@@ -95,11 +95,7 @@ extension PostgresLeaseStore {
 
 extension Rows {
     fileprivate func timers() throws(StoreError) -> [TimerRecord] {
-        try all("a timer") { columns in
-            let job = UID(columns.text())
-            let id = TimerID(TimerKey(columns.text()), of: job)
-            return ifValid { try TimerRecord(id, columns.bytes()) }
-        }
+        try all("a timer") { $0.timer() }
     }
 
     fileprivate func timerPositions() throws(StoreError) -> [TimerPosition] {

@@ -100,7 +100,7 @@ extension PostgresLeaseStore {
         ])
         let counts = results[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
         return TriggerOutlook(
-            due: try results[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
+            due: try results[0].all("a trigger") { $0.pending().trigger },
             next: results[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
             clock: results[1].clock,
             waiting: Dictionary(counts, uniquingKeysWith: +)
@@ -111,7 +111,7 @@ extension PostgresLeaseStore {
         try client.read(
             SliceQuery.triggers(where: "uid=$1 ORDER BY instant, id LIMIT $2"),
             [.text(job), .integer(Int64(settings.rowLimit))]
-        ).all("a trigger") { PendingTrigger(&$0)?.trigger }
+        ).all("a trigger") { $0.pending().trigger }
     }
 
     package func waitingTriggers(
@@ -122,7 +122,7 @@ extension PostgresLeaseStore {
         return try client.read(
             SliceQuery.triggers(where: "\(condition) ORDER BY not_before, id LIMIT $1"),
             [.integer(bounded(limit))] + (tenant.map { [.text($0)] } ?? [])
-        ).all("a trigger") { PendingTrigger(&$0)?.trigger }
+        ).all("a trigger") { $0.pending().trigger }
     }
 
     package func cancel(

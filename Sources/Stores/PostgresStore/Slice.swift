@@ -35,20 +35,6 @@ struct Slice {
         )
         model.facts = SliceFacts()
     }
-
-    /// Adds the jobs returned by ``SliceQuery/cursors(where:_:)``.
-    mutating func addJobs(_ rows: Rows) throws(StoreError) {
-        let jobs = try rows.all("a job") { columns -> (JobCursor, Int64)? in
-            guard var cursor = JobCursor(&columns),
-                cursor.gate.readFlow(columns.optionalBytes() ?? [])
-            else { return nil }
-            return (cursor, columns.integer())
-        }
-        for (cursor, turn) in jobs {
-            model.add(cursor)
-            turns[cursor.uid] = turn
-        }
-    }
 }
 
 /// The statements that read slices.
@@ -75,10 +61,6 @@ enum SliceQuery {
         "SELECT \(StoredRun.postgresColumns.names()) FROM open_run WHERE \(condition)"
     }
 
-    static func closedRuns(where condition: String) -> String {
-        "SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE \(condition)"
-    }
-
     /// SQL for the object with the key in the first three parameters.
     static let object = """
         SELECT \(ObjectRecord.postgresColumns.names()) FROM object
@@ -92,14 +74,12 @@ enum SliceQuery {
     }
 
     /// SQL for sessions, whose open run count is 0 unless `openRuns` gives an expression for it.
+    ///
+    /// None counts as gone, because a broken connection does not prove that its process has exited.
     static func sessions(where condition: String, openRuns: String = "0::int8") -> String {
         """
-        SELECT \(sessionColumns), \(openRuns) FROM session JOIN tally ON session=id
-        WHERE \(condition)
+        SELECT id, node, boot_id, pid, address, beat + beats, term_ms, session.live, \(openRuns)
+        FROM session JOIN tally ON session=id WHERE \(condition)
         """
     }
-
-    static let sessionColumns = """
-        id, node, boot_id, pid, address, beat + beats, term_ms, session.live
-        """
 }

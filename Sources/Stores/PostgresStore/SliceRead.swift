@@ -17,7 +17,12 @@ struct SliceRead {
 
     static func jobs(where condition: String, _ values: [Parameter], _ mode: SliceLockMode) -> Self
     {
-        Self(step: Step(SliceQuery.cursors(where: condition, mode), values)) { try $0.addJobs($1) }
+        Self(step: Step(SliceQuery.cursors(where: condition, mode), values)) { slice, rows in
+            for (job, turn) in try rows.all("a job", { ($0.job(), $0.integer()) }) {
+                slice.model.add(job)
+                slice.turns[job.uid] = turn
+            }
+        }
     }
 
     static func openRuns(where condition: String, _ values: [Parameter]) -> Self {
@@ -25,7 +30,10 @@ struct SliceRead {
     }
 
     static func closedRuns(where condition: String, _ values: [Parameter]) -> Self {
-        runs(SliceQuery.closedRuns(where: condition), values)
+        runs(
+            "SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE \(condition)",
+            values
+        )
     }
 
     private static func runs(_ sql: String, _ values: [Parameter]) -> Self {
@@ -49,23 +57,19 @@ struct SliceRead {
 
     private static func triggers(_ sql: String, _ values: [Parameter]) -> Self {
         Self(step: Step(sql, values)) { slice, rows in
-            for start in try rows.all("a trigger", { PendingTrigger(&$0) }) {
-                slice.model.add(start)
-            }
+            for start in try rows.all("a trigger", { $0.pending() }) { slice.model.add(start) }
         }
     }
 
     static func objects(_ sql: String, _ values: [Parameter]) -> Self {
         Self(step: Step(sql, values)) { slice, rows in
-            for object in try rows.all("an object", { ObjectRecord(&$0) }) {
-                slice.model.add(object)
-            }
+            for object in try rows.all("an object", { $0.object() }) { slice.model.add(object) }
         }
     }
 
     static func sessions(where condition: String, _ values: [Parameter]) -> Self {
         Self(step: Step(SliceQuery.sessions(where: condition), values)) { slice, rows in
-            for view in try rows.all("a session", { SessionView(&$0) }) { slice.model.add(view) }
+            for view in try rows.all("a session", { $0.session() }) { slice.model.add(view) }
         }
     }
 

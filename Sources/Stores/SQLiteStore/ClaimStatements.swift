@@ -28,7 +28,7 @@ struct ClaimStatements {
     /// The outer `nil` means that there is no such job, and the inner `nil` that its row is
     /// invalid.
     func cursor(of job: UID) throws(SQLiteError) -> JobCursor?? {
-        try selectJob.first({ $0.put(job.text) }, row: { JobCursor(row: $0) })
+        try selectJob.first({ $0.put(job.text) }, row: { row in row.decoded { $0.job($1) } })
     }
 
     /// Saves the job's position in its schedule, its fencing token and its number of open runs.

@@ -43,7 +43,7 @@ extension StoreFile {
             WHERE uid=? AND through>=? AND since<? ORDER BY through
             """,
             values
-        ) { SkipRange(row: $0) }
+        ) { $0.skip($1) }
         for skip in skips { model.add(skip, of: job.uid) }
     }
 }

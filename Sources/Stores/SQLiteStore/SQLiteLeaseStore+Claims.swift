@@ -33,7 +33,7 @@ extension SQLiteLeaseStore {
                 cursors[job] = try file.first(
                     "SELECT at FROM cursor WHERE uid=? AND deleted_at IS NULL",
                     [.text(job.text)]
-                ) { Instant(unixMilliseconds: $0.integer(0)) }
+                ) { $0.instant(0) }
             }
             return cursors
         }
@@ -67,10 +67,7 @@ extension StoreFile {
         return try first(
             "SELECT digest FROM change WHERE sequence=? AND uid=? ORDER BY ordinal DESC",
             [.sequence(run.revision), .text(run.key.job.text)]
-        ) { row in
-            var columns = ColumnReader()
-            return columns.digest(row)
-        } ?? nil
+        ) { row in row.decoded { $0.digest($1) } } ?? nil
     }
 
     /// Loads the jobs of `items`, and the triggers and runs that their overlap policies depend on.

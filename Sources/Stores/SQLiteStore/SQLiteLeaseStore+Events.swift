@@ -33,14 +33,7 @@ extension StoreFile {
             "an event",
             "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
             [.integer(position.commit), .integer(limit)]
-        ) { row -> RunEventBatch? in
-            guard let events = ifValid({ try [RunEvent](row.blob(2)) }) else { return nil }
-            return RunEventBatch(
-                position: EventPosition(epoch: position.epoch, commit: row.integer(0)),
-                at: Instant(unixMilliseconds: row.integer(1)),
-                events: events
-            )
-        }
+        ) { $0.events($1, in: position.epoch) }
     }
 
     func put(_ events: [RunEvent], at now: Instant) throws(StoreError) {

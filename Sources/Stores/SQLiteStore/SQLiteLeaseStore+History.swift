@@ -94,7 +94,7 @@ extension StoreFile {
         let behind = try rows(
             "SELECT uid, at FROM cursor WHERE deleted_at IS NULL AND at<?",
             [.instant(now)]
-        ) { (UID($0.text(0)), Instant(unixMilliseconds: $0.integer(1))) }
+        ) { (UID($0.text(0)), $0.instant(1)) }
         for (uid, at) in behind {
             let skip = StoreHistory.unknown(from: at, through: now)
             try put(StoredSkip(range: skip, at: now), of: uid)

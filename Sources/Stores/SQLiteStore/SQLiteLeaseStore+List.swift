@@ -50,7 +50,8 @@ extension SQLiteLeaseStore {
         limit: Int
     ) throws(StoreError) -> (records: [ObjectRecord], position: Position) {
         try read { file throws(StoreError) in
-            let records = try file.rows(
+            let records = try file.decodeAll(
+                "an object",
                 """
                 SELECT \(StoreSchema.objectColumns) FROM object
                 WHERE (tenant, kind, name) > (?, ?, ?) ORDER BY tenant, kind, name LIMIT ?
@@ -59,8 +60,8 @@ extension SQLiteLeaseStore {
                     .text(key?.tenant ?? ""), .text(key?.kind.rawValue ?? ""),
                     .text(key?.name ?? ""), .integer(bounded(limit)),
                 ]
-            ) { ObjectRecord(row: $0) }
-            return (try file.all(records, what: "an object"), try file.meta().head)
+            ) { $0.object($1) }
+            return (records, try file.meta().head)
         }
     }
 
@@ -96,19 +97,15 @@ extension StoreFile {
             SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
             FROM batch WHERE \(condition)
             """
-        var batches = try decodeAll("a commit", sql, values) { row -> ChangeBatch? in
-            var columns = ColumnReader()
-            guard let previous = columns.position(row), let position = columns.position(row) else {
-                return nil
-            }
-            return ChangeBatch(previous: previous, position: position, records: [])
+        var batches = try decodeAll("a commit", sql, values) {
+            ChangeBatch(previous: $0.position($1), position: $0.position($1), records: [])
         }
         for index in batches.indices {
-            let records = try rows(
+            batches[index].records = try decodeAll(
+                "a change",
                 "SELECT \(StoreSchema.objectColumns) FROM change WHERE sequence=? ORDER BY ordinal",
                 [.sequence(batches[index].position.revision)]
-            ) { ObjectRecord(row: $0) }
-            batches[index].records = try all(records, what: "a change")
+            ) { $0.object($1) }
         }
         return batches
     }

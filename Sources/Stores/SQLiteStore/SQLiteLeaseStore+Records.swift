@@ -106,7 +106,7 @@ extension SQLiteLeaseStore {
             WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
             """,
             [.text(job.text), .instant(from), .instant(through), .integer(bounded(limit))]
-        ) { SkipRange(row: $0) }
+        ) { $0.skip($1) }
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
@@ -180,7 +180,7 @@ extension StoreFile {
             INDEXED BY run_closed WHERE uid=? AND id<? AND state<>'open' ORDER BY id DESC LIMIT ?
             """,
             [.text(job), .text(id ?? "\u{10FFFF}"), .integer(RunPruneSchedule.pageSize)]
-        ) { ($0.text(0), Instant(unixMilliseconds: $0.integer(1)), $0.integer(2) != 0) }
+        ) { ($0.text(0), $0.instant(1), $0.integer(2) != 0) }
     }
 
     fileprivate func remove(runs ids: [String]) throws(StoreError) -> Int {

@@ -79,12 +79,13 @@ extension SQLiteLeaseStore {
             (SELECT count(*) FROM run WHERE run.session=session.id AND state='open')
             FROM session WHERE \(condition) ORDER BY id
             """
-        return try file().rows(sql, values) { row in
-            let (id, bootID) = (SessionID(row.integer(0)), row.text(2))
+        return try file().decodeAll("a session", sql, values) { columns, row in
+            var view = columns.session(row)
+            let bootID = view.node.bootID
             let isFromOtherBoot =
                 !bootID.isEmpty && !settings.bootID.isEmpty && bootID != settings.bootID
-            let isGone = isFromOtherBoot || locks.isGone(id)
-            return SessionView(row: row, isGone: isGone, openRuns: Int(row.integer(8)))
+            view.isGone = isFromOtherBoot || locks.isGone(view.id)
+            return view
         }
     }
 

@@ -33,7 +33,7 @@ extension SQLiteLeaseStore {
             summary.add(
                 Int(row.integer(2)),
                 state,
-                since: Instant(unixMilliseconds: row.integer(5)),
+                since: row.instant(5),
                 of: UID(row.text(0)),
                 named: name.name.isEmpty ? nil : name
             )
@@ -125,10 +125,7 @@ extension StoreFile {
                 .integer(Int64(probe.lanes.rawValue)),
             ]
             positions += try rows(sql, values) {
-                TimerPosition(
-                    at: Instant(unixMilliseconds: $0.integer(0)),
-                    keyHash: TimerHash($0.integer(1))
-                )
+                TimerPosition(at: $0.instant(0), keyHash: TimerHash($0.integer(1)))
             }
         }
         return positions
@@ -137,7 +134,7 @@ extension StoreFile {
     private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]
     {
         try decodeAll("a timer", "SELECT job, key, body FROM timer \(clause)", values) {
-            $0.timer()
+            $0.timer($1)
         }
     }
 

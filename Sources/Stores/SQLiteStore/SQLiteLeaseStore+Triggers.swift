@@ -46,7 +46,7 @@ extension SQLiteLeaseStore {
         let file = try file()
         let now = settings.clock()
         let values: [SQLValue] = [.instant(now), .integer(bounded(limit))]
-        let found = try file.rows(sql, values) { PendingTrigger(row: $0) }
+        let found = try file.decodeAll("a trigger", sql, values) { $0.pending($1) }
         let next = try file.first(
             "SELECT min(not_before) FROM pending WHERE not_before>?",
             [.instant(now)]
@@ -54,7 +54,7 @@ extension SQLiteLeaseStore {
         let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
         let counts = try file.rows(counting, []) { (UID($0.text(0)), Int($0.integer(1))) }
         return TriggerOutlook(
-            due: try file.all(found, what: "a trigger").map(\.trigger),
+            due: found.map(\.trigger),
             next: (next ?? nil).map(Instant.init(unixMilliseconds:)),
             clock: now,
             waiting: Dictionary(uniqueKeysWithValues: counts)

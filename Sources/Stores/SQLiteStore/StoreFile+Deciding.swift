@@ -182,7 +182,7 @@ extension StoreFile {
 
     /// Writes a run's mutable fields: its kill order and its outcome.
     private func update(_ run: StoredRun) throws(StoreError) {
-        let record = run.record
+        let (record, exit) = (run.record, run.record.exit?.columns)
         try self.run(
             """
             UPDATE run SET state=?, finished_at=?, reason=?, retry=?, kill_author=?,
@@ -191,23 +191,24 @@ extension StoreFile {
             [
                 .text(record.state.rawValue), .optional(record.finishedAt?.unixMilliseconds),
                 .text(record.reason), .optional(run.retry?.rawValue),
-                record.kill.map { .text($0.author) } ?? .null,
-                .optional(record.kill?.grace?.milliseconds),
+                .optional(record.kill?.author), .optional(record.kill?.grace?.milliseconds),
                 .optional(record.kill?.requestedAt.unixMilliseconds),
-            ] + ExitStatus.values(record.exit) + [.text(record.id.text)]
+                .optional(exit?.kind), .optional(exit?.number), .text(record.id.text),
+            ]
         )
     }
 
     private func put(_ waiting: PendingTrigger) throws(StoreError) {
-        let trigger = waiting.trigger
+        let (trigger, lineage) = (waiting.trigger, waiting.lineage)
         try run(
             """
             INSERT INTO pending(\(PendingTrigger.columns)) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?)
             """,
             [.integer(trigger.id.rawValue)] + trigger.key.values + [
                 .text(trigger.name.tenant), .text(trigger.name.name), .text(trigger.cause.word),
-                .text(trigger.cause.detail),
-            ] + waiting.lineage.values + [.instant(trigger.notBefore)]
+                .text(trigger.cause.detail), .flag(lineage.isManual), .integer(lineage.retries),
+                .integer(lineage.losses), .instant(trigger.notBefore),
+            ]
         )
     }
 

@@ -6,11 +6,9 @@ internal import Vocabulary
 
 extension StoreFile {
     func load(session: SessionID, into model: inout StoreModel) throws(StoreError) {
-        let found = try first(
-            "SELECT \(SessionView.columns) FROM session WHERE id=?",
-            [.integer(session.rawValue)]
-        ) { SessionView(row: $0) }
-        if let found { model.add(found) }
+        let sql = "SELECT \(SessionView.columns), 0 FROM session WHERE id=?"
+        let found = try decodeAll("a session", sql, [.integer(session.rawValue)]) { $0.session($1) }
+        for view in found { model.add(view) }
     }
 
     /// Loads a job's row unless `model` already has it, and returns it.

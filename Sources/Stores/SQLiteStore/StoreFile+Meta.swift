@@ -6,10 +6,10 @@ internal import Vocabulary
 
 /// The store's single row of metadata and counters.
 struct StoreMeta {
+    var head: Position
     var storeID: String
     /// The current period of history, whose number rises when a restored store is accepted.
-    var epoch: UInt32
-    var head: Position
+    var epoch: UInt32 { prunedThrough.epoch }
     /// The total number of writes, including those counted in the sessions' rows.
     var writes: Int64
     var triggers: Int64
@@ -23,28 +23,22 @@ struct StoreMeta {
 extension StoreFile {
     func meta() throws(StoreError) -> StoreMeta {
         let sql = """
-            SELECT head_epoch, sequence, digest, store_id, epoch,
-            writes + (SELECT coalesce(sum(beat), 0) FROM session), triggers, kills, floor,
+            SELECT head_epoch, sequence, digest, store_id,
+            writes + (SELECT coalesce(sum(beat), 0) FROM session), triggers, kills, epoch, floor,
             fence_floor FROM meta
             """
-        let found = try first(sql) { row -> StoreMeta? in
-            var columns = ColumnReader()
-            guard let head = columns.position(row) else { return nil }
-            let storeID = columns.text(row)
-            let epoch = UInt32(clamping: columns.integer(row))
-            return StoreMeta(
-                storeID: storeID,
-                epoch: epoch,
-                head: head,
-                writes: columns.integer(row),
-                triggers: columns.integer(row),
-                kills: columns.integer(row),
-                prunedThrough: Revision(
-                    epoch: epoch,
-                    sequence: UInt64(clamping: columns.integer(row))
-                ),
-                fenceFloor: FencingToken(columns.integer(row))
-            )
+        let found = try first(sql) { row in
+            row.decoded { columns, row in
+                StoreMeta(
+                    head: columns.position(row),
+                    storeID: columns.text(row),
+                    writes: columns.integer(row),
+                    triggers: columns.integer(row),
+                    kills: columns.integer(row),
+                    prunedThrough: columns.revision(row),
+                    fenceFloor: FencingToken(columns.integer(row))
+                )
+            }
         }
         guard let meta = found ?? nil else {
             throw .corrupt("\(path): the store's metadata row is missing")
@@ -94,7 +88,7 @@ extension StoreFile {
         // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }
         oldestRequest = try first("SELECT at FROM request ORDER BY number LIMIT 1") {
-            Instant(unixMilliseconds: $0.integer(0))
+            $0.instant(0)
         }
         guard let oldestRequest, oldestRequest < due else { return }
         try run(
@@ -121,18 +115,17 @@ extension StoreFile {
             WHERE tenant=? AND kind=? AND name=?
             """
         let values: [SQLValue] = [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)]
-        return try decodeAll("\(key)", sql, values) { ObjectRecord(row: $0) }.first
+        return try decodeAll("\(key)", sql, values) { $0.object($1) }.first
     }
 
     func storedRun(_ id: RunID) throws(StoreError) -> StoredRun? {
         let sql = "SELECT \(StoredRun.columns) FROM run WHERE id=?"
-        return try decodeAll("run \(id)", sql, [.text(id.text)]) { StoredRun(row: $0) }.first
+        return try decodeAll("run \(id)", sql, [.text(id.text)]) { $0.run($1) }.first
     }
 
     func pending(_ id: TriggerID) throws(StoreError) -> PendingTrigger? {
         let sql = "SELECT \(PendingTrigger.columns) FROM pending WHERE id=?"
-        return try decodeAll("\(id)", sql, [.integer(id.rawValue)]) { PendingTrigger(row: $0) }
-            .first
+        return try decodeAll("\(id)", sql, [.integer(id.rawValue)]) { $0.pending($1) }.first
     }
 
     /// Returns the runs that match `condition`, and throws if any row is invalid.
@@ -143,7 +136,7 @@ extension StoreFile {
     ) throws(StoreError) -> [StoredRun] {
         let table = index.map { "run INDEXED BY \($0)" } ?? "run"
         let sql = "SELECT \(StoredRun.columns) FROM \(table) WHERE \(condition)"
-        return try decodeAll("a run", sql, values) { StoredRun(row: $0) }
+        return try decodeAll("a run", sql, values) { $0.run($1) }
     }
 
     /// Returns the triggers that match `condition`, and throws if any row is invalid.
@@ -152,7 +145,7 @@ extension StoreFile {
         _ values: [SQLValue]
     ) throws(StoreError) -> [PendingTrigger] {
         let sql = "SELECT \(PendingTrigger.columns) FROM pending WHERE \(condition)"
-        return try decodeAll("a trigger", sql, values) { PendingTrigger(row: $0) }
+        return try decodeAll("a trigger", sql, values) { $0.pending($1) }
     }
 
     /// Decodes every row of a query, and throws if any is invalid.
@@ -160,15 +153,9 @@ extension StoreFile {
         _ what: @autoclosure () -> String,
         _ sql: String,
         _ values: [SQLValue],
-        row: (borrowing Row) -> Value?
+        read: (inout ColumnReader<Row>, borrowing Row) -> Value?
     ) throws(StoreError) -> [Value] {
-        let found = try rows(sql, values, row: row)
-        return try all(found, what: what())
-    }
-
-    /// Unwraps `results`, and throws if any row was invalid.
-    func all<Item>(_ results: [Item?], what: @autoclosure () -> String) throws(StoreError) -> [Item]
-    {
+        let results = try rows(sql, values) { $0.decoded(by: read) }
         let valid = results.compactMap { $0 }
         guard valid.count == results.count else {
             throw .corrupt("\(path): cannot decode the row of \(what())")

@@ -63,9 +63,9 @@ extension StoreFile: MoveSource {
         try loadMeta(into: &model)
         model.counters.sessions = try highestID(in: "session")
         model.counters.triggers = try highestID(in: "pending")
-        let sessions = try rows("SELECT \(SessionView.columns), ended_at FROM session") { row in
-            let view = SessionView(row: row)
-            let end = Instant(unixMilliseconds: row.integer(8))
+        let sql = "SELECT \(SessionView.columns), 0, ended_at FROM session"
+        let sessions = try decodeAll("a session", sql, []) { columns, row in
+            let (view, end) = (columns.session(row), columns.instant(row))
             return StoreModel.Session(view: view, endedAt: view.isLive ? nil : end)
         }
         for session in sessions { model.sessions[session.view.id] = session }
@@ -79,8 +79,10 @@ extension StoreFile: MoveSource {
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
         let (table, columns, order) = kind.query
         let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"
-        let found: [MovedItem?]? = try next(sql) { [kind.item($0)] }
-        return try all(found ?? [], what: "one of the \(kind.rawValue)").first
+        let found: [MovedItem?]? = try next(sql) { [$0.decoded(by: kind.item)] }
+        guard let found else { return nil }
+        if let item = found[0] { return item }
+        throw .corrupt("\(path): cannot decode the row of one of the \(kind.rawValue)")
     }
 
     func event(after position: EventPosition) throws(StoreError) -> RunEventBatch? {
@@ -106,19 +108,17 @@ extension MovedKind {
     }
 
     /// Decodes a row of ``query``, or returns `nil` if it is invalid.
-    fileprivate func item(_ row: borrowing Row) -> MovedItem? {
+    fileprivate func item(_ columns: inout ColumnReader<Row>, _ row: borrowing Row) -> MovedItem? {
         switch self {
-        case .objects: return ObjectRecord(row: row).map(MovedItem.object)
-        case .jobs: return JobCursor(row: row).map(MovedItem.job)
-        case .records: return .record(key: row.text(0), value: row.blob(1))
-        case .runs: return StoredRun(row: row).map(MovedItem.run)
-        case .starts: return PendingTrigger(row: row).map(MovedItem.start)
-        case .requests: return .request(RequestID(row.text(0)), outcome: row.blob(1))
+        case .objects: .object(columns.object(row))
+        case .jobs: .job(columns.job(row))
+        case .records: .record(key: row.text(0), value: row.blob(1))
+        case .runs: .run(columns.run(row))
+        case .starts: .start(columns.pending(row))
+        case .requests: .request(RequestID(row.text(0)), outcome: row.blob(1))
         case .skips:
-            guard let range = SkipRange(row: row) else { return nil }
-            let skip = StoredSkip(range: range, at: Instant(unixMilliseconds: row.integer(4)))
-            return .skip(skip, of: UID(row.text(5)))
-        case .timers: return row.timer().map(MovedItem.timer)
+            .skip(StoredSkip(range: columns.skip(row), at: row.instant(4)), of: UID(row.text(5)))
+        case .timers: columns.timer(row).map(MovedItem.timer)
         }
     }
 }
