@@ -145,9 +145,8 @@ struct StepIndex {
     }
 }
 
-extension FlowStep {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension FlowStep: StoredValue {
+    package func write(to writer: inout ByteWriter) {
         for text in [phase.rawValue, state.rawValue, reason] { writer.put(text) }
         writer.put(named: upstreamStates) { $0.put($1.rawValue) }
         writer.put(named: awaited) { $0.put($1) }
@@ -177,11 +176,9 @@ extension FlowStep {
         }
         writer.put(origin) { $0.put($1) }
         writer.put(lastRun) { $0.put($1.text) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    package init(from reader: inout ByteReader) throws(UnreadableValue) {
         (phase, state, reason) = try (reader.choice(), reader.choice(), reader.text())
         upstreamStates = try reader.named { try $0.choice() }
         awaited = try reader.named { try $0.instant() }
@@ -213,18 +210,15 @@ extension FlowStep {
     }
 }
 
-extension StepIndex {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension StepIndex: StoredValue {
+    func write(to writer: inout ByteWriter) {
         writer.put(horizon)
         for list in [open, finished] { writer.put(each: list) { $0.put($1) } }
         // Members before 0.3.0 stop reading here.
         if let lastBegun { writer.put(lastBegun) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         horizon = try reader.instant()
         open = try reader.list { try $0.instant() }
         finished = try reader.list { try $0.instant() }

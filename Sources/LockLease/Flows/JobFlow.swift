@@ -70,9 +70,8 @@ package struct JobFlow: Equatable, Sendable {
     }
 }
 
-extension JobFlow {
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension JobFlow: StoredValue {
+    package func write(to writer: inout ByteWriter) {
         writer.put(each: needs) { writer, need in
             for text in [need.name, need.job.text, need.end.rawValue] { writer.put(text) }
             writer.put(need.first) { $0.put($1.text) }
@@ -94,11 +93,9 @@ extension JobFlow {
         if cooldown != nil || site != nil || hasGrace { writer.put(cooldown ?? .zero) }
         if site != nil || hasGrace { writer.put(site?.description ?? "") }
         if hasGrace { writer.put(outageGrace) }
-        return writer.bytes
     }
 
-    package init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    package init(from reader: inout ByteReader) throws(UnreadableValue) {
         needs = try reader.list { reader in
             Dependency(
                 name: try reader.text(),

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// evenly and no sliding period exceeds the rate.
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
-struct StartRateLimiter {
+struct StartRateLimiter: StoreEncodable {
     private let capacity: Int64
     /// The time to refill one start; this and the other times are in microseconds.
     private let interval: Int64
@@ -41,11 +41,7 @@ struct StartRateLimiter {
         Instant(unixMilliseconds: (emptyAt + (capacity + 1) / 2 * interval + 999) / 1_000)
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
-        writer.put(emptyAt)
-        return writer.bytes
-    }
+    func write(to writer: inout ByteWriter) { writer.put(emptyAt) }
 
     mutating func consume(_ count: Int) { emptyAt += Int64(count) * interval }
 }

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// A job's cooldown state, kept in the ledger (the store's key-value table).
-package struct Cooldown {
+package struct Cooldown: StoreEncodable {
     fileprivate var lastEnd: Instant
     /// The latest time to which a start was deferred; an edit may since have shortened the wait.
     fileprivate var heldUntil: Instant
@@ -19,12 +19,10 @@ package struct Cooldown {
         wasBackfill = ifValid { try reader.flag() } ?? false
     }
 
-    fileprivate var bytes: [UInt8] {
-        var writer = ByteWriter()
+    package func write(to writer: inout ByteWriter) {
         writer.put(lastEnd)
         writer.put(heldUntil)
         writer.put(wasBackfill)
-        return writer.bytes
     }
 
     /// When a cooldown of `length` ends or ended.

@@ -55,7 +55,7 @@ extension LeaseStore {
 /// The jobs that may be using a pool.
 ///
 /// Slot usage is derived from the jobs' open runs rather than from a counter, so none can leak.
-private struct PoolUsage {
+private struct PoolUsage: StoreEncodable {
     /// How long a free slot is reserved for the next start in line, in case no node claims it.
     static let reservationTime = Duration.seconds(2)
 
@@ -80,15 +80,13 @@ private struct PoolUsage {
         served = Set(ifValid { try reader.texts() } ?? [])
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
         writer.put(named: lapsed) { $0.put($1) }
-        guard !offered.isEmpty || !served.isEmpty else { return writer.bytes }
+        guard !offered.isEmpty || !served.isEmpty else { return }
         writer.put(named: offered) { $0.put($1) }
         writer.put(each: served.sorted()) { $0.put($1) }
-        return writer.bytes
     }
 
     /// Returns how many of the starts `ahead` still have an unexpired reservation.

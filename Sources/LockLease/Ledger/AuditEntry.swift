@@ -56,7 +56,7 @@ package struct AuditEntry: Equatable, Sendable {
     }
 }
 
-extension AuditEntry {
+extension AuditEntry: StoredValue {
     static let prefix = "audit/"
     /// The ledger key that holds the newest entry's number.
     static let counter = "local/audit"
@@ -70,18 +70,15 @@ extension AuditEntry {
     /// The ledger key for entry `number`, inverted because etcd pages only in ascending order.
     static func key(_ number: Int64) -> String { prefix + (.max - max(0, number)).ledgerKey }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    package func write(to writer: inout ByteWriter) {
         for text in [
             action, subject, tenant, source.name, source.address, source.via, source.master,
         ] { writer.put(text) }
         writer.put(at)
         writer.put(each: diff) { $0.put($1) }
-        return writer.bytes
     }
 
-    fileprivate init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    package init(from reader: inout ByteReader) throws(UnreadableValue) {
         (action, subject, tenant) = try (reader.text(), reader.text(), reader.text())
         source = try AuditSource(
             name: reader.text(),

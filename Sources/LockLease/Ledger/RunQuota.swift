@@ -39,7 +39,7 @@ package struct RunQuota: Equatable, Sendable {
 }
 
 /// A tenant's starts of the last hour, minute by minute.
-package struct StartWindow {
+package struct StartWindow: StoreEncodable {
     private let minute: Int64
     private var counts: [(minute: Int64, starts: Int64)]
 
@@ -67,13 +67,11 @@ package struct StartWindow {
         }
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    package func write(to writer: inout ByteWriter) {
         writer.put(each: counts) { writer, count in
             writer.put(count.minute)
             writer.put(count.starts)
         }
-        return writer.bytes
     }
 }
 

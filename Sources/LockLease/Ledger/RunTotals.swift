@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// The totals of the runs that finished or were skipped on one UTC day.
-package struct RunTotals: Equatable, Sendable {
+package struct RunTotals: Equatable, Sendable, StoreEncodable {
     /// For how many days sums are kept.
     package static let retentionDays = 90
 
@@ -59,10 +59,8 @@ package struct RunTotals: Equatable, Sendable {
         CivilDate(daysSinceEpoch: moment.unixSeconds.floorDivided(by: 86_400))
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    package func write(to writer: inout ByteWriter) {
         for field in Self.fields { writer.put(self[keyPath: field]) }
-        return writer.bytes
     }
 
     package mutating func merge(_ other: Self) {
@@ -93,7 +91,7 @@ package struct RunTotals: Equatable, Sendable {
 }
 
 /// The position in the feed of run events up to which the totals are complete.
-private struct TotalsCheckpoint: Equatable {
+private struct TotalsCheckpoint: Equatable, StoreEncodable {
     static let key = "local/totals"
 
     /// The position after the last event that was added.
@@ -112,13 +110,11 @@ private struct TotalsCheckpoint: Equatable {
         (added, head) = (position(), position())
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         for position in [added, head] {
             writer.put(Int64(position.epoch))
             writer.put(position.commit)
         }
-        return writer.bytes
     }
 }
 

@@ -29,8 +29,9 @@ extension PackedBytes {
             put(0)
             put(grants.first?.digest ?? .zero)
             put(Int64(grants.count))
+            let ids = item.runIDs
             for grant in grants {
-                put(Int64(item.index(of: grant.run)))
+                put(Int64(ids.firstIndex(of: grant.run) ?? 0))
                 put(grant.fence.rawValue)
             }
         case .taken(let cursor):
@@ -73,12 +74,11 @@ extension PackedReader {
 }
 
 extension ClaimItem {
-    fileprivate func index(of run: RunID) -> Int {
-        switch subject {
-        case .scheduledTimes(from: _, to: _, let runs, skips: _):
-            runs.firstIndex { $0.run == run } ?? 0
-        case .trigger: 0
-        }
+    /// The trigger that the item claims, or `nil` if it claims scheduled times.
+    package var trigger: TriggerID? { if case .trigger(let id, _) = subject { id } else { nil } }
+
+    package func calendarNames(in tenant: String) -> [ObjectKey] {
+        calendars.map { ObjectKey(tenant: tenant, kind: .calendar, name: $0.name) }
     }
 
     /// The ids of the runs that the item requests, in planned order.
@@ -131,13 +131,14 @@ extension PackedReader {
 }
 
 extension PackedReader {
-    /// Decodes the outcomes of a repeated claim; `nil` if there are fewer outcomes than `items`.
+    /// Decodes the outcomes of a repeated claim, and throws if there are fewer than `items`.
     ///
     /// A run that is already closed and pruned is omitted, since it needs no second start.
     package mutating func outcomes(
         of items: [ClaimItem],
+        id: RequestID,
         runs: [RunID: RunRecord]
-    ) -> [ClaimOutcome]? {
+    ) throws(StoreError) -> [ClaimOutcome] {
         var outcomes: [ClaimOutcome] = []
         for item in items {
             switch outcome() {
@@ -151,7 +152,7 @@ extension PackedReader {
                     return Grant(run, fence: one.fence, digest: digest)
                 }
                 outcomes.append(.won(grants))
-            case nil: return nil
+            case nil: throw .unavailable("request ID \(id) was already used to claim other runs")
             }
         }
         return outcomes
@@ -201,7 +202,7 @@ extension [ClaimItem] {
 }
 
 extension Grant {
-    fileprivate init(_ run: RunRecord, fence: FencingToken, digest: Digest) {
+    package init(_ run: RunRecord, fence: FencingToken, digest: Digest) {
         self.init(run: run.id, key: run.key, cause: run.cause, fence: fence, digest: digest)
     }
 }

@@ -11,7 +11,7 @@ package struct TimerFacts {
 }
 
 /// When an operator last accepted a store that had lost recent writes, which began a new epoch.
-package struct HistoryAcceptance {
+package struct HistoryAcceptance: StoreEncodable {
     package static let key = "local/accepted"
 
     var epoch: UInt32 = 0
@@ -31,11 +31,9 @@ package struct HistoryAcceptance {
         at = time
     }
 
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+    package func write(to writer: inout ByteWriter) {
         writer.put(UInt64(epoch))
         writer.put(at)
-        return writer.bytes
     }
 }
 

@@ -21,9 +21,8 @@ extension TimerState {
     }
 }
 
-extension TimerRecord {
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension TimerRecord: StoreEncodable {
+    package func write(to writer: inout ByteWriter) {
         writer.put(state.code)
         writer.put(at)
         writer.put(plan)
@@ -47,7 +46,6 @@ extension TimerRecord {
         }
         if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
-        return writer.bytes
     }
 
     package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {

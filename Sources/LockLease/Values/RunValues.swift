@@ -16,6 +16,14 @@ extension ByteWriter {
         put(cause.detail)
     }
 
+    /// Writes a trigger without its id.
+    package mutating func put(fieldsOf trigger: Trigger) {
+        put(trigger.key)
+        put(job: trigger.name)
+        put(trigger.cause)
+        put(trigger.notBefore)
+    }
+
     mutating func put(_ lineage: Lineage) {
         put(lineage.isManual)
         put(Int64(lineage.retries))
@@ -52,12 +60,8 @@ extension ByteReader {
         let instant = try instant()
         let (index, count) = (Int(try number()), Int(try number()))
         guard count >= 1, (1...count).contains(index) else { throw UnreadableValue() }
-        return RunKey(
-            job: job,
-            scheduledTime: instant,
-            shard: Shard(index: index, of: count),
-            attempt: Int(try number())
-        )
+        let shard = Shard(index: index, of: count)
+        return RunKey(job: job, scheduledTime: instant, shard: shard, attempt: Int(try number()))
     }
 
     package mutating func cause() throws(UnreadableValue) -> Cause {
@@ -67,17 +71,17 @@ extension ByteReader {
         return cause
     }
 
+    package mutating func trigger(_ id: TriggerID) throws(UnreadableValue) -> Trigger {
+        try Trigger(id: id, key: runKey(), name: jobName(), cause: cause(), notBefore: instant())
+    }
+
     mutating func lineage() throws(UnreadableValue) -> Lineage {
         Lineage(isManual: try flag(), retries: Int(try number()), losses: Int(try number()))
     }
 
     mutating func killOrder(of run: RunID) throws(UnreadableValue) -> KillOrder {
-        KillOrder(
-            run: run,
-            author: try text(),
-            grace: try optional { try $0.duration() },
-            requestedAt: try instant()
-        )
+        let (author, grace) = try (text(), optional { try $0.duration() })
+        return KillOrder(run: run, author: author, grace: grace, requestedAt: try instant())
     }
 
     package mutating func jobName() throws(UnreadableValue) -> ObjectKey {
@@ -85,9 +89,8 @@ extension ByteReader {
     }
 }
 
-extension StoredRun {
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension StoredRun: StoreEncodable {
+    package func write(to writer: inout ByteWriter) {
         writer.put(record.key)
         writer.put(job: record.name)
         writer.put(record.cause)
@@ -106,7 +109,6 @@ extension StoredRun {
         // The details come last, so that releases before 0.3.0 ignore them.
         let details = record.details
         if !details.isEmpty { writer.put(details) }
-        return writer.bytes
     }
 
     package init(_ id: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
@@ -149,39 +151,26 @@ extension ByteReader {
     }
 }
 
-extension PendingTrigger {
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
-        writer.put(trigger.key)
-        writer.put(job: trigger.name)
-        writer.put(trigger.cause)
-        writer.put(trigger.notBefore)
+extension PendingTrigger: StoreEncodable {
+    package func write(to writer: inout ByteWriter) {
+        writer.put(fieldsOf: trigger)
         writer.put(lineage)
-        return writer.bytes
     }
 
     package init(_ id: TriggerID, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = ByteReader(bytes)
-        trigger = Trigger(
-            id: id,
-            key: try reader.runKey(),
-            name: try reader.jobName(),
-            cause: try reader.cause(),
-            notBefore: try reader.instant()
-        )
+        trigger = try reader.trigger(id)
         lineage = try reader.lineage()
     }
 }
 
-extension StoredSkip {
-    /// The encoded skip, without its last scheduled time, which is stored in the key.
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension StoredSkip: StoreEncodable {
+    /// Encodes the skip, without its last scheduled time, which is stored in the key.
+    package func write(to writer: inout ByteWriter) {
         writer.put(range.from)
         writer.put(Int64(range.count))
         writer.put(range.reason.rawValue)
         writer.put(at)
-        return writer.bytes
     }
 
     package init(through: Instant, _ bytes: [UInt8]) throws(UnreadableValue) {
@@ -193,12 +182,8 @@ extension StoredSkip {
     }
 }
 
-extension KillOrder {
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
-        writer.put(self)
-        return writer.bytes
-    }
+extension KillOrder: StoreEncodable {
+    package func write(to writer: inout ByteWriter) { writer.put(self) }
 
     package init(_ run: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = ByteReader(bytes)

@@ -138,11 +138,7 @@ extension PostgresLeaseStore {
         var keys: Set<ObjectKey> = []
         for item in items {
             guard let job = slice.model.jobs[item.job]?.cursor else { continue }
-            for calendar in item.calendars {
-                keys.insert(
-                    ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name)
-                )
-            }
+            keys.formUnion(item.calendarNames(in: job.name.tenant))
         }
         guard !keys.isEmpty else { return }
         let sql = """
@@ -192,12 +188,7 @@ extension PostgresLeaseStore {
         let outcomes: [ClaimOutcome]?
         if let packed {
             var reader = PackedReader(packed)
-            outcomes = reader.outcomes(of: items, runs: runs)
-            guard outcomes != nil else {
-                throw StoreError.unavailable(
-                    "request ID \(id) was already used to claim other runs"
-                )
-            }
+            outcomes = try reader.outcomes(of: items, id: id, runs: runs)
         } else {
             outcomes = items.outcomes(of: runs, by: session, try digests(of: runs, slice.model))
         }
@@ -250,14 +241,5 @@ extension Slice {
             return columns.session()
         }
         if let view { model.add(view) }
-    }
-}
-
-extension ClaimItem {
-    fileprivate var trigger: TriggerID? {
-        switch subject {
-        case .scheduledTimes: nil
-        case .trigger(let id, run: _): id
-        }
     }
 }

@@ -51,10 +51,7 @@ extension StoreFile {
         var runs: [RunID: RunRecord] = [:]
         for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
         if var kept = try recordedOutcome(id) {
-            guard let outcomes = kept.outcomes(of: items, runs: runs) else {
-                throw .unavailable("request ID \(id) was already used to claim other runs")
-            }
-            return outcomes
+            return try kept.outcomes(of: items, id: id, runs: runs)
         }
         var digests: [RunID: Digest] = [:]
         for run in runs.values { digests[run.id] = try digest(of: run, model) }
@@ -79,13 +76,10 @@ extension StoreFile {
         for item in items {
             let isNew = model.jobs[item.job] == nil
             guard let job = try load(job: item.job, into: &model) else { continue }
-            for calendar in item.calendars {
-                let key = ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name)
-                if model.objects[key] == nil { try load(object: key, into: &model) }
+            for key in item.calendarNames(in: job.name.tenant) where model.objects[key] == nil {
+                model.objects[key] = try object(key)
             }
-            if case .trigger(let id, run: _) = item.subject, let waiting = try pending(id) {
-                model.add(waiting)
-            }
+            if let id = item.trigger, let waiting = try pending(id) { model.add(waiting) }
             if isNew { try loadOverlapState(job, into: &model) }
         }
     }

@@ -20,10 +20,6 @@ extension StoreFile {
         return job
     }
 
-    func load(object key: ObjectKey, into model: inout StoreModel) throws(StoreError) {
-        if let found = try object(key) { model.add(found) }
-    }
-
     /// Loads the object and row of the job called `name`, if it exists.
     func loadJob(
         named name: ObjectKey,

@@ -51,8 +51,8 @@ struct ClaimAttempt {
     let id: RequestID
     let items: [ClaimItem]
     private(set) var outcomes: [ClaimOutcome?]
-    /// The key and revision of this claim's deduplication record, once it has written anything.
-    var dedupKey: (key: EtcdKey, revision: Int64)?
+    /// Whether this call has already written part of the claim.
+    var hasWritten = false
 
     init(session: SessionID, id: RequestID, items: [ClaimItem]) {
         self.session = session
@@ -77,11 +77,7 @@ struct ClaimAttempt {
     func dedupRecord(with decided: [ClaimOutcome]) -> RequestOutcomeValue {
         var all = outcomes
         for (index, outcome) in zip(open, decided) { all[index] = outcome }
-        return .claim(
-            zip(all, items).map { outcome, item in
-                RememberedOutcome(outcome ?? .gone, of: item)
-            }
-        )
+        return .claim(zip(all, items).map { RememberedOutcome($0 ?? .gone, of: $1) })
     }
 
     /// Marks items as won if an earlier attempt created their runs; others are decided again.
@@ -130,15 +126,7 @@ struct ClaimAttempt {
             guard ids.indices.contains(one.index),
                 let run = slice.model.runs[ids[one.index]]?.record, run.session == session
             else { return nil }
-            grants.append(
-                Grant(
-                    run: run.id,
-                    key: run.key,
-                    cause: run.cause,
-                    fence: one.fence,
-                    digest: digest
-                )
-            )
+            grants.append(Grant(run, fence: one.fence, digest: digest))
         }
         return .won(grants)
     }

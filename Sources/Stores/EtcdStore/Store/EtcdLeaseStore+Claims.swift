@@ -67,7 +67,7 @@ extension EtcdLeaseStore {
         do throws(StoreError) {
             try await decide(&attempt)
         } catch {
-            throw attempt.dedupKey == nil ? error : error.partlyApplied
+            throw attempt.hasWritten ? error.partlyApplied : error
         }
         return attempt.outcomes.compactMap { $0 }
     }
@@ -142,7 +142,7 @@ extension EtcdLeaseStore {
         // outcome. But an earlier attempt's record must be replaced: it may hold fencing tokens
         // that were never granted.
         let isRecoverable =
-            form == .flat && attempt.dedupKey == nil
+            form == .flat && !attempt.hasWritten
             && dedupKeys.allSatisfy { slice.revisions[$0, default: 0] == 0 }
             && StoreModel.RequestOutcome.claim(decided).isRecoverableFromRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.liveSession(attempt.session))])
@@ -163,22 +163,14 @@ extension EtcdLeaseStore {
         var shared: [KeyOperation] =
             isRecoverable ? [] : [.put(dedupKeys[0], attempt.dedupRecord(with: decided).bytes)]
         // A claim also renews the node's session, but only with its first write.
-        if attempt.dedupKey == nil { shared.append(.touch(keys.liveSession(attempt.session))) }
+        if !attempt.hasWritten { shared.append(.touch(keys.liveSession(attempt.session))) }
         if let pulses = slice.pulseWrite(to: model) { shared.append(pulses) }
         if slice.isInFlow {
             transaction.success = shared
-            let sent = try await send(
-                transaction,
-                with: jobs,
-                delta,
-                of: slice,
-                to: model,
-                .eachJob,
-                in: &turn
-            )
-            guard let sent else { return }
-            attempt.dedupKey = (dedupKeys[0], sent.revision)
-            return attempt.settle(decided) { !sent.lost.contains($0.job) }
+            let lost = try await send(transaction, jobs, delta, slice, model, .eachJob, in: &turn)
+            guard let lost else { return }
+            attempt.hasWritten = true
+            return attempt.settle(decided) { !lost.contains($0.job) }
         }
         shared += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
         if form != .flat, let now = model.events.last?.at {
@@ -193,9 +185,7 @@ extension EtcdLeaseStore {
         }
         let revision = response.header.revision ?? 0
         let lost = cache.remember(jobs, form.steps(of: response, after: shared.count), at: revision)
-        if lost.count < jobs.count || form == .beating {
-            attempt.dedupKey = (dedupKeys[0], revision)
-        }
+        if lost.count < jobs.count || form == .beating { attempt.hasWritten = true }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
 
@@ -246,7 +236,7 @@ extension EtcdLeaseStore {
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
         // Recover only before the first write; afterwards the record is this call's own.
-        if attempt.dedupKey == nil { try await recover(kept, &attempt, reading.revision, &slice) }
+        if !attempt.hasWritten { try await recover(kept, &attempt, reading.revision, &slice) }
         return slice
     }
 
@@ -364,10 +354,6 @@ extension EtcdSlice {
 }
 
 extension ClaimItem {
-    fileprivate func calendarNames(in tenant: String) -> [ObjectKey] {
-        calendars.map { ObjectKey(tenant: tenant, kind: .calendar, name: $0.name) }
-    }
-
     /// Whether this item can be decided from its job's cursor and gate keys alone.
     fileprivate func isDecidable(of cursor: CursorValue, _ gate: GateValue) -> Bool {
         switch subject {

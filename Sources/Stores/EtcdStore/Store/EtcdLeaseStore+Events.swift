@@ -9,16 +9,13 @@ struct EventsValue: Equatable {
     let events: [RunEvent]
 }
 
-extension EventsValue {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension EventsValue: StoredValue {
+    func write(to writer: inout ByteWriter) {
         writer.put(at)
         writer.put(events.bytes)
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         at = try reader.instant()
         events = try [RunEvent](try reader.data())
     }
@@ -27,7 +24,7 @@ extension EventsValue {
 /// The runs that one transaction tried to open; the runs' own keys show which of them succeeded.
 ///
 /// Writing an event key for each job would make a large claim a quarter slower.
-struct ClaimsValue {
+struct ClaimsValue: StoredValue {
     let at: Instant
     private(set) var runs: [RunID] = []
 
@@ -45,15 +42,12 @@ struct ClaimsValue {
         }
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(at)
         for run in runs { writer.put(run.text) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         at = try reader.instant()
         while !reader.isAtEnd { runs.append(RunID(try reader.text())) }
     }

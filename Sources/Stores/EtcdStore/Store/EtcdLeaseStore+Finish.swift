@@ -84,15 +84,7 @@ extension EtcdLeaseStore {
             success: operations + [slice.pulseWrite(to: model)].compactMap(\.self)
         )
         if slice.isInFlow {
-            return try await send(
-                transaction,
-                with: jobs,
-                delta,
-                of: slice,
-                to: model,
-                scope,
-                in: &turn
-            )?.lost
+            return try await send(transaction, jobs, delta, slice, model, scope, in: &turn)
         }
         // Put the jobs' conditions on the outer transaction too, so that it is all or nothing.
         if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }

@@ -119,16 +119,16 @@ extension EtcdLeaseStore {
     /// A group is a set of interdependent jobs. It is written only if none of its data has changed
     /// since it was read, and no other call is queued for it ahead of this call's `turn`.
     ///
-    /// - Returns: The jobs of the unwritten groups, and the revision; `nil` if nothing was written.
+    /// - Returns: The jobs of the unwritten groups; `nil` if nothing was written.
     func send(
         _ transaction: EtcdTransaction,
-        with jobs: [JobWrite],
+        _ jobs: [JobWrite],
         _ delta: StoreDelta,
-        of slice: EtcdSlice,
-        to model: StoreModel,
+        _ slice: EtcdSlice,
+        _ model: StoreModel,
         _ scope: WriteScope,
         in turn: inout Turn
-    ) async throws(StoreError) -> (lost: Set<UID>, revision: Int64)? {
+    ) async throws(StoreError) -> Set<UID>? {
         let facts = model.facts ?? SliceFacts()
         let changed = jobs.map(\.job)
         let groups =
@@ -162,7 +162,7 @@ extension EtcdLeaseStore {
             turn.recordConflict(write.group)
             lost.formUnion(write.group.jobs)
         }
-        return (lost, response.header.revision ?? 0)
+        return lost
     }
 }
 

@@ -63,11 +63,7 @@ extension EtcdLeaseStore {
         keys.lastPart(keys.liveSession(session))
     }
 
-    func countBytes(_ count: Int64) -> [UInt8] {
-        var writer = ByteWriter()
-        writer.put(count)
-        return writer.bytes
-    }
+    func countBytes(_ count: Int64) -> [UInt8] { modified(ByteWriter()) { $0.put(count) }.bytes }
 
     func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
         guard let entry else { return 0 }

@@ -11,23 +11,20 @@ struct ClosedRunSummary: Equatable {
     var isFailure = false
 }
 
-extension ClosedRunSummary {
+extension ClosedRunSummary: StoredValue {
     init(_ run: RunRecord) {
         scheduledTime = run.key.scheduledTime
         finishedAt = run.finishedAt ?? run.claimedAt
         isFailure = !run.state.isSuccessful
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(scheduledTime)
         writer.put(finishedAt)
         if isFailure { writer.put(true) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         scheduledTime = try reader.instant()
         finishedAt = try reader.instant()
         isFailure = reader.isAtEnd ? false : try reader.flag()

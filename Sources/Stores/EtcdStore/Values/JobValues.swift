@@ -84,11 +84,9 @@ extension JobCursor {
     }
 }
 
-extension GateValue {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
-        writer.put(name.tenant)
-        writer.put(name.name)
+extension GateValue: StoredValue {
+    func write(to writer: inout ByteWriter) {
+        writer.put(job: name)
         writer.put(revision)
         writer.put(gate.isEnabled)
         switch gate.overlap {
@@ -103,28 +101,20 @@ extension GateValue {
         writer.put(Int64(gate.retries.limit))
         writer.put(gate.retries.backoff)
         writer.put(gate.retries.backoffLimit)
-        switch gate.nodeLoss {
-        case .lost: writer.put(false)
-        case .retry(let limit):
-            writer.put(true)
-            writer.put(Int64(limit))
-        }
+        writer.put(gate.nodeLoss.columnValue) { $0.put($1) }
         writer.put(Int64(gate.keep.runs))
         writer.put(gate.keep.age)
         writer.put(Int64(gate.keep.logBytes))
         writer.put(digest)
         writer.put(deletedAt) { $0.put($1) }
         if let flow = gate.flow { writer.put(flow.bytes) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
-        let tenant = try reader.text()
-        name = ObjectKey(tenant: tenant, kind: .job, name: try reader.text())
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
+        name = try reader.jobName()
         revision = try reader.revision()
-        let isEnabled = try reader.flag()
-        let overlap: OverlapPolicy =
+        gate = JobGate(isEnabled: try reader.flag())
+        gate.overlap =
             switch try reader.unsigned() {
             case 0: .forbid
             case 1: .queue
@@ -133,54 +123,37 @@ extension GateValue {
             case 4: .allow(limit: Int(try reader.number()))
             default: throw UnreadableValue()
             }
-        var retries = RetryPolicy()
-        retries.limit = Int(try reader.number())
-        retries.backoff = try reader.duration()
-        retries.backoffLimit = try reader.duration()
-        let nodeLoss: NodeLossPolicy =
-            try reader.flag() ? .retry(limit: Int(try reader.number())) : .lost
-        var keep = Retention()
-        keep.runs = Int(try reader.number())
-        keep.age = try reader.duration()
-        keep.logBytes = Int(try reader.number())
-        gate = JobGate(
-            isEnabled: isEnabled,
-            overlap: overlap,
-            retries: retries,
-            nodeLoss: nodeLoss,
-            keep: keep
-        )
+        gate.retries.limit = Int(try reader.number())
+        gate.retries.backoff = try reader.duration()
+        gate.retries.backoffLimit = try reader.duration()
+        gate.nodeLoss = try reader.flag() ? .retry(limit: Int(reader.number())) : .lost
+        gate.keep.runs = Int(try reader.number())
+        gate.keep.age = try reader.duration()
+        gate.keep.logBytes = Int(try reader.number())
         digest = try reader.digest()
-        deletedAt = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
+        deletedAt = try reader.optional { try $0.instant() }
         gate.flow = reader.isAtEnd ? nil : try JobFlow(reader.data())
     }
 }
 
-extension CursorValue {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension CursorValue: StoredValue {
+    func write(to writer: inout ByteWriter) {
         writer.put(at)
         writer.put(fence.rawValue)
         writer.put(Int64(open.count))
         writer.put(open.ids) { writer, ids in writer.put(each: ids) { $0.put($1.text) } }
         writer.put(Int64(waiting))
         writer.put(each: overlapTriggers) { $0.put($1.rawValue) }
-        return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         at = try reader.instant()
         fence = FencingToken(try reader.number())
         let count = Int(try reader.number())
-        let ids = try reader.optional { reader throws(UnreadableValue) in
-            try reader.list { reader throws(UnreadableValue) in RunID(try reader.text()) }
-        }
+        let ids = try reader.optional { try $0.list { RunID(try $0.text()) } }
         guard ids.map({ $0.count == count }) ?? (count >= 0) else { throw UnreadableValue() }
         open = OpenRuns(count: count, ids: ids)
         waiting = Int(try reader.number())
-        overlapTriggers = try reader.list { reader throws(UnreadableValue) in
-            TriggerID(try reader.number())
-        }
+        overlapTriggers = try reader.list { TriggerID(try $0.number()) }
     }
 }

@@ -8,10 +8,7 @@ extension ChangeBatch {
         var writer = ByteWriter()
         writer.put(previous)
         writer.put(position)
-        writer.put(each: records) { writer, record in
-            writer.put(record.key)
-            writer.put(stateOf: record)
-        }
+        writer.put(each: records) { $1.write(to: &$0) }
         return writer.bytes
     }
 
@@ -20,16 +17,13 @@ extension ChangeBatch {
         self.init(
             previous: try reader.position(),
             position: try reader.position(),
-            records: try reader.list { reader throws(UnreadableValue) in
-                let key = try reader.objectKey()
-                return try reader.record(of: key)
-            }
+            records: try reader.list { try ObjectRecord(from: &$0) }
         )
     }
 }
 
 /// The position of the job list's newest commit, and the epoch, which rises with each restore.
-struct HeadValue: Equatable {
+struct HeadValue: Equatable, StoredValue {
     var epoch: UInt32 = 1
     var head = Position.start
     /// The newest commit that pruning removed.
@@ -37,19 +31,16 @@ struct HeadValue: Equatable {
     /// The highest fencing token of any job that pruning removed.
     var fenceFloor = FencingToken(0)
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(UInt64(epoch))
         writer.put(head)
         writer.put(prunedThrough)
         writer.put(fenceFloor.rawValue)
-        return writer.bytes
     }
 }
 
 extension HeadValue {
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         guard let epoch = UInt32(exactly: try reader.unsigned()) else { throw UnreadableValue() }
         self.epoch = epoch
         head = try reader.position()
@@ -59,23 +50,20 @@ extension HeadValue {
 }
 
 /// The last trigger id, and the pulses: counters that signal new triggers and kill orders.
-struct CounterValue: Equatable {
+struct CounterValue: Equatable, StoredValue {
     var triggers: Int64 = 0
     var triggerPulse: Int64 = 0
     var killPulse: Int64 = 0
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(triggers)
         writer.put(triggerPulse)
         writer.put(killPulse)
-        return writer.bytes
     }
 }
 
 extension CounterValue {
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         triggers = try reader.number()
         triggerPulse = try reader.number()
         killPulse = try reader.number()
@@ -83,34 +71,30 @@ extension CounterValue {
 }
 
 /// Identifies the store that owns the prefix; the first key written, and never changed.
-struct IdentityValue: Equatable {
+struct IdentityValue: Equatable, StoredValue {
     static let marker = "rota store"
     static let schema: Int64 = 1
 
     var id: String
     var schema = Self.schema
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(Self.marker)
         writer.put(schema)
         writer.put(id)
-        return writer.bytes
     }
 }
 
 extension IdentityValue {
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         guard try reader.text() == Self.marker else { throw UnreadableValue() }
         schema = try reader.number()
-        // Ignore any fields that a newer release writes after this one.
         id = try reader.text()
     }
 }
 
 /// A stored session, which is alive as long as its key exists.
-struct SessionValue: Equatable {
+struct SessionValue: Equatable, StoredValue {
     var node: NodeIdentity
     var term: Duration
     /// The nonce of the call that opened the session, which lets a retry recognize it.
@@ -124,8 +108,7 @@ struct SessionValue: Equatable {
         var nonce: UInt64
     }
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         writer.put(node.name.text)
         writer.put(node.bootID)
         writer.put(Int64(node.processID))
@@ -137,7 +120,6 @@ struct SessionValue: Equatable {
             writer.put(end.at)
             writer.put(end.nonce)
         }
-        return writer.bytes
     }
 
     func view(_ id: SessionID, beat: Beat, openRuns: Int) -> SessionView {
@@ -155,8 +137,7 @@ struct SessionValue: Equatable {
 }
 
 extension SessionValue {
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    init(from reader: inout ByteReader) throws(UnreadableValue) {
         node = NodeIdentity(
             name: NodeName(try reader.text()),
             bootID: try reader.text(),
@@ -165,12 +146,8 @@ extension SessionValue {
         )
         term = try reader.duration()
         nonce = try reader.unsigned()
-        end = try reader.optional { reader throws(UnreadableValue) in
-            End(
-                beat: Beat(try reader.number()),
-                at: try reader.instant(),
-                nonce: try reader.unsigned()
-            )
+        end = try reader.optional {
+            try End(beat: Beat($0.number()), at: $0.instant(), nonce: $0.unsigned())
         }
     }
 }

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Vocabulary
 
 /// The outcome of one request, in bytes.
-enum RequestOutcomeValue: Equatable {
+enum RequestOutcomeValue: Equatable, StoreEncodable {
     /// A claim's intended outcome per item; a win counts only if its run records exist.
     case claim([RememberedOutcome])
     case commit(UInt64)
@@ -13,8 +13,7 @@ enum RequestOutcomeValue: Equatable {
     /// An outcome copied from the cluster's previous store, still encoded as ``PackedBytes``.
     case moved([UInt8])
 
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+    func write(to writer: inout ByteWriter) {
         switch self {
         case .claim(let outcomes):
             writer.put(UInt64(0))
@@ -25,18 +24,14 @@ enum RequestOutcomeValue: Equatable {
         case .trigger(let trigger):
             writer.put(UInt64(2))
             writer.put(trigger.id.rawValue)
-            writer.put(trigger.key)
-            writer.put(job: trigger.name)
-            writer.put(trigger.cause)
-            writer.put(trigger.notBefore)
+            writer.put(fieldsOf: trigger)
         case .backfill(let verdicts):
             writer.put(UInt64(3))
             writer.put(each: verdicts) { $0.put(Int64($1.rawValue)) }
         case .moved(let packed):
             writer.put(UInt64(4))
-            return writer.bytes + packed
+            writer.bytes += packed
         }
-        return writer.bytes
     }
 }
 
@@ -44,33 +39,14 @@ extension RequestOutcomeValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = ByteReader(bytes)
         switch try reader.unsigned() {
-        case 0:
-            self = .claim(
-                try reader.list { reader throws(UnreadableValue) in try reader.outcome() }
-            )
+        case 0: self = .claim(try reader.list { try $0.outcome() })
         case 1: self = .commit(try reader.unsigned())
-        case 2:
-            self = .trigger(
-                Trigger(
-                    id: TriggerID(try reader.number()),
-                    key: try reader.runKey(),
-                    name: try reader.jobName(),
-                    cause: try reader.cause(),
-                    notBefore: try reader.instant()
-                )
-            )
+        case 2: self = .trigger(try reader.trigger(TriggerID(reader.number())))
         case 3:
-            self = .backfill(
-                try reader.list { reader throws(UnreadableValue) in
-                    guard let verdict = BackfillVerdict(rawValue: try reader.number()) else {
-                        throw UnreadableValue()
-                    }
-                    return verdict
-                }
-            )
-        case 4:
-            self = .moved(Array(bytes.dropFirst()))
-            return
+            let verdicts = try reader.list { BackfillVerdict(rawValue: try $0.number()) }
+            guard !verdicts.contains(nil) else { throw UnreadableValue() }
+            self = .backfill(verdicts.compactMap(\.self))
+        case 4: self = .moved(Array(bytes.dropFirst()))
         default: throw UnreadableValue()
         }
     }
@@ -83,12 +59,10 @@ extension RememberedOutcome {
             return
         }
         let ids = item.runIDs
-        self = .won(
-            grants.first?.digest ?? .zero,
-            grants.map { grant in
-                Granted(index: ids.firstIndex(of: grant.run) ?? 0, fence: grant.fence)
-            }
-        )
+        let granted = grants.map {
+            Granted(index: ids.firstIndex(of: $0.run) ?? 0, fence: $0.fence)
+        }
+        self = .won(grants.first?.digest ?? .zero, granted)
     }
 }
 
@@ -125,12 +99,7 @@ extension ByteReader {
         case 0:
             .won(
                 try digest(),
-                try list { reader throws(UnreadableValue) in
-                    RememberedOutcome.Granted(
-                        index: Int(try reader.number()),
-                        fence: FencingToken(try reader.number())
-                    )
-                }
+                try list { try .init(index: Int($0.number()), fence: FencingToken($0.number())) }
             )
         case 1: .other(.taken(cursor: try instant()))
         case 2: .other(.stale(current: try revision()))

@@ -35,23 +35,15 @@ struct RunIndexState {
     var isComplete: Bool { revision > 0 && resumeKey.isEmpty }
 }
 
-extension RunIndexState {
-    var bytes: [UInt8] {
-        var writer = ByteWriter()
+extension RunIndexState: StoreEncodable {
+    func write(to writer: inout ByteWriter) {
         writer.put(revision)
         writer.put(resumeKey)
-        return writer.bytes
     }
 
     /// A state that is missing or unreadable stands for an index that has to be built.
     init(_ response: RangeResponse) {
         var reader = ByteReader(response.entries.first?.value ?? [])
-        let state = ifValid {
-            try Self(
-                revision: reader.number(),
-                resumeKey: reader.data()
-            )
-        }
-        self = state ?? Self()
+        self = ifValid { try Self(revision: reader.number(), resumeKey: reader.data()) } ?? Self()
     }
 }
