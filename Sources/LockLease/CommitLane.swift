@@ -10,12 +10,7 @@ package enum CommitLane: Hashable, Sendable {
     case flows(tenant: String)
 
     /// The tenant that this lane belongs to, or `nil` for the plain lane.
-    package var tenant: String? {
-        switch self {
-        case .plain: nil
-        case .flows(let tenant): tenant
-        }
-    }
+    package var tenant: String? { if case .flows(let tenant) = self { tenant } else { nil } }
 }
 
 extension ClaimItem {

@@ -18,9 +18,7 @@ package struct RunSpan: Equatable, Sendable {
         parent =
             switch run.cause {
             case .retry(let former), .nodeLoss(let former): former
-            case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .shard,
-                .timer:
-                run.values.origin?.run
+            default: run.values.origin?.run
             }
     }
 

@@ -32,6 +32,11 @@ package enum StoreError: Error, Equatable, Sendable {
     case incompatible(String)
 }
 
+extension StoreError {
+    /// Returns `error` itself if it is a store error, and otherwise reports it as `unavailable`.
+    package init(converting error: any Error) { self = error as? Self ?? .unavailable("\(error)") }
+}
+
 /// A rejected edit's expectation, and the object's actual state.
 package struct EditConflict: Error, Equatable, Sendable {
     package let key: ObjectKey

@@ -169,14 +169,12 @@ package struct JobGate: Equatable, Sendable {
     }
 
     package init(_ job: Job) {
-        self.init(
-            // A timed pause expires by itself, so only an indefinite one disables the job.
-            isEnabled: job.pause == nil || job.pause?.until != nil,
-            overlap: job.spec.overlap,
-            retries: job.spec.retries,
-            nodeLoss: job.spec.nodeLoss,
-            keep: job.spec.keep
-        )
+        // A timed pause expires by itself, so only an indefinite one disables the job.
+        isEnabled = job.pause == nil || job.pause?.until != nil
+        overlap = job.spec.overlap
+        retries = job.spec.retries
+        nodeLoss = job.spec.nodeLoss
+        keep = job.spec.keep
         flow = JobFlow(job)
         // A rejected approval is not retried, but one whose node was lost can safely wait again.
         // Pings (reports from external jobs) are queued, so that each is recorded once, in order.
@@ -325,9 +323,9 @@ package struct Completion: Equatable, Sendable {
         run: RunID,
         fence: FencingToken,
         state: RunState,
-        exit: ExitStatus?,
+        exit: ExitStatus? = nil,
         ending: RunEnding,
-        retryDelay: Duration
+        retryDelay: Duration = .zero
     ) {
         self.run = run
         self.fence = fence

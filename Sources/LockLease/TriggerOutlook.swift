@@ -22,6 +22,29 @@ package struct TriggerOutlook: Equatable, Sendable {
     }
 }
 
+extension TriggerOutlook {
+    /// ``StoreModel/dueTriggers(perJob:at:)`` as a query of the SQL stores; the arguments are SQL.
+    package static func dueQuery(_ columns: String, now: String, limit: String) -> String {
+        """
+        SELECT \(columns) FROM (
+            SELECT *, row_number() OVER (
+                PARTITION BY uid, CASE cause WHEN 'part' THEN detail END, cause='manual',
+                    has_flow AND cause='backfill'
+                ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
+            ) AS place FROM (
+                SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
+                    PARTITION BY pending.uid, cause ORDER BY not_before, pending.id
+                ) AS in_cause,
+                CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
+                FROM pending JOIN cursor ON cursor.uid=pending.uid
+                WHERE not_before<=\(now) AND (enabled OR cause IN ('manual', 'part'))) AS admitted
+            WHERE NOT (has_flow AND cause='backfill' AND in_cause>1)) AS due
+        WHERE place<=\(limit) AND (room IS NULL OR place<=room OR cause='part')
+        ORDER BY not_before, id
+        """
+    }
+}
+
 /// A group of one job's starts that wait on the same conditions, so the first few represent all.
 private struct StartQueue: Hashable {
     enum Kind: Hashable {
@@ -44,9 +67,7 @@ private struct StartQueue: Hashable {
             case .manual: .manual
             case .shard(let node): .shards(on: node)
             case .backfill where job.gate.flow != nil: .backfillOfFlow
-            case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after,
-                .timer:
-                .other
+            default: .other
             }
     }
 
@@ -58,6 +79,11 @@ private struct StartQueue: Hashable {
         case .manual, .other: job.capacity - job.open
         }
     }
+}
+
+/// Orders triggers by when they are due, and then by id.
+func isOlder(_ one: Trigger, _ other: Trigger) -> Bool {
+    (one.notBefore, one.id) < (other.notBefore, other.id)
 }
 
 extension StoreModel {
@@ -72,9 +98,6 @@ extension StoreModel {
             guard let job = jobs[trigger.key.job]?.cursor, !job.isDeleted, job.admits(trigger.cause)
             else { continue }
             queues[StartQueue(trigger.cause, of: job), default: []].append(trigger)
-        }
-        func isOlder(_ one: Trigger, _ other: Trigger) -> Bool {
-            (one.notBefore, one.id) < (other.notBefore, other.id)
         }
         var listed: [Trigger] = []
         for (queue, triggers) in queues {

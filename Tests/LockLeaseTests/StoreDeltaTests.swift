@@ -3,6 +3,10 @@ import Vocabulary
 
 @testable import LockLease
 
+extension Changes {
+    fileprivate var isEmpty: Bool { put.isEmpty && removed.isEmpty }
+}
+
 /// The difference between two states of a slice, as back ends write it down.
 @Suite struct `What a call has changed` {
     private func model() throws -> (StoreModel, ObjectRecord, SessionID) {

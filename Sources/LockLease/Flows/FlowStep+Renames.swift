@@ -38,11 +38,9 @@ extension FlowStep {
         step.upstreamStates = renames.rekeyed(upstreamStates)
         step.awaited = renames.rekeyed(awaited)
         step.outdated = Set(outdated.map { renames[$0] })
+        let upstream = Set(upstreamStates.keys).union(renames.newNames.keys)
         for old in Set(inputs.keys).union(withheld.keys) {
-            let new = renames.input(
-                old,
-                among: Set(upstreamStates.keys).union(renames.newNames.keys)
-            )
+            let new = renames.input(old, among: upstream)
             // A run that was claimed just before the rename still reads the old names.
             if phase != .begun {
                 step.inputs[old] = nil

@@ -25,10 +25,9 @@ struct StartRateLimiter: StoreEncodable {
         let stored = ifValid { try reader.number() } ?? 0
         // A value written by a clock that was far ahead must not block the pool until then.
         let isImplausible = stored > now + rate.period.length.milliseconds * 1_000
-        fullAt = Instant(
-            unixMilliseconds: ((isImplausible ? 0 : stored) + capacity * interval) / 1_000
-        )
-        emptyAt = max(isImplausible ? 0 : stored, now - capacity * interval)
+        let emptied = isImplausible ? 0 : stored
+        fullAt = Instant(unixMilliseconds: (emptied + capacity * interval) / 1_000)
+        emptyAt = max(emptied, now - capacity * interval)
     }
 
     /// When the bucket is or was full, after which the rate limit delays nothing.

@@ -247,7 +247,7 @@ extension StoreModel {
             // Manual starts are in no schedule, and a time that just came due may have no step yet.
             var known = (index(of: first).map { $0.open + $0.finished } ?? []).filter { $0 <= due }
             if let last = claimContext?.lastDue[time]?[first] {
-                known.append(self.scheduledTime(substitutingFor: last, of: first, begun: known))
+                known.append(awaitedTime(for: last, of: first, begun: known))
             }
             step.awaited[need.name] = known.max()
             if let newest = known.max() { copyUpstream(need, newest, &step, for: job) }

@@ -38,17 +38,13 @@ extension StoreModel {
     mutating func beginCooldown(after run: RunRecord) {
         guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.gate.flow?.cooldown != nil
         else { return }
-        var cooldown = cooldown(of: job)
-        cooldown.lastEnd = now
-        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+        updateCooldown(of: job) { [now] in $0.lastEnd = now }
     }
 
     /// Records and returns the end of the current cooldown of `job`; `nil` if there is none.
     mutating func hold(_ job: JobCursor) -> Instant? {
         guard let end = cooldownEnd(of: job) else { return nil }
-        var cooldown = cooldown(of: job)
-        cooldown.heldUntil = max(cooldown.heldUntil, end)
-        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+        updateCooldown(of: job) { $0.heldUntil = max($0.heldUntil, end) }
         return end
     }
 
@@ -74,9 +70,7 @@ extension StoreModel {
     /// Records whether the latest start was a backfill, so that other starts get their turn.
     mutating func recordStartKind(of cause: Cause, _ job: JobCursor) {
         guard job.gate.flow?.cooldown != nil, !cause.isShard else { return }
-        var cooldown = cooldown(of: job)
-        cooldown.wasBackfill = cause.isBackfill
-        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+        updateCooldown(of: job) { $0.wasBackfill = cause.isBackfill }
     }
 
     /// Moves up starts that were deferred by a longer cooldown than `job` has now.
@@ -87,23 +81,16 @@ extension StoreModel {
             $0.notBefore > end && $0.cause != .after && !$0.cause.isShard
         }
         guard !later.isEmpty || job.flow.cooldown != nil else { return }
-        var cooldown = cooldown(of: job)
-        guard cooldown.heldUntil > end else { return }
-        for trigger in later where trigger.notBefore <= cooldown.heldUntil {
-            move(trigger, to: end)
-        }
-        cooldown.heldUntil = end
-        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+        let heldUntil = cooldown(of: job).heldUntil
+        guard heldUntil > end else { return }
+        for trigger in later where trigger.notBefore <= heldUntil { move(trigger, to: end) }
+        updateCooldown(of: job) { $0.heldUntil = end }
     }
 
     /// The scheduled time of upstream job `uid` that a dependent job waits for, normally `due`.
     ///
     /// If a cooldown job may have skipped `due`, its latest running or `begun` time is used.
-    mutating func scheduledTime(
-        substitutingFor due: Instant,
-        of uid: UID,
-        begun: [Instant]
-    ) -> Instant {
+    mutating func awaitedTime(for due: Instant, of uid: UID, begun: [Instant]) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
         let running = activeTimes(of: uid) { !$0.isBackfill }.filter { $0 <= due }
         guard !running.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }
@@ -112,6 +99,10 @@ extension StoreModel {
 
     private mutating func cooldown(of job: JobCursor) -> Cooldown {
         Cooldown(value(Cooldown.key(job.uid)))
+    }
+
+    private mutating func updateCooldown(of job: JobCursor, _ change: (inout Cooldown) -> Void) {
+        ledger[Cooldown.key(job.uid)] = modified(cooldown(of: job), change).bytes
     }
 
     private mutating func cooldownEnd(of job: JobCursor) -> Instant? {

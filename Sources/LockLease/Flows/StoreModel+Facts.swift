@@ -39,11 +39,8 @@ extension Set<StoreFact> {
     }
     package var historyKeys: [RunKey] {
         compactMap {
-            if case .history(let job, let time) = $0 {
-                RunKey(job: job, scheduledTime: time)
-            } else {
-                nil
-            }
+            guard case .history(let job, let time) = $0 else { return nil }
+            return RunKey(job: job, scheduledTime: time)
         }
     }
 
@@ -87,9 +84,7 @@ extension StoreModel {
     /// A job's pending triggers, oldest first; its open runs are loaded with them.
     mutating func triggers(of job: UID) -> [Trigger] {
         require(.work(job))
-        return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted {
-            ($0.notBefore, $0.id) < ($1.notBefore, $1.id)
-        }
+        return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted(by: isOlder)
     }
 
     mutating func index(of job: UID) -> StepIndex? {
@@ -99,9 +94,8 @@ extension StoreModel {
     /// Returns the step (state of one scheduled time): stored, rebuilt from its runs, or blank.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
-        let isLoaded = [require(.ledger(key)), require(.ledger(StepIndex.key(job)))].allSatisfy(
-            \.self
-        )
+        let hasStep = require(.ledger(key))
+        let isLoaded = require(.ledger(StepIndex.key(job))) && hasStep
         if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
             return stored
         }

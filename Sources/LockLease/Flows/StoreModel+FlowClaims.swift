@@ -33,10 +33,10 @@ extension StoreModel {
         by node: NodeName
     ) -> ClaimOutcome? {
         if case .shard(let owner) = trigger.cause {
-            guard let owner, owner != node else { return poolRefusal(of: trigger, job) }
             // After the start deadline, another node claims the shard only to report it as lost.
-            return trigger.notBefore.duration(to: now) < job.flow.startDeadline
-                ? .early(clock: now) : poolRefusal(of: trigger, job)
+            let isLate = trigger.notBefore.duration(to: now) >= job.flow.startDeadline
+            if let owner, owner != node, !isLate { return .early(clock: now) }
+            return poolRefusal(of: trigger, job)
         }
         guard job.hasCapacity else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
@@ -70,9 +70,7 @@ extension StoreModel {
         of job: JobCursor
     ) -> Bool {
         var step = step(job.uid, key.scheduledTime)
-        if cause.isBackfill, step.phase != .begun {
-            resetStep(&step, of: job, key.scheduledTime)
-        }
+        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime) }
         guard step.phase == .waiting || step.phase == .passed else { return false }
         guard cause != .after else {
             skipStep(step, of: job, key.scheduledTime, because: .after)

@@ -18,12 +18,8 @@ extension StoreModel {
 
     /// Closes `run` as lost, when its Pod was never seen to finish.
     mutating func abandon(_ run: StoredRun) {
-        let ending = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
-        var end = Completion(
-            closing: run,
-            as: .lost,
-            ending.adding(note: ending.unconfirmedEnd?.note)
-        )
+        let gone = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
+        var end = Completion(closing: run, as: .lost, gone.adding(note: gone.unconfirmedEnd?.note))
         end.hasNoPod = true
         _ = close(run, end)
     }

@@ -12,7 +12,7 @@ struct PoolName {
     fileprivate var limitKey: String { "pool/" + text }
     fileprivate var rateKey: String { "pool-rate/" + text }
     fileprivate var usageKey: String { "local/pool/" + text }
-    fileprivate var limiterKey: String { "local/pool-pace/" + text }
+    var limiterKey: String { "local/pool-pace/" + text }
     fileprivate var editKey: String { "local/pool-edit/" + text }
 }
 
@@ -20,24 +20,21 @@ struct PoolName {
 package enum PoolLimit {
     /// The write that sets the limit of `pool`, or with `nil` removes it.
     package static func write(_ limit: Int?, for pool: ObjectKey) -> LedgerWrite {
-        write(limit, to: PoolName(pool).limitKey)
+        write(limit?.description, to: PoolName(pool).limitKey)
     }
 
     /// The write that sets or removes the time of the pool's last edit, which may have freed slots.
     package static func write(editedAt time: Instant?, for pool: ObjectKey) -> LedgerWrite {
-        write(time, to: PoolName(pool).editKey)
+        write(time?.description, to: PoolName(pool).editKey)
     }
 
     /// The write that sets the rate of `pool`, or with `nil` removes it.
     package static func write(rate: StartRate?, for pool: ObjectKey) -> LedgerWrite {
-        write(rate, to: PoolName(pool).rateKey)
+        write(rate?.description, to: PoolName(pool).rateKey)
     }
 
-    private static func write(
-        _ value: (some CustomStringConvertible)?,
-        to key: String
-    ) -> LedgerWrite {
-        value.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
+    private static func write(_ value: String?, to key: String) -> LedgerWrite {
+        value.map { .put(key, Array($0.utf8)) } ?? .remove(key)
     }
 }
 
@@ -149,7 +146,7 @@ extension StoreModel {
         var (free, ahead, use) = slots(in: pool, for: job) { rival, priority in
             guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
-            return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
+            return isOlder(rival, trigger)
         }
         guard free > 0 else { return .taken(cursor: job.at) }
         if ahead.count >= free, let bytes = value(pool.editKey),
@@ -169,7 +166,7 @@ extension StoreModel {
                 return .early(clock: trigger.notBefore - wait)
             }
             pace.consume(1)
-            save(pace, of: pool)
+            ledger[pool.limiterKey] = pace.bytes
         }
         use.lapsed[job.uid.text] = nil
         if use.offered.removeValue(forKey: job.uid.text) != nil { use.served.insert(job.uid.text) }
@@ -210,10 +207,6 @@ extension StoreModel {
     mutating func rateLimiter(of pool: PoolName) -> StartRateLimiter? {
         let rate = value(pool.rateKey).flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
         return rate.map { StartRateLimiter($0, value(pool.limiterKey), at: now) }
-    }
-
-    mutating func save(_ pace: StartRateLimiter, of pool: PoolName) {
-        ledger[pool.limiterKey] = pace.bytes
     }
 
     /// The free slots, the starts ahead of `job`, and the usage to store if `job` takes a slot.

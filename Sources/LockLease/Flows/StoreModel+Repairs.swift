@@ -68,15 +68,14 @@ extension StoreModel {
     /// Starts the next attempt of `step`, with its previous inputs.
     mutating func restart(_ step: FlowStep, of job: JobCursor, _ time: Instant, by author: String) {
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
-        let lineage = Lineage(isManual: true)
         if job.gate.flow == nil {
-            add(key, of: job.name, .manual(by: author), lineage, notBefore: now)
+            add(key, of: job.name, .manual(by: author), .manual, notBefore: now)
         } else if job.flow.within != nil, step.attempt == 0 || step.phase == .passed {
             // The precondition was never met, so it is evaluated when a node claims this trigger.
             var step = step
             step.phase = .waiting
             save(step, job.uid, time)
-            add(key, of: job.name, .backfill(by: author), lineage, notBefore: now)
+            add(key, of: job.name, .backfill(by: author), .manual, notBefore: now)
         } else {
             start(step, of: job, time, .manual(by: author))
         }

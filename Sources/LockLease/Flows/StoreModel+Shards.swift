@@ -37,13 +37,10 @@ extension StoreModel {
     /// Creates triggers for further shards, or ends the step after its last shard.
     mutating func issueShards(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
         var step = step
+        let attempt = step.shards.firstAttempt
         while let number = step.shards.issue() {
-            let key = RunKey(
-                job: job.uid,
-                scheduledTime: time,
-                shard: Shard(index: number, of: step.shards.count),
-                attempt: step.shards.firstAttempt
-            )
+            let shard = Shard(index: number, of: step.shards.count)
+            let key = RunKey(job: job.uid, scheduledTime: time, shard: shard, attempt: attempt)
             let node = step.shards.nodes.dropFirst(number - 1).first
             add(key, of: job.name, .shard(on: node), notBefore: now)
         }
@@ -56,9 +53,8 @@ extension StoreModel {
     mutating func resumeShards(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
         var step = step
         step.clearFailedShardResults()
-        step.shards.toRerun = (step.shards.toRerun + step.shards.failed + step.shards.live).sorted(
-            by: >
-        )
+        step.shards.toRerun += step.shards.failed + step.shards.live
+        step.shards.toRerun.sort(by: >)
         (step.shards.failed, step.shards.live, step.shards.isStopped) = ([], [], false)
         step.shards.firstAttempt = step.attempt + 1
         step.state = step.shards.ended > 0 ? .succeeded : .skipped

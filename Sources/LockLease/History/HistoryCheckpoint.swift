@@ -17,11 +17,9 @@ package struct HistoryCheckpoint: Equatable, Sendable {
     }
 
     package init(_ identity: StoreIdentity) {
-        self.init(
-            storeID: identity.id,
-            revision: identity.head.revision,
-            writes: identity.writes
-        )
+        storeID = identity.id
+        revision = identity.head.revision
+        writes = identity.writes
     }
 
     /// A description for messages, such as `revision 1.45 after 1203 writes`.

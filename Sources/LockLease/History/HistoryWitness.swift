@@ -84,9 +84,7 @@ package final class HistoryWitness: Sendable {
     func recordCommit(_ revision: Revision) {
         state.withLock { state in
             guard let seen = state.seen else { return }
-            state.seen = seen.merging(
-                HistoryCheckpoint(storeID: seen.storeID, revision: revision, writes: seen.writes)
-            )
+            state.seen?.revision = max(seen.revision, revision)
         }
     }
 

@@ -22,11 +22,7 @@ package struct WitnessedStore: LeaseStore {
         self.witness = witness
     }
 
-    package var forUpkeep: any LeaseStore {
-        var copy = self
-        copy.store = store.forUpkeep
-        return copy
-    }
+    package var forUpkeep: any LeaseStore { modified(self) { $0.store = store.forUpkeep } }
 
     /// Makes a call that changes nothing.
     private func reading<Answer>(
@@ -42,7 +38,7 @@ package struct WitnessedStore: LeaseStore {
                 if error.isConnectivityFailure { throw error }
             }
         }
-        return try await detectingOutage(name, isSlow: isSlow, call)
+        return try await monitoring(name, isSlow: isSlow, call)
     }
 
     /// Makes a read-only call, and updates the returned records to their jobs' current names.
@@ -61,24 +57,15 @@ package struct WitnessedStore: LeaseStore {
     ) async throws(StoreError) -> Answer {
         ReadRequest.recordWrite()
         try await requireAccepted()
-        return try await detectingOutage(name, isSlow: isSlow, call)
+        return try await monitoring(name, isSlow: isSlow, call)
     }
 
-    private func detectingOutage<Answer>(
-        _ name: String = #function,
-        isSlow: Bool = false,
-        _ call: (any LeaseStore) async throws -> Answer
-    ) async throws(StoreError) -> Answer {
-        do throws(StoreError) { return try await monitoring(name, isSlow: isSlow, call) } catch {
-            if error.isConnectivityFailure { witness.requireCheck() }
-            throw error
-        }
-    }
-
+    /// Makes a call, reports it to the monitor, and requires a history check after an outage.
     private func monitoring<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
         isFlowCall: Bool = false,
+        request: RequestID? = nil,
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         // Calls for chains, shards and pools may use other connections, so track them apart.
@@ -92,8 +79,9 @@ package struct WitnessedStore: LeaseStore {
             monitor?.end(ticket)
             return response
         } catch {
-            let error = error as? StoreError ?? .unavailable("\(error)")
+            let error = StoreError(converting: error)
             monitor?.end(ticket, error: error.isStoreFailure ? "\(error)" : nil)
+            if error.isConnectivityFailure { witness.requireCheck(request) }
             throw error
         }
     }
@@ -105,7 +93,7 @@ package struct WitnessedStore: LeaseStore {
 
     private func checkHistory() async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        let identity = try await detectingOutage("identify()") { try await $0.identify() }
+        let identity = try await monitoring("identify()") { try await $0.identify() }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
@@ -126,21 +114,19 @@ extension StoreError {
     /// Whether the store does not work, as opposed to refusing a request by its rules.
     fileprivate var isStoreFailure: Bool {
         switch self {
-        case .unavailable, .unknown, .full, .corrupt, .incompatible: self != .abandoned
-        case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .ledgerChanged:
-            false
+        case .full, .corrupt, .incompatible: true
+        default: isConnectivityFailure
         }
     }
 
     /// Whether the store was unreachable, in which case it may have been replaced when it returns.
-    fileprivate var isConnectivityFailure: Bool {
+    fileprivate var isConnectivityFailure: Bool { outageReason != nil && self != .abandoned }
+
+    /// Why the store could not be reached; `nil` for an error with which it responded.
+    package var outageReason: String? {
         switch self {
-        case .unavailable, .unknown: self != .abandoned
-        case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
-            .ledgerChanged:
-            false
+        case .unavailable(let why), .unknown(let why): why
+        default: nil
         }
     }
 }
@@ -157,7 +143,7 @@ extension WitnessedStore {
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)
         }
-        let identity = try await detectingOutage { try await $0.acceptHistory(beyond: past) }
+        let identity = try await monitoring { try await $0.acceptHistory(beyond: past) }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
@@ -169,7 +155,7 @@ extension WitnessedStore {
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await requireAccepted()
         let view = witness.view
-        let renewal = try await detectingOutage { try await $0.renew(session) }
+        let renewal = try await monitoring { try await $0.renew(session) }
         if var checkpoint = view.seen {
             checkpoint.revision = renewal.head.revision
             checkpoint.writes = renewal.writes
@@ -276,17 +262,12 @@ extension WitnessedStore {
     ) async throws(StoreError) -> [ClaimOutcome] {
         try await requireAccepted()
         let view = witness.view
-        do throws(StoreError) {
-            let isFlowCall = items.first?.lane.tenant != nil
-            let outcomes = try await monitoring(isFlowCall: isFlowCall) {
-                try await $0.claim(session, id: id, items: items)
-            }
-            if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
-            return outcomes
-        } catch {
-            if error.isConnectivityFailure { witness.requireCheck(id) }
-            throw error
+        let isFlowCall = items.first?.lane.tenant != nil
+        let outcomes = try await monitoring(isFlowCall: isFlowCall, request: id) {
+            try await $0.claim(session, id: id, items: items)
         }
+        if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
+        return outcomes
     }
 
     package func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant] {

@@ -18,28 +18,13 @@ package struct BackfillRecord: Equatable, Sendable {
     /// Whether the job's chain runs the backfill's scheduled times one by one.
     package let isSerial: Bool
     /// The requested starts, oldest first; never empty.
-    package private(set) var starts: [RunKey]
-    package private(set) var cancelledBy: String?
+    package internal(set) var starts: [RunKey]
+    package internal(set) var cancelledBy: String?
 
     private static let cancellation = "cancelled"
+}
 
-    init(
-        _ id: String,
-        of job: JobCursor,
-        _ starts: [RunKey],
-        isSerial: Bool,
-        by author: String,
-        at now: Instant
-    ) {
-        self.id = id
-        name = job.name
-        self.job = job.uid
-        self.author = author
-        created = now
-        self.isSerial = isSerial
-        self.starts = starts
-    }
-
+extension BackfillRecord {
     fileprivate static func keyPrefix(_ id: String?, in tenant: String) -> String {
         prefix + tenant + " " + (id.map { $0 + "/" } ?? "")
     }

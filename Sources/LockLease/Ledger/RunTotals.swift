@@ -151,10 +151,8 @@ extension LeaseStore {
         at now: Instant
     ) async throws(StoreError) -> StoreRetention {
         var retention = StoreRetention()
-        let summed = TotalsCheckpoint(
-            try await ledger(TotalsCheckpoint.key),
-            epoch: try await eventHead().epoch
-        ).added
+        let stored = try await ledger(TotalsCheckpoint.key)
+        let summed = TotalsCheckpoint(stored, epoch: try await eventHead().epoch).added
         var oldest = now
         for reader in [summed, position].compactMap(\.self) {
             oldest = min(oldest, try await events(after: reader, limit: 1)?.first?.at ?? now)
@@ -183,14 +181,11 @@ extension LeaseStore {
         var eventsByKey: [String: [RunEvent]] = [:]
         for batch in batches ?? [] where eventsByKey.count < 500 {
             checkpoint.added = batch.position
+            let day = RunTotals.day(of: batch.at)
             for event in batch.events {
                 if case .claimed = event { continue }
                 for job in [nil, event.name.name] {
-                    let key = RunTotals.key(
-                        on: RunTotals.day(of: batch.at),
-                        tenant: event.name.tenant,
-                        job: job
-                    )
+                    let key = RunTotals.key(on: day, tenant: event.name.tenant, job: job)
                     eventsByKey[key, default: []].append(event)
                 }
             }

@@ -65,51 +65,36 @@ package enum BackfillVerdict: Int64, CaseIterable, Hashable, Sendable {
     package var isStart: Bool { self == .starts || self == .startsAgain }
 }
 
-/// Decides each scheduled time of a backfill from its recorded runs and skips.
-struct BackfillPlan: Equatable {
-    private(set) var verdicts: [BackfillVerdict] = []
-    /// The attempt number that each scheduled time's trigger would have.
-    private(set) var attempts: [Int] = []
-
-    private struct Record {
-        var isInProgress = false
-        var lastAttempt = 0
-    }
-
-    /// Computes the verdicts from records that must cover all of the order's scheduled times.
+extension StoreModel {
+    /// Decides each scheduled time of a backfill from the job's recorded runs and skips.
     ///
-    /// `skips` are oldest first. Times before `createdAt` can only have been run by a backfill.
-    /// `inChain` lists the times that downstream jobs are still running.
-    init(
+    /// Times before `createdAt` can only have been run by a backfill. `starts` is oldest first.
+    mutating func plan(
         _ order: BackfillOrder,
-        cursor: Instant,
-        createdAt: Instant,
-        runs: [RunRecord],
-        waiting: [Trigger],
-        skips: [SkipRange],
-        inChain: [Instant] = []
-    ) {
-        var records: [Instant: Record] = [:]
-        for run in runs {
-            var record = records[run.key.scheduledTime] ?? Record()
-            record.isInProgress = record.isInProgress || run.state.isOpen
-            record.lastAttempt = max(record.lastAttempt, run.key.attempt)
-            records[run.key.scheduledTime] = record
+        of job: Job,
+        createdAt: Instant
+    ) -> (verdicts: [BackfillVerdict], starts: [RunKey]) {
+        let uid = job.cursor.uid
+        let followers = order.isRerun && leadsChain(job.cursor) ? chain(from: uid).dropFirst() : []
+        var inProgress = Set(followers.flatMap { activeTimes(of: $0.uid) { _ in true } })
+        let own = runs.values.map(\.record).filter { $0.key.job == uid }
+        let waiting = pending.values.map(\.trigger.key).filter { $0.job == uid }
+        inProgress.formUnion((own.filter(\.state.isOpen).map(\.key) + waiting).map(\.scheduledTime))
+        let attempts = Dictionary(own.map { ($0.key.scheduledTime, $0.key.attempt) }) {
+            max($0, $1)
         }
-        for time in waiting.map(\.key.scheduledTime) + inChain {
-            records[time, default: Record()].isInProgress = true
-        }
+        let skips = job.skips.values.map(\.range).sorted { $0.through < $1.through }
+        var verdicts: [BackfillVerdict] = []
         // A `history` skip proves nothing, since the time may have run before the restore.
         var proofs = skips.filter { $0.reason != .history }[...]
         for time in order.scheduledTimes {
             while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
             let isSkipped = proofs.first.map { $0.from < time } ?? false
-            attempts.append((records[time]?.lastAttempt ?? 0) + 1)
-            if let record = records[time] {
-                verdicts.append(
-                    record.isInProgress ? .isInProgress : order.isRerun ? .startsAgain : .hasRun
-                )
-            } else if time > cursor {
+            if inProgress.contains(time) {
+                verdicts.append(.isInProgress)
+            } else if attempts[time] != nil {
+                verdicts.append(order.isRerun ? .startsAgain : .hasRun)
+            } else if time > job.cursor.at {
                 verdicts.append(.isUpcoming)
             } else if isSkipped || time <= createdAt,
                 !order.uncertainRanges.contains(where: { $0.contains(time) })
@@ -119,15 +104,10 @@ struct BackfillPlan: Equatable {
                 verdicts.append(order.isRerun ? .startsAgain : .isUnknown)
             }
         }
-    }
-
-    /// The triggers to write, oldest first.
-    func triggers(_ order: BackfillOrder, of job: UID) -> [RunKey] {
-        guard !order.isDryRun else { return [] }
-        return order.scheduledTimes.indices.filter { verdicts[$0].isStart }
-            .map {
-                RunKey(job: job, scheduledTime: order.scheduledTimes[$0], attempt: attempts[$0])
-            }
+        let starts = zip(order.scheduledTimes, verdicts).filter { $1.isStart }.map { time, _ in
+            RunKey(job: uid, scheduledTime: time, attempt: (attempts[time] ?? 0) + 1)
+        }
+        return (verdicts, starts)
     }
 }
 

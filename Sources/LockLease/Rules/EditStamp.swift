@@ -32,11 +32,7 @@ package struct EditStamp {
             case .any: true
             case .renaming: false
             }
-        let body: [UInt8]? =
-            switch edit.change {
-            case .put(let body, gate: _): body
-            case .delete: nil
-            }
+        let body: [UInt8]? = if case .put(let body, _) = edit.change { body } else { nil }
         guard isExpected, existing != nil || body != nil else {
             throw .conflict(
                 EditConflict(key: edit.key, expected: edit.expecting, current: existing)
@@ -57,18 +53,17 @@ package struct EditStamp {
     }
 }
 
-extension JobCursor {
+extension StoreModel {
     /// Returns a job's cursor row after an edit.
     ///
     /// A new job's cursor starts at its commit time, since nothing was due before. Its fencing
     /// tokens continue from the previous job of that name. Returns `nil` if the job being deleted
     /// has no row, which never happens in a consistent store.
-    static func after(
-        _ edit: ObjectEdit,
+    func cursor(
+        after edit: ObjectEdit,
         _ record: ObjectRecord,
-        before: Self?,
-        minimumFence: FencingToken
-    ) -> Self? {
+        replacing before: JobCursor?
+    ) -> JobCursor? {
         switch edit.change {
         case .delete:
             guard var cursor = before else { return nil }
@@ -82,7 +77,8 @@ extension JobCursor {
                 )
             }
             let existing = before?.uid == record.uid ? before : nil
-            return Self(
+            let minimumFence = counters.minimumFence
+            return JobCursor(
                 uid: record.uid,
                 name: record.key,
                 revision: record.revision,
@@ -90,8 +86,7 @@ extension JobCursor {
                 digest: record.digest,
                 at: existing?.at ?? record.createdAt,
                 fence: existing?.fence ?? max(minimumFence, before?.fence ?? minimumFence),
-                open: existing?.open ?? 0,
-                deletedAt: nil
+                open: existing?.open ?? 0
             )
         }
     }

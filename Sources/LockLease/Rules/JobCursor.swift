@@ -71,29 +71,20 @@ package struct JobCursor: Equatable, Sendable {
 
 /// A run's history across attempts, so that each retry policy counts its own attempts.
 package struct Lineage: Equatable, Sendable {
-    /// Whether the first attempt was started manually.
-    package var isManual: Bool
-    /// How many attempts followed a failure.
-    package var retries: Int
-    /// How many attempts followed the loss of a node.
-    package var losses: Int
+    /// The lineages of first attempts.
+    package static let scheduled = Self()
+    package static let manual = Self(isManual: true)
 
-    package init(isManual: Bool = false, retries: Int = 0, losses: Int = 0) {
-        self.isManual = isManual
-        self.retries = retries
-        self.losses = losses
-    }
+    /// Whether the first attempt was started manually.
+    package var isManual = false
+    /// How many attempts followed a failure.
+    package var retries = 0
+    /// How many attempts followed the loss of a node.
+    package var losses = 0
 
     /// The next attempt after a run of this lineage ended as `state`, or `nil` if it was the last.
-    ///
-    /// A run with a kill order is never retried, however it ended, because it was meant to stop.
-    func next(
-        after state: RunState,
-        of run: RunID,
-        isKilled: Bool,
-        gate: JobGate
-    ) -> (cause: Cause, lineage: Self)? {
-        guard !isKilled else { return nil }
+    func next(after state: RunState, of run: RunID, gate: JobGate) -> (cause: Cause, lineage: Self)?
+    {
         var lineage = self
         switch state {
         case .failed, .timedOut:

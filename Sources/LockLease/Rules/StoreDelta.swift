@@ -34,7 +34,6 @@ package struct StoreDelta: Equatable {
     package let requests: [Request]
     package let ledger: Changes<String, [UInt8]>
     package let head: Change<Position>
-    let epoch: Change<UInt32>
     package let counters: Change<StoreCounters>
 
     /// Compares two states of the same slice, of which `after` came from `before` by calls.
@@ -54,7 +53,6 @@ package struct StoreDelta: Equatable {
             .map { Request(id: $0.key, outcome: $0.value) }
         ledger = Changes(from: before.ledger, to: after.ledger)
         head = Change(before: before.head, after: after.head)
-        epoch = Change(before: before.epoch, after: after.epoch)
         counters = Change(before: before.counters, after: after.counters)
     }
 
@@ -135,6 +133,4 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
             after.count == before.count + put.count - old
             ? [] : before.keys.filter { after[$0] == nil }.sorted()
     }
-
-    var isEmpty: Bool { put.isEmpty && removed.isEmpty }
 }

@@ -15,34 +15,23 @@ extension StoreModel {
         guard let record = objects[order.job], !record.isDeleted, order.job.kind == .job,
             let job = jobs[record.uid]
         else { throw .noSuchJob(order.job) }
-        let followers =
-            order.isRerun && leadsChain(job.cursor) ? chain(from: record.uid).dropFirst() : []
-        let inChain = followers.flatMap { activeTimes(of: $0.uid) { _ in true } }
-        let plan = BackfillPlan(
-            order,
-            cursor: job.cursor.at,
-            createdAt: record.createdAt,
-            runs: runs.values.map(\.record).filter { $0.key.job == record.uid },
-            waiting: pending.values.map(\.trigger).filter { $0.key.job == record.uid },
-            skips: job.skips.values.map(\.range).sorted { $0.through < $1.through },
-            inChain: inChain
-        )
-        let wanted = plan.triggers(order, of: record.uid)
+        let plan = plan(order, of: job, createdAt: record.createdAt)
+        let wanted = order.isDryRun ? [] : plan.starts
         guard !wanted.isEmpty else { return plan.verdicts }
         for key in wanted {
-            let cause = Cause.backfill(by: author)
-            add(key, of: order.job, cause, Lineage(isManual: true), notBefore: now)
+            add(key, of: order.job, .backfill(by: author), .manual, notBefore: now)
         }
         recordBackfill(of: job.cursor, wanted.map(\.scheduledTime), isParallel: order.isParallel)
         if let name = order.id {
             let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
             let piece = BackfillRecord(
-                name,
-                of: job.cursor,
-                wanted,
+                id: name,
+                name: job.cursor.name,
+                job: record.uid,
+                author: author,
+                created: now,
                 isSerial: isSerial,
-                by: author,
-                at: now
+                starts: wanted
             )
             try apply(piece.writes, at: now)
         }

@@ -3,12 +3,7 @@
 package import Vocabulary
 
 extension ClaimOutcome {
-    package var isWon: Bool {
-        switch self {
-        case .won: true
-        case .taken, .stale, .disabled, .early, .gone, .overQuota: false
-        }
-    }
+    package var isWon: Bool { if case .won = self { true } else { false } }
 }
 
 extension StoreModel {
@@ -241,13 +236,8 @@ extension StoreModel {
             case .queue, .allow: break
             }
         }
-        let trigger = add(
-            RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid)),
-            of: name,
-            .manual(by: author),
-            Lineage(isManual: true),
-            notBefore: now
-        )
+        let key = RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid))
+        let trigger = add(key, of: name, .manual(by: author), .manual, notBefore: now)
         if let flow = job.gate.flow {
             var step = step(job.uid, trigger.key.scheduledTime)
             step.inputs = inputs
@@ -276,7 +266,7 @@ extension StoreModel {
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
         let waiting = pending.values.map(\.trigger)
             .filter { tenant == nil || $0.name.tenant == tenant }
-            .sorted { ($0.notBefore, $0.id) < ($1.notBefore, $1.id) }
+            .sorted(by: isOlder)
         return Array(waiting.prefix(max(0, limit)))
     }
 

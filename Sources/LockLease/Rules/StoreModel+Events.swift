@@ -31,11 +31,7 @@ extension StoreModel {
 extension RunEvent {
     /// The event without the run's inputs and results, which no reader of events needs.
     fileprivate var withoutValues: Self {
-        func bare(_ run: RunRecord) -> RunRecord {
-            var run = run
-            run.values = RunValues()
-            return run
-        }
+        func bare(_ run: RunRecord) -> RunRecord { modified(run) { $0.values = RunValues() } }
         return switch self {
         case .claimed(let run): run.values.isEmpty ? self : .claimed(bare(run))
         case .ended(let run, let consequence):

@@ -154,11 +154,8 @@ extension StoreModel {
         recordAttempt(key)
         emit(.claimed(record))
         let run = StoredRun(record: record, lineage: lost.lineage)
-        var end = Completion(
-            closing: run,
-            as: success.state,
-            RunEnding(Reasons.endings.doneByLostRun(lost.record.id))
-        )
+        let ending = RunEnding(Reasons.endings.doneByLostRun(lost.record.id))
+        var end = Completion(closing: run, as: success.state, ending)
         end.results = success.results
         end.dropped = success.dropped
         _ = close(run, end)

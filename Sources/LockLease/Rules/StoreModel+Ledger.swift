@@ -70,15 +70,10 @@ extension StoreModel {
 extension [LedgerWrite] {
     /// The keys that the result depends on; a back end must guard them against concurrent changes.
     package var decidingKeys: Set<String> {
-        Set(
-            compactMap { write in
-                switch write {
-                case .expect(let key, _): key
-                case .audit: AuditEntry.counter
-                case .put, .remove: nil
-                }
-            }
-        )
+        var keys: Set<String> = []
+        for case .expect(let key, _) in self { keys.insert(key) }
+        for case .audit in self { keys.insert(AuditEntry.counter) }
+        return keys
     }
 
     /// The keys that a back end has to load.

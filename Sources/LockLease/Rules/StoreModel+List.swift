@@ -74,14 +74,7 @@ extension StoreModel {
         replacing current: ObjectRecord?
     ) -> Bool {
         let before = current.flatMap { jobs[$0.uid]?.cursor }
-        let after = JobCursor.after(
-            edit,
-            record,
-            before: before,
-            minimumFence: counters.minimumFence
-        )
-        guard let after
-        else {
+        guard let after = cursor(after: edit, record, replacing: before) else {
             preconditionFailure("job \(edit.key) is in the job list, but has no scheduling state")
         }
         // Other jobs may have been waiting for the slots that this job held in its old pool.

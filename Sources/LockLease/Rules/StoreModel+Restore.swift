@@ -90,16 +90,10 @@ extension JobCursor {
 extension JobGate {
     /// Placeholder settings that start nothing and keep all runs, for a job whose own are unknown.
     static var closed: Self {
-        var keep = Retention()
-        keep.runs = Int(Int32.max)
-        keep.age = .seconds(3_650 * 86_400)
-        return Self(
-            isEnabled: false,
-            overlap: .forbid,
-            retries: RetryPolicy(),
-            nodeLoss: .lost,
-            keep: keep
-        )
+        var gate = Self(isEnabled: false)
+        gate.keep.runs = Int(Int32.max)
+        gate.keep.age = .seconds(3_650 * 86_400)
+        return gate
     }
 }
 

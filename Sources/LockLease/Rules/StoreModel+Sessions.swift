@@ -5,14 +5,7 @@ package import Vocabulary
 extension Completion {
     /// Creates the completion with which the store itself closes `run`.
     init(closing run: StoredRun, as state: RunState, _ ending: RunEnding) {
-        self.init(
-            run: run.record.id,
-            fence: run.record.fence,
-            state: state,
-            exit: nil,
-            ending: ending,
-            retryDelay: .zero
-        )
+        self.init(run: run.record.id, fence: run.record.fence, state: state, ending: ending)
     }
 }
 
@@ -183,13 +176,10 @@ extension StoreModel {
         facts?.subject = key.job
         if releasePod(of: run, completion) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
+        // A run with a kill order is never retried, however it ended, because it was meant to stop.
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
-            let next = run.lineage.next(
-                after: completion.state,
-                of: run.record.id,
-                isKilled: run.record.kill != nil,
-                gate: job.gate
-            )
+            run.record.kill == nil,
+            let next = run.lineage.next(after: completion.state, of: run.record.id, gate: job.gate)
         {
             let cause =
                 run.record.cause.isKept(after: completion.state) ? run.record.cause : next.cause

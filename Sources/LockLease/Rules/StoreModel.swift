@@ -21,12 +21,7 @@ package struct StoreModel {
     package struct Job {
         package var cursor: JobCursor
         /// The job's skips, keyed by the last scheduled time that each covers.
-        package var skips: [Instant: StoredSkip]
-
-        package init(cursor: JobCursor, skips: [Instant: StoredSkip] = [:]) {
-            self.cursor = cursor
-            self.skips = skips
-        }
+        package var skips: [Instant: StoredSkip] = [:]
     }
 
     package enum RequestOutcome: Equatable {
@@ -99,6 +94,13 @@ package struct StoreModel {
         self.requestMemory = requestMemory
     }
 
+    /// Creates an empty slice, which records the data that a call needs but has not loaded.
+    package static func slice(tolerance: Duration, requestMemory: Duration) -> Self {
+        var model = Self(storeID: "", tolerance: tolerance, requestMemory: requestMemory)
+        model.facts = SliceFacts()
+        return model
+    }
+
     /// Counts one write, and whether it changed `triggers` (pending starts) or `kills`.
     package mutating func countWrite(triggers: Bool = false, kills: Bool = false) {
         counters.writes += 1
@@ -137,14 +139,9 @@ package struct StoreModel {
     ) -> Trigger {
         usePool(of: key.job)
         counters.triggers += 1
-        let trigger = Trigger(
-            id: TriggerID(counters.triggers),
-            key: key,
-            name: name,
-            cause: cause,
-            notBefore: notBefore
-        )
-        pending[trigger.id] = PendingTrigger(trigger: trigger, lineage: lineage)
+        let id = TriggerID(counters.triggers)
+        let trigger = Trigger(id: id, key: key, name: name, cause: cause, notBefore: notBefore)
+        pending[id] = PendingTrigger(trigger: trigger, lineage: lineage)
         return trigger
     }
 }

@@ -8,23 +8,12 @@ package struct StoredRun: Equatable, Sendable {
     package var lineage: Lineage
     /// The pending start of the next attempt, if the run is retried.
     package var retry: TriggerID?
-
-    package init(record: RunRecord, lineage: Lineage, retry: TriggerID? = nil) {
-        self.record = record
-        self.lineage = lineage
-        self.retry = retry
-    }
 }
 
 /// A pending start (trigger), with the counts of earlier retries (lineage) that its run inherits.
 package struct PendingTrigger: Equatable, Sendable {
     package var trigger: Trigger
     package var lineage: Lineage
-
-    package init(trigger: Trigger, lineage: Lineage) {
-        self.trigger = trigger
-        self.lineage = lineage
-    }
 }
 
 /// A range of skipped times with the time it was written, which determines when it is pruned.

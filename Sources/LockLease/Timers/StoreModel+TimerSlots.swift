@@ -79,24 +79,17 @@ extension StoreModel {
         if let pool = job.pool {
             admission.usageKeys.append(TimerUsage.key(pool))
             let limiter = rateLimiter(of: pool)
-            let (free, reservedForOthers) = poolCapacity(
-                forTimersOf: job,
-                in: pool,
-                starts: limiter?.available ?? .max,
-                &call
-            )
+            let starts = limiter?.available ?? .max
+            let (free, reserved) = poolCapacity(forTimersOf: job, in: pool, starts: starts, &call)
             let nextPoll = now + Self.poolPollInterval
-            admission.limit(to: free - reservedForOthers, by: .pool, until: nextPoll)
+            admission.limit(to: free - reserved, by: .pool, until: nextPoll)
             if var limiter {
-                let available = max(0, limiter.available - reservedForOthers)
+                let available = max(0, limiter.available - reserved)
                 limiter.consume(min(available, admission.count))
                 // The bucket may be full, with all its tokens reserved for other jobs.
-                admission.limit(
-                    to: available,
-                    by: .rate,
-                    until: limiter.halfFullAt > now ? limiter.halfFullAt : nextPoll
-                )
-                if admission.count > 0 { save(limiter, of: pool) }
+                let retry = limiter.halfFullAt > now ? limiter.halfFullAt : nextPoll
+                admission.limit(to: available, by: .rate, until: retry)
+                if admission.count > 0 { ledger[pool.limiterKey] = limiter.bytes }
             }
         }
         guard admission.count > 0 else { return admission }

@@ -188,13 +188,7 @@ struct TimerCall {
 extension Completion {
     /// Creates the completion of a timer run whose node cannot report its end.
     package init(losing run: TimerAttempt, as state: RunState = .lost, because reason: Reason) {
-        self.init(
-            run: run.run,
-            fence: run.fence,
-            state: state,
-            exit: nil,
-            ending: RunEnding(reason, unconfirmedEnd: state == .lost ? .nodeSilent : nil),
-            retryDelay: .zero
-        )
+        let ending = RunEnding(reason, unconfirmedEnd: state == .lost ? .nodeSilent : nil)
+        self.init(run: run.run, fence: run.fence, state: state, ending: ending)
     }
 }

@@ -138,9 +138,7 @@ extension LeaseStore {
     package func sessionsCountingTimers() async throws(StoreError) -> [SessionView] {
         let runs = Dictionary(grouping: try await openTimerRuns(in: nil), by: \.session)
         return try await sessions().map { session in
-            var counted = session
-            counted.openRuns += runs[session.id]?.count ?? 0
-            return counted
+            modified(session) { $0.openRuns += runs[session.id]?.count ?? 0 }
         }
     }
 

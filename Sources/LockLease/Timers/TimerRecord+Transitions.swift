@@ -121,12 +121,7 @@ extension TimerRecord {
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
         guard let gate, !completion.isFinal, attempt.kill == nil,
-            let further = lineage.next(
-                after: attempt.state,
-                of: attempt.run,
-                isKilled: false,
-                gate: gate
-            )
+            let further = lineage.next(after: attempt.state, of: attempt.run, gate: gate)
         else { return enter(.failed, at: now) }
         retries = further.lineage.retries
         losses = further.lineage.losses

@@ -65,12 +65,9 @@ extension LeaseStore {
 
     /// Returns the timer that `entry` refers to, or `nil` if the entry is stale.
     private func timer(indexedBy entry: LedgerEntry) async throws(StoreError) -> TimerRecord? {
-        let job = UID(
-            String(entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" })
-        )
-        let found = try await timer(
-            TimerID(TimerKey(String(decoding: entry.value, as: UTF8.self)), of: job)
-        )
+        let job = entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" }
+        let key = TimerKey(String(decoding: entry.value, as: UTF8.self))
+        let found = try await timer(TimerID(key, of: UID(String(job))))
         return found?.retryKey == entry.key ? found : nil
     }
 }

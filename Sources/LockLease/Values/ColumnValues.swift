@@ -12,12 +12,7 @@ extension OverlapPolicy {
         }
     }
 
-    package var limit: Int? {
-        switch self {
-        case .forbid, .queue, .replace: nil
-        case .allow(let limit): limit
-        }
-    }
+    package var limit: Int? { if case .allow(let limit) = self { limit } else { nil } }
 
     init?(columnValue: String, limit: Int?) {
         switch columnValue {

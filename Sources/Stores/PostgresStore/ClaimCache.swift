@@ -80,12 +80,12 @@ struct ClaimCache {
         guard let view = sessions[session], let now = settings.clock?() ?? now else { return nil }
         var slice = Slice(settings: settings)
         slice.now = now
-        slice.model.sessions[session] = StoreModel.Session(view: view)
+        slice.model.add(view)
         for item in items {
             guard item.isCacheable, let known = jobs[item.job], known.isCacheable else {
                 return nil
             }
-            slice.model.jobs[item.job] = StoreModel.Job(cursor: known.cursor)
+            slice.model.add(known.cursor)
             slice.turns[item.job] = known.turn
         }
         let tenants = slice.model.tenants
@@ -113,10 +113,5 @@ extension ClaimCache.CachedJob {
 }
 
 extension ClaimItem {
-    fileprivate var isCacheable: Bool {
-        switch subject {
-        case .scheduledTimes: calendars.isEmpty && catchUp == nil
-        case .trigger: false
-        }
-    }
+    fileprivate var isCacheable: Bool { trigger == nil && calendars.isEmpty && catchUp == nil }
 }

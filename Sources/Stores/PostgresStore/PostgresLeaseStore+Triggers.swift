@@ -70,25 +70,8 @@ extension PostgresLeaseStore {
 
     /// Returns the triggers that can be claimed now, and when the next one is due.
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
-        // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
-        let sql = """
-            SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
-                SELECT *, row_number() OVER (
-                    PARTITION BY uid, CASE cause WHEN 'part' THEN detail END, cause='manual',
-                        has_flow AND cause='backfill'
-                    ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
-                ) AS place FROM (
-                    SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
-                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id
-                    ) AS in_cause,
-                    CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
-                    FROM pending JOIN cursor ON cursor.uid=pending.uid
-                    WHERE not_before<=\(Self.fixedClock)
-                        AND (enabled OR cause IN ('manual', 'part'))) AS admitted
-                WHERE NOT (has_flow AND cause='backfill' AND in_cause>1)) AS due
-            WHERE place<=$2 AND (room IS NULL OR place<=room OR cause='part')
-            ORDER BY not_before, id
-            """
+        let columns = PendingTrigger.postgresColumns.names("due.")
+        let sql = TriggerOutlook.dueQuery(columns, now: Self.fixedClock, limit: "$2")
         let times = """
             SELECT \(Self.fixedClock), min(not_before) FROM pending
             WHERE not_before>\(Self.fixedClock)

@@ -28,12 +28,7 @@ struct Slice {
     var guards: [Step] = []
 
     init(settings: PostgresStoreSettings) {
-        model = StoreModel(
-            storeID: "",
-            tolerance: settings.tolerance,
-            requestMemory: settings.requestRetention
-        )
-        model.facts = SliceFacts()
+        model = .slice(tolerance: settings.tolerance, requestMemory: settings.requestRetention)
     }
 }
 

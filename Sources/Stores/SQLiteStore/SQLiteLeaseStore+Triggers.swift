@@ -25,24 +25,7 @@ extension SQLiteLeaseStore {
 
     /// Returns the triggers that can be claimed now, and when the next one is due.
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
-        // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
-        let sql = """
-            SELECT \(PendingTrigger.columns) FROM (
-                SELECT *, row_number() OVER (
-                    PARTITION BY uid, CASE cause WHEN 'part' THEN detail END, cause='manual',
-                        has_flow AND cause='backfill'
-                    ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
-                ) AS place FROM (
-                    SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
-                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id
-                    ) AS in_cause,
-                    CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
-                    FROM pending JOIN cursor ON cursor.uid=pending.uid
-                    WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
-                WHERE NOT (has_flow AND cause='backfill' AND in_cause>1))
-            WHERE place<=? AND (room IS NULL OR place<=room OR cause='part')
-            ORDER BY not_before, id
-            """
+        let sql = TriggerOutlook.dueQuery(PendingTrigger.columns, now: "?", limit: "?")
         let file = try file()
         let now = settings.clock()
         let values: [SQLValue] = [.instant(now), .integer(bounded(limit))]

@@ -22,12 +22,10 @@ extension StoreFile {
         load: (inout StoreModel) throws(StoreError) -> Void,
         call: (inout StoreModel) throws(StoreError) -> Answer
     ) throws(StoreError) -> Answer {
-        var before = StoreModel(
-            storeID: "",
+        var before = StoreModel.slice(
             tolerance: settings.tolerance,
             requestMemory: settings.requestRetention
         )
-        before.facts = SliceFacts()
         try load(&before)
         for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
@@ -176,7 +174,7 @@ extension StoreFile {
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values
         ) { $0.integer(0) }
-        try open(StoredRun(record: saved.record, lineage: Lineage(isManual: twin != nil)))
+        try open(modified(saved) { $0.lineage = twin == nil ? .scheduled : .manual })
         try update(saved)
     }
 

@@ -225,9 +225,7 @@ package actor EtcdLeaseStore: LeaseStore {
         min(max(0, limit), settings.rowLimit)
     }
 
-    func slice() -> EtcdSlice {
-        EtcdSlice(storeID: identity?.id ?? "", settings: settings, keys: keys)
-    }
+    func slice() -> EtcdSlice { EtcdSlice(settings: settings, keys: keys) }
 }
 
 /// Blocks calls after an outage until the store's identity is reread, as it may have been replaced.
@@ -249,13 +247,7 @@ final class StoreReachability: Sendable {
     /// Converts `error`, and makes ``check()`` throw from now on if the store was unreachable.
     func recordFailure(_ error: GatewayError) -> StoreError {
         let error = StoreError(error)
-        switch error {
-        case .unavailable(let why), .unknown(let why): outageReason.withLock { $0 = why }
-        case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
-            .ledgerChanged:
-            break
-        }
+        if let why = error.outageReason { outageReason.withLock { $0 = why } }
         return error
     }
 

@@ -28,14 +28,9 @@ struct EtcdSlice {
     /// The calls that are queued for contested jobs; read only for jobs in chains, pools and such.
     var reservations: [Reservation] = []
 
-    init(storeID: String, settings: EtcdSettings, keys: StoreKeys) {
+    init(settings: EtcdSettings, keys: StoreKeys) {
         self.keys = keys
-        model = StoreModel(
-            storeID: storeID,
-            tolerance: settings.tolerance,
-            requestMemory: settings.requestRetention
-        )
-        model.facts = SliceFacts()
+        model = .slice(tolerance: settings.tolerance, requestMemory: settings.requestRetention)
     }
 
     /// The condition that nobody has written `key` since it was read.
