@@ -100,7 +100,7 @@ struct DeltaWriter {
         FROM unnest($1::object_state[]) WITH ORDINALITY
         """
     private static let putBatch = """
-        INSERT INTO batch(sequence, epoch, digest, previous_epoch, previous_sequence,
+        INSERT INTO batch(epoch, sequence, digest, previous_epoch, previous_sequence,
         previous_digest) VALUES($1, $2, $3, $4, $5, $6)
         """
 
@@ -109,15 +109,7 @@ struct DeltaWriter {
         if !objects.isEmpty { add(Self.putObject, "object_state", objects.map(\.row)) }
         for batch in delta.batches {
             add(Self.putChange, "object_state", batch.records.map(\.row))
-            let (revision, previous) = (batch.position.revision, batch.previous)
-            add(
-                Self.putBatch,
-                [
-                    .sequence(revision), .epoch(revision), .digest(batch.position.digest),
-                    .epoch(previous.revision), .sequence(previous.revision),
-                    .digest(previous.digest),
-                ]
-            )
+            add(Self.putBatch, batch.position.parameters + batch.previous.parameters)
         }
     }
 
@@ -378,21 +370,11 @@ struct DeltaWriter {
     private static let countInStore = """
         UPDATE meta SET writes=writes+$1, triggers=triggers+$2, kills=kills+$3
         """
-    private static let moveHead = """
-        UPDATE meta SET writes=writes+$1, triggers=triggers+$2, kills=kills+$3,
-        head_epoch=$4, sequence=$5, digest=$6
-        """
+    private static let moveHead = "\(countInStore), head_epoch=$4, sequence=$5, digest=$6"
 
     private mutating func putMeta() {
         guard counter == .store || counter == .nobody && triggers > 0 else { return }
-        guard delta.head.isChanged else {
-            add(Self.countInStore, counts)
-            return
-        }
-        let head = delta.head.after
-        add(
-            Self.moveHead,
-            counts + [.epoch(head.revision), .sequence(head.revision), .digest(head.digest)]
-        )
+        guard delta.head.isChanged else { return add(Self.countInStore, counts) }
+        add(Self.moveHead, counts + delta.head.after.parameters)
     }
 }

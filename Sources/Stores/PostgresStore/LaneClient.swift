@@ -17,7 +17,7 @@ enum QueryFailure: Error {
 
     /// Classifies an error from a round trip, from decoding rows, or from the store's rules.
     init(_ error: any Error) {
-        self = error as? Self ?? .store(error as? StoreError ?? .unavailable("\(error)"))
+        self = error as? Self ?? .store(StoreError(converting: error))
     }
 
     /// Whether there is nothing to roll back.

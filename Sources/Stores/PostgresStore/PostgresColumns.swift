@@ -23,6 +23,10 @@ extension ObjectKey {
     var parameters: [Parameter] { [.text(tenant), .text(kind.rawValue), .text(name)] }
 }
 
+extension Position {
+    var parameters: [Parameter] { [.epoch(revision), .sequence(revision), .digest(digest)] }
+}
+
 extension SessionView {
     /// The values of `id, node, boot_id, pid, address, term_ms`.
     var parameters: [Parameter] {
@@ -56,11 +60,6 @@ struct ColumnList {
         columns.map { prefix + $0 }.joined(separator: ", ")
     }
 
-    /// A placeholder for each column's value: `$1, $2, …`.
-    var placeholders: String {
-        columns.indices.map { "$\($0 + 1)" }.joined(separator: ", ")
-    }
-
     /// `a=v.a, b=v.b …` for all but `keys`.
     func assignments(except keys: Set<String>, from table: String = "v") -> String {
         columns.filter { !keys.contains($0) }.map { "\($0)=\(table).\($0)" }
@@ -81,13 +80,10 @@ struct RowTypes: Equatable {
     init() {}
 
     init(_ rows: Rows) throws(StoreError) {
-        for (name, type) in try rows.all("a type", Self.entry) { types[name] = type }
-    }
-
-    private static func entry(_ columns: inout RowReader) -> (String, RowType)? {
-        let name = columns.text()
-        let row = UInt32(truncatingIfNeeded: columns.integer())
-        return (name, RowType(row: row, array: UInt32(truncatingIfNeeded: columns.integer())))
+        for (name, type) in try rows.all("a type", { ($0.text(), [$0.integer(), $0.integer()]) }) {
+            let ids = type.map { UInt32(truncatingIfNeeded: $0) }
+            types[name] = RowType(row: ids[0], array: ids[1])
+        }
     }
 
     /// Encodes `rows` as a parameter of type `name[]`; the server rejects an unknown type.
@@ -167,9 +163,7 @@ extension StoredRun {
     /// All columns of the run tables; no single row type has them all.
     static let postgresColumns = ColumnList(
         """
-        id text, uid text, instant int8, shard int8, shards int8, attempt int8, tenant text,
-        name text, cause text, detail text, by_hand bool, retries int8, losses int8, fence int8,
-        epoch int8, sequence int8, node text, session int8, state text, claimed_at int8,
+        \(openColumns.definition),
         finished_at int8, exit_kind text, exit int8, reason text, kill_author text,
         kill_grace_ms int8, kill_at int8, retry int8, given bytea
         """

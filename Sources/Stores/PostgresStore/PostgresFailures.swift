@@ -17,10 +17,7 @@ extension PostgresError {
 
     /// Whether the server is not, or no longer, one that can be written to.
     var indicatesServerChange: Bool {
-        switch code {
-        case .readOnlyTransaction, .undefinedTable, .undefinedColumn: true
-        default: false
-        }
+        [.readOnlyTransaction, .undefinedTable, .undefinedColumn].contains(code)
     }
 }
 
@@ -35,11 +32,9 @@ extension StoreError {
         let address = "\(url.address)"
         let detail = "\(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"
-        switch error.kind {
-        case .lost where isCommitSent, .timedOut where isCommitSent:
+        if isCommitSent, error.kind == .lost || error.kind == .timedOut {
             self = .unknown("\(address): \(detail)")
             return
-        case .refused, .lost, .timedOut, .misconfigured: break
         }
         switch error.code {
         case .invalidPassword, .invalidAuthorization:

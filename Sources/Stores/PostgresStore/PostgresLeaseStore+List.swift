@@ -93,25 +93,17 @@ extension PostgresLeaseStore {
     }
 
     private static func batches(after sequence: Int64, limit: Int64) -> [Step] {
-        let values: [Parameter] = [.integer(sequence), .integer(limit)]
-        return [
-            Step(
-                """
-                SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
-                FROM batch WHERE sequence>$1 ORDER BY sequence LIMIT $2
-                """,
-                values
-            ),
-            Step(
-                """
-                SELECT \(ObjectRecord.postgresColumns.names()) FROM change WHERE sequence>$1
-                AND sequence<=(SELECT max(sequence) FROM (SELECT sequence FROM batch
-                    WHERE sequence>$1 ORDER BY sequence LIMIT $2) AS page)
-                ORDER BY sequence, ordinal
-                """,
-                values
-            ),
-        ]
+        let batches = """
+            SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
+            FROM batch WHERE sequence>$1 ORDER BY sequence LIMIT $2
+            """
+        let records = """
+            SELECT \(ObjectRecord.postgresColumns.names()) FROM change WHERE sequence>$1
+            AND sequence<=(SELECT max(sequence) FROM (SELECT sequence FROM batch
+                WHERE sequence>$1 ORDER BY sequence LIMIT $2) AS page)
+            ORDER BY sequence, ordinal
+            """
+        return [batches, records].map { Step($0, [.integer(sequence), .integer(limit)]) }
     }
 
     private static func batches(
@@ -137,14 +129,9 @@ extension PostgresLeaseStore {
             SELECT \(ObjectRecord.postgresColumns.names()) FROM object
             WHERE (tenant, kind, name) > ($1, $2, $3) ORDER BY tenant, kind, name LIMIT $4
             """
+        let start = key?.parameters ?? [.text(""), .text(""), .text("")]
         let results = try client.read([
-            Step(
-                page,
-                [
-                    .text(key?.tenant ?? ""), .text(key?.kind.rawValue ?? ""),
-                    .text(key?.name ?? ""), .integer(bounded(limit)),
-                ]
-            ),
+            Step(page, start + [.integer(bounded(limit))]),
             Step("SELECT head_epoch, sequence, digest FROM meta"),
         ])
         let position = try results[1].first("the store") { $0.position() }

@@ -23,13 +23,13 @@ extension PostgresLeaseStore {
         count += attempt(try pruneSessions(ago(deadSessionRetention)))
         count += attempt(try pruneTombstones(ago(retention.tombstones)))
         count += attempt(try pruneBatches(keeping: retention.batches))
-        attempt(try sweep([Self.deleteEvents(before: ago(retention.events))]))
+        attempt(try sweep([Step(Self.deleteEvents, [.instant(ago(retention.events))])]))
         attempt(
             try sweep([Self.deleteRequests(before: ago(settings.requestRetention), limit: 100_000)])
         )
         if count > 0 { attempt(try sweep([Step("UPDATE meta SET writes=writes+1")])) }
         try prunePastFailures()
-        if let failure { throw failure as? StoreError ?? .unavailable("\(failure)") }
+        if let failure { throw StoreError(converting: failure) }
         return count
     }
 
@@ -44,31 +44,22 @@ extension PostgresLeaseStore {
         )
     }
 
-    /// A statement that deletes the events before `oldest`, except the newest of them.
-    private static func deleteEvents(before oldest: Instant) -> Step {
-        Step(
-            """
-            DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<(
-                SELECT number FROM event WHERE at>=$1 ORDER BY number LIMIT 1))
-            """,
-            [.instant(oldest)]
-        )
-    }
+    /// SQL that deletes the events before a time, except the newest of them.
+    private static let deleteEvents = """
+        DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<(
+            SELECT number FROM event WHERE at>=$1 ORDER BY number LIMIT 1))
+        """
 
     /// Runs `steps` in one transaction, and returns how many rows the last one changed.
     private func sweep(_ steps: [Step]) throws(StoreError) -> Int {
         try client.sweep(steps)[steps.count - 1].changed
     }
 
-    /// Deletes rows in batches; `condition` gets `oldest` as `$1` and the size of a batch as `$2`.
-    private func sweepAll(
-        _ condition: String,
-        from table: String,
-        before oldest: Instant
-    ) throws(StoreError) -> Int {
+    /// Deletes rows in batches; `condition` gets `before` as `$1` and the size of a batch as `$2`.
+    private func sweepAll(_ condition: String, from table: String, before: Instant) throws -> Int {
         let step = Step.once(
             "DELETE FROM \(table) WHERE \(condition)",
-            [.instant(oldest), .integer(RunPruneSchedule.pageSize)]
+            [.instant(before), .integer(RunPruneSchedule.pageSize)]
         )
         var count = 0
         while case let removed = try sweep([.planByValues, step]), removed > 0 { count += removed }
@@ -76,15 +67,11 @@ extension PostgresLeaseStore {
     }
 
     /// Deletes closed runs past their job's retention, a batch of jobs at a time.
-    private func pruneRuns(at now: Instant) throws(StoreError) -> Int {
+    private func pruneRuns(at now: Instant) throws -> Int {
         let since = runUpkeep.begin(at: now)
-        let active = try client.sweep([
-            .planByValues,
-            Step(
-                "SELECT DISTINCT uid FROM closed_run WHERE id>=$1",
-                [.text(RunID.first(at: since))]
-            ),
-        ])[1].all("a job") { $0.text() }
+        let recent = "SELECT DISTINCT uid FROM closed_run WHERE id>=$1"
+        let step = Step(recent, [.text(RunID.first(at: since))])
+        let active = try client.sweep([.planByValues, step])[1].all("a job") { $0.text() }
         let slice = try client.read(
             "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(runUpkeep.last)]
@@ -115,7 +102,7 @@ extension PostgresLeaseStore {
     }
 
     /// Deletes dead sessions, and adds their counters to the store's own row.
-    private func pruneSessions(_ oldest: Instant) throws(StoreError) -> Int {
+    private func pruneSessions(_ oldest: Instant) throws -> Int {
         let sum = { (counter: String) in
             "\(counter)=\(counter)+(SELECT coalesce(sum(\(counter)), 0)::int8 FROM counted)"
         }
@@ -135,7 +122,7 @@ extension PostgresLeaseStore {
     ///
     /// Holds the job list lock in shared mode to keep edits out: a new job that reuses a name must
     /// not start below its predecessor's fencing tokens.
-    private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
+    private func pruneTombstones(_ oldest: Instant) throws -> Int {
         let old = "(SELECT uid FROM cursor WHERE deleted_at<$1 AND open=0)"
         let values: [Parameter] = [.instant(oldest)]
         let isDue =

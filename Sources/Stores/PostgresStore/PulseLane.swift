@@ -11,18 +11,13 @@ internal import Vocabulary
 /// transactions that notify, and claims must not wait in that queue. Notifications (hints) in quick
 /// succession are coalesced. A lost hint only costs the time until the next poll.
 actor PulseLane {
-    private struct Waiter {
-        let number: Int
-        let continuation: CheckedContinuation<Void, Never>
-    }
-
     /// The shortest time between two notifications of ours.
     private static let hintInterval = Duration.milliseconds(20)
 
     private let client: LaneClient
     private let channel: String
     private let loop: EventLoop
-    private var waiters: [Waiter] = []
+    private var waiters: [(number: Int, continuation: CheckedContinuation<Void, Never>)] = []
     private var waiterCount = 0
     private var isHintDue = false
 
@@ -75,7 +70,7 @@ actor PulseLane {
         let number = waiterCount
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                waiters.append(Waiter(number: number, continuation: continuation))
+                waiters.append((number, continuation))
                 loop.call(at: SystemClock.monotonic + limit) { [weak self] in
                     self?.assumeIsolated { $0.wake(number) }
                 }

@@ -114,12 +114,7 @@ struct StoreTables {
 /// One step from a release's tables to the next one's; never changed once released.
 struct Migration {
     let number: Int
-    private let text: String
-
-    init(_ number: Int, _ text: String) {
-        self.number = number
-        self.text = text
-    }
+    let text: String
 
     func script(storeID: String) -> String {
         text.replacing("$store_id", with: storeID)

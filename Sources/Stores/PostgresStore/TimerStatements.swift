@@ -139,15 +139,9 @@ extension StoreDelta {
         }
         let gone = timers.removed
         if !gone.isEmpty {
-            steps.append(
-                Step(
-                    "DELETE FROM timer WHERE mark=ANY($1) AND job||''=$2 AND key||''=ANY($3)",
-                    [
-                        .integers(gone.map(\.keyHash.rawValue)), .text(job),
-                        .texts(gone.map(\.key.text)),
-                    ]
-                )
-            )
+            let sql = "DELETE FROM timer WHERE mark=ANY($1) AND job||''=$2 AND key||''=ANY($3)"
+            let hashes = Parameter.integers(gone.map(\.keyHash.rawValue))
+            steps.append(Step(sql, [hashes, .text(job), .texts(gone.map(\.key.text))]))
         }
         let counts = timerCounts(from: before)
         if !counts.isEmpty {

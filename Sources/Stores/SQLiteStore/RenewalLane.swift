@@ -32,8 +32,8 @@ actor RenewalLane {
 
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         guard let file = openFile else { throw .unavailable("this store has been shut down") }
-        return try file.write { () throws(StoreError) in
-            try file.decide(at: .epoch) { model throws(StoreError) in
+        return try file.write {
+            try file.decide(at: .epoch) { model in
                 try file.load(session: session, into: &model)
                 guard model.isLive(session) == true else { return }
                 try file.loadRuns(

@@ -31,6 +31,10 @@ extension SQLValue {
     }
 }
 
+extension Position {
+    var values: [SQLValue] { [.epoch(revision), .sequence(revision), .digest(digest)] }
+}
+
 extension ObjectRecord {
     /// The values of ``StoreSchema/objectColumns``.
     var values: [SQLValue] {

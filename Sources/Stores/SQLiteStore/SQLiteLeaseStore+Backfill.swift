@@ -12,7 +12,7 @@ extension SQLiteLeaseStore {
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
-        return try transact(posting: writes) { file, model, _ throws(StoreError) in
+        return try transact(posting: writes) { file, model, _ in
             if let verdicts = try file.recordedOutcome(id, unpack: { $0.backfill(of: order) }) {
                 model.requests[id] = .backfill(verdicts)
             } else {
@@ -26,24 +26,14 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     /// Loads the job with its runs, triggers and skips in the order's range of scheduled times.
-    fileprivate func load(
-        _ order: BackfillOrder,
-        into model: inout StoreModel
-    ) throws(StoreError) {
+    fileprivate func load(_ order: BackfillOrder, into model: inout StoreModel) throws {
         guard let job = try loadJob(named: order.job, into: &model),
             let first = order.scheduledTimes.first, let last = order.scheduledTimes.last
         else { return }
         let values: [SQLValue] = [.text(job.uid.text), .instant(first), .instant(last)]
         try loadRuns(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
         try loadTriggers(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
-        let skips = try decodeAll(
-            "a skip",
-            """
-            SELECT since, through, count, reason FROM skip
-            WHERE uid=? AND through>=? AND since<? ORDER BY through
-            """,
-            values
-        ) { $0.skip($1) }
+        let skips = try skips(of: job.uid, (first, last), limit: .max)
         for skip in skips { model.add(skip, of: job.uid) }
     }
 }

@@ -10,7 +10,7 @@ extension SQLiteLeaseStore {
         id: RequestID,
         items: [ClaimItem]
     ) throws(StoreError) -> [ClaimOutcome] {
-        try transact(items: items) { file, model, _ throws(StoreError) in
+        try transact(items: items) { file, model, _ in
             try file.load(session: session, into: &model)
             guard model.isLive(session) == true else { return }
             try file.load(items, into: &model)
@@ -27,7 +27,7 @@ extension SQLiteLeaseStore {
 
     /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
-        try read { file throws(StoreError) in
+        try read { file in
             var cursors: [UID: Instant] = [:]
             for job in jobs {
                 cursors[job] = try file.first(
@@ -68,10 +68,7 @@ extension StoreFile {
     }
 
     /// Loads the jobs of `items`, and the triggers and runs that their overlap policies depend on.
-    fileprivate func load(
-        _ items: [ClaimItem],
-        into model: inout StoreModel
-    ) throws(StoreError) {
+    fileprivate func load(_ items: [ClaimItem], into model: inout StoreModel) throws {
         model.jobs.reserveCapacity(items.count)
         for item in items {
             let isNew = model.jobs[item.job] == nil
@@ -84,10 +81,7 @@ extension StoreFile {
         }
     }
 
-    private func loadOverlapState(
-        _ job: JobCursor,
-        into model: inout StoreModel
-    ) throws(StoreError) {
+    private func loadOverlapState(_ job: JobCursor, into model: inout StoreModel) throws {
         let uid: [SQLValue] = [.text(job.uid.text)]
         switch job.gate.overlap {
         case .forbid, .allow: break

@@ -16,7 +16,7 @@ extension SQLiteLeaseStore {
         after position: EventPosition,
         limit: Int
     ) throws(StoreError) -> [RunEventBatch]? {
-        try read { file throws(StoreError) in
+        try read { file in
             let isKept = try file.first(
                 "SELECT epoch=? AND (SELECT min(number) FROM event)<=? FROM meta",
                 [.integer(Int64(position.epoch)), .integer(position.commit)]
@@ -36,18 +36,15 @@ extension StoreFile {
         ) { $0.events($1, in: position.epoch) }
     }
 
-    func put(_ events: [RunEvent], at now: Instant) throws(StoreError) {
+    func put(_ events: [RunEvent], at now: Instant) throws {
         guard !events.isEmpty else { return }
         try run("INSERT INTO event(at, body) VALUES(?, ?)", [.instant(now), .blob(events.bytes)])
     }
 
     /// Deletes the events before `oldest`, except the newest of them.
     func pruneEvents(before oldest: Instant) throws(StoreError) {
-        let firstKept = try first(
-            "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1",
-            [.instant(oldest)]
-        ) { $0.integer(0) }
-        guard let firstKept else { return }
+        let sql = "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1"
+        guard let firstKept = try integer(sql, [.instant(oldest)]) else { return }
         try run(
             "DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<?)",
             [.integer(firstKept)]

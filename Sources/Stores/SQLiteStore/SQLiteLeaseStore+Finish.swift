@@ -8,11 +8,8 @@ extension SQLiteLeaseStore {
         _ session: SessionID,
         completions: [Completion]
     ) throws(StoreError) -> [FinishOutcome] {
-        try transact { file, model, _ throws(StoreError) in
-            var runs: [StoredRun] = []
-            for completion in completions {
-                if let run = try file.storedRun(completion.run) { runs.append(run) }
-            }
+        try transact { file, model, _ in
+            let runs = try completions.compactMap { try file.storedRun($0.run) }
             try file.loadEnding(runs, into: &model)
         } call: { model, now in
             model.finish(session, completions: completions, at: now)

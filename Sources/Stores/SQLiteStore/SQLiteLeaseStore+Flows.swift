@@ -16,7 +16,7 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     /// Loads `facts`, the data that a decision turned out to lack, so that it can be retried.
-    func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws(StoreError) {
+    func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws {
         for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
         for job in facts.jobs(besides: model) { try load(job: job, into: &model) }
         for job in facts.jobsWithWork {

@@ -21,16 +21,14 @@ extension SQLiteLeaseStore {
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let file = try file()
         let now = settings.clock()
-        try file.write { () throws(StoreError) in
+        try file.write {
             let epoch = try file.beginEpoch(beyond: past)
-            try file.raiseCounters(to: StoreHistory.firstNumber(ofEpoch: epoch))
+            let first = StoreHistory.firstNumber(ofEpoch: epoch)
+            try file.raiseCounters(to: first)
             try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
             // This forces readers of the event feed to list the runs again.
             try file.run("DELETE FROM event")
-            try file.run(
-                "INSERT INTO event(number, at, body) VALUES(?, 0, x'')",
-                [.integer(StoreHistory.firstNumber(ofEpoch: epoch))]
-            )
+            try file.run("INSERT INTO event(number, at, body) VALUES(?, 0, x'')", [.integer(first)])
             try file.run(
                 "UPDATE run SET state=?, reason=?, finished_at=? WHERE state='open'",
                 [.text(RunState.lost.rawValue), .text(StoreHistory.reason.text), .instant(now)]
@@ -39,18 +37,16 @@ extension SQLiteLeaseStore {
             try file.putLedger(HistoryAcceptance.key, acceptance.bytes)
             try file.dropTriggers(at: now)
             try file.advanceSchedules(to: now)
-            file.bumpTriggerPulse()
-            file.bumpKillPulse()
+            file.hasMovedTriggers = true
+            file.hasMovedKills = true
         }
         return try identify()
     }
 
     package func restore(past: [RunEvent]) throws(StoreError) {
-        try transact { file, model, _ throws(StoreError) in
+        try transact { file, model, _ in
             for job in past.jobs { try file.load(job: job, into: &model) }
-            for id in past.runIDs {
-                if let run = try file.storedRun(id) { model.add(run) }
-            }
+            for run in try past.runIDs.compactMap(file.storedRun) { model.add(run) }
         } call: { model, now in
             model.restore(past: past, at: now)
         }
@@ -58,7 +54,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func beginEpoch(beyond past: UInt32) throws(StoreError) -> UInt32 {
+    fileprivate func beginEpoch(beyond past: UInt32) throws -> UInt32 {
         try run(
             "UPDATE meta SET epoch=max(epoch, head_epoch, ?)+1, floor=sequence",
             [.integer(Int64(past))]
@@ -68,7 +64,7 @@ extension StoreFile {
     }
 
     /// Raises the counters for fencing tokens, session ids and trigger ids to at least `number`.
-    fileprivate func raiseCounters(to number: Int64) throws(StoreError) {
+    fileprivate func raiseCounters(to number: Int64) throws {
         try run("UPDATE cursor SET fence=max(fence, ?)", [.integer(number)])
         try run("UPDATE meta SET fence_floor=max(fence_floor, ?)", [.integer(number)])
         // Where AUTOINCREMENT keeps its count. <https://www.sqlite.org/autoinc.html>
@@ -81,7 +77,7 @@ extension StoreFile {
         }
     }
 
-    fileprivate func dropTriggers(at now: Instant) throws(StoreError) {
+    fileprivate func dropTriggers(at now: Instant) throws {
         for waiting in try triggers(where: "1", []) where waiting.trigger.cause.isOfSchedule {
             let skip = SkipRange.single(waiting.trigger.key.scheduledTime, because: .history)
             try put(StoredSkip(range: skip, at: now), of: waiting.trigger.key.job)
@@ -89,7 +85,7 @@ extension StoreFile {
         try run("DELETE FROM pending")
     }
 
-    fileprivate func advanceSchedules(to now: Instant) throws(StoreError) {
+    fileprivate func advanceSchedules(to now: Instant) throws {
         try run("UPDATE cursor SET open=0 WHERE open>0")
         let behind = try rows(
             "SELECT uid, at FROM cursor WHERE deleted_at IS NULL AND at<?",
@@ -99,9 +95,6 @@ extension StoreFile {
             let skip = StoreHistory.unknown(from: at, through: now)
             try put(StoredSkip(range: skip, at: now), of: uid)
         }
-        try run(
-            "UPDATE cursor SET at=? WHERE deleted_at IS NULL AND at<?",
-            [.instant(now), .instant(now)]
-        )
+        try run("UPDATE cursor SET at=?1 WHERE deleted_at IS NULL AND at<?1", [.instant(now)])
     }
 }

@@ -5,7 +5,7 @@ internal import SQLite
 
 extension SQLiteLeaseStore {
     package func ledger(keys: [String]) throws(StoreError) -> [String: [UInt8]] {
-        try read { file throws(StoreError) in
+        try read { file in
             var values: [String: [UInt8]] = [:]
             for key in keys { values[key] = try file.ledger(key) }
             return values
@@ -29,17 +29,17 @@ extension StoreFile {
         try first("SELECT value FROM ledger WHERE key=?", [.text(key)]) { $0.blob(0) }
     }
 
-    func put(_ changes: Changes<String, [UInt8]>) throws(StoreError) {
+    func put(_ changes: Changes<String, [UInt8]>) throws {
         for key in changes.removed { try run("DELETE FROM ledger WHERE key=?", [.text(key)]) }
         for entry in changes.put { try putLedger(entry.key, entry.value) }
     }
 
-    func putLedger(_ key: String, _ value: [UInt8]) throws(StoreError) {
+    func putLedger(_ key: String, _ value: [UInt8]) throws {
         try run("INSERT OR REPLACE INTO ledger VALUES(?, ?)", [.text(key), .blob(value)])
     }
 
     /// Reads the quotas of the tenants in `model`, and how much of them is used.
-    func loadQuotas(into model: inout StoreModel) throws(StoreError) {
+    func loadQuotas(into model: inout StoreModel) throws {
         for tenant in model.tenants {
             guard let quota = try ledger(RunQuota.key(tenant)) else { continue }
             model.ledger[RunQuota.key(tenant)] = quota

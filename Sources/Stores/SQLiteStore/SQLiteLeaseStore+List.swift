@@ -11,7 +11,7 @@ extension SQLiteLeaseStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
-        try transact(posting: writes) { file, model, _ throws(StoreError) in
+        try transact(posting: writes) { file, model, _ in
             try file.loadMeta(into: &model)
             if var kept = try file.recordedOutcome(id), let sequence = kept.number() {
                 model.requests[id] = .commit(UInt64(clamping: sequence))
@@ -32,11 +32,11 @@ extension SQLiteLeaseStore {
         after revision: Revision,
         limit: Int
     ) throws(StoreError) -> [ChangeBatch] {
-        try read { file throws(StoreError) in
+        try read { file in
             let meta = try file.meta()
             let isSameHistory = revision == .zero || revision.epoch == meta.epoch
             guard isSameHistory, revision.sequence >= meta.prunedThrough.sequence else {
-                throw .compacted(oldest: meta.prunedThrough)
+                throw StoreError.compacted(oldest: meta.prunedThrough)
             }
             return try file.batches(
                 where: "sequence>? ORDER BY sequence LIMIT ?",
@@ -49,7 +49,7 @@ extension SQLiteLeaseStore {
         after key: ObjectKey?,
         limit: Int
     ) throws(StoreError) -> (records: [ObjectRecord], position: Position) {
-        try read { file throws(StoreError) in
+        try read { file in
             let records = try file.decodeAll(
                 "an object",
                 """
@@ -73,17 +73,16 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     /// Loads the objects that `edits` replace and, for jobs, their cursors and waiting triggers.
-    fileprivate func load(
-        _ edits: [ObjectEdit],
-        into model: inout StoreModel
-    ) throws(StoreError) {
+    fileprivate func load(_ edits: [ObjectEdit], into model: inout StoreModel) throws {
         for key in edits.flatMap(\.keys) where model.objects[key] == nil {
             guard let object = try object(key) else { continue }
             model.add(object)
             guard key.kind == .job else { continue }
             let uid = object.uid
             guard try load(job: uid, into: &model) != nil || object.isDeleted else {
-                throw .corrupt("\(path): \(key) exists, but its run state record is missing")
+                throw StoreError.corrupt(
+                    "\(path): \(key) exists, but its run state record is missing"
+                )
             }
             try loadTriggers(where: "uid=?", [.text(uid.text)], into: &model)
         }
@@ -92,7 +91,7 @@ extension StoreFile {
     fileprivate func batches(
         where condition: String,
         _ values: [SQLValue]
-    ) throws(StoreError) -> [ChangeBatch] {
+    ) throws -> [ChangeBatch] {
         let sql = """
             SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
             FROM batch WHERE \(condition)

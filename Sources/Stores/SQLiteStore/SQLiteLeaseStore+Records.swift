@@ -31,8 +31,8 @@ extension SQLiteLeaseStore {
             values += filter.states.map { .text($0.rawValue) }
         }
         let (file, limit) = (try file(), bounded(filter.limit))
-        let found = try file.read { () throws(StoreError) in
-            try Self.indexes(for: filter).map { index, part throws(StoreError) in
+        let found = try file.read {
+            try Self.indexes(for: filter).map { index, part in
                 try file.storedRuns(
                     by: index,
                     where: (conditions + [part]).joined(separator: " AND ")
@@ -61,7 +61,7 @@ extension SQLiteLeaseStore {
 
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
         let file = try file()
-        let found = try file.read { () throws(StoreError) in
+        let found = try file.read {
             // `data_version` changes with other connections' commits, `total_changes()` with ours.
             let changes = try file.first(
                 "SELECT data_version, total_changes() FROM pragma_data_version"
@@ -99,14 +99,7 @@ extension SQLiteLeaseStore {
         through: Instant,
         limit: Int
     ) throws(StoreError) -> [SkipRange] {
-        try file().decodeAll(
-            "a skip",
-            """
-            SELECT since, through, count, reason FROM skip
-            WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
-            """,
-            [.text(job.text), .instant(from), .instant(through), .integer(bounded(limit))]
-        ) { $0.skip($1) }
+        try file().skips(of: job, (from, through), limit: bounded(limit))
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
@@ -114,7 +107,7 @@ extension SQLiteLeaseStore {
         var count = try await pruneRuns(at: now)
         let file = try file()
         let prunable = try file.prunableSessions(at: now)
-        count += try file.write { () throws(StoreError) in
+        count += try file.write {
             try file.pruneList(retention, prunable, at: now)
         }
         for session in prunable { locks.clear(session) }
@@ -163,6 +156,22 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
+    /// The skips of `job` that touch the period between two times, oldest first.
+    func skips(
+        of job: UID,
+        _ times: (Instant, Instant),
+        limit: Int
+    ) throws(StoreError) -> [SkipRange] {
+        let sql = """
+            SELECT since, through, count, reason FROM skip
+            WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
+            """
+        let values: [SQLValue] = [
+            .text(job.text), .instant(times.0), .instant(times.1), .integer(limit),
+        ]
+        return try decodeAll("a skip", sql, values) { $0.skip($1) }
+    }
+
     fileprivate func pruner(of job: String, at now: Instant) throws(StoreError) -> RunPruner? {
         try first("SELECT keep_runs, keep_ms FROM cursor WHERE uid=?", [.text(job)]) {
             RunPruner(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
@@ -185,7 +194,7 @@ extension StoreFile {
 
     fileprivate func remove(runs ids: [String]) throws(StoreError) -> Int {
         guard !ids.isEmpty else { return 0 }
-        return try write { () throws(StoreError) in
+        return try write {
             var count = 0
             for id in ids {
                 count += try run("DELETE FROM run WHERE id=? AND state<>'open'", [.text(id)])
@@ -210,7 +219,7 @@ extension StoreFile {
         _ retention: StoreRetention,
         _ sessions: [SessionID],
         at now: Instant
-    ) throws(StoreError) -> Int {
+    ) throws -> Int {
         var count = try run("DELETE FROM skip WHERE at<?", [.instant(now - retention.skips)])
         for session in sessions {
             let id: [SQLValue] = [.integer(session.rawValue)]

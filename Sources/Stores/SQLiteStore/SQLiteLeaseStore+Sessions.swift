@@ -12,10 +12,14 @@ extension SQLiteLeaseStore {
         let file = try file()
         var opened: SessionID?
         do throws(StoreError) {
-            return try file.write { () throws(StoreError) in
+            return try file.write {
                 let now = settings.clock()
-                let id = try file.decide(at: now) { model throws(StoreError) in
-                    try loadSameNameSessions(of: node, into: &model)
+                let id = try file.decide(at: now) { model in
+                    model.counters.sessions = try file.highestID(in: "session")
+                    for view in try views(where: "node=? AND live=1", [.text(node.name.text)]) {
+                        model.add(view)
+                        if view.isGone { model.gone.insert(view.id) }
+                    }
                 } call: { model throws(StoreError) in
                     try model.openSession(node, term: term, at: now)
                 }
@@ -28,17 +32,6 @@ extension SQLiteLeaseStore {
         } catch {
             if let opened { locks.drop(opened) }
             throw error
-        }
-    }
-
-    private func loadSameNameSessions(
-        of node: NodeIdentity,
-        into model: inout StoreModel
-    ) throws(StoreError) {
-        model.counters.sessions = try file().highestID(in: "session")
-        for view in try views(where: "node=? AND live=1", [.text(node.name.text)]) {
-            model.add(view)
-            if view.isGone { model.gone.insert(view.id) }
         }
     }
 
@@ -94,7 +87,7 @@ extension SQLiteLeaseStore {
         _ session: SessionID,
         observed: Beat
     ) throws(StoreError) -> Bool {
-        try transact { file, model, _ throws(StoreError) in
+        try transact { file, model, _ in
             try file.load(session: session, into: &model)
         } call: { model, now in
             model.expire(session, observed: observed, at: now)
@@ -102,7 +95,7 @@ extension SQLiteLeaseStore {
     }
 
     package func closeSession(_ session: SessionID) throws(StoreError) {
-        try transact { file, model, _ throws(StoreError) in
+        try transact { file, model, _ in
             try file.load(session: session, into: &model)
             // An expired session's open runs are left to the node that takes over.
             guard model.isLive(session) == true else { return }
@@ -119,7 +112,7 @@ extension SQLiteLeaseStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
-        try transact { file, model, _ throws(StoreError) in
+        try transact { file, model, _ in
             for id in [dead, session] { try file.load(session: id, into: &model) }
             guard model.isLive(dead) == false else { return }
             let oldest = try file.openRuns(of: dead, limit: limit + spared.count)
@@ -131,10 +124,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func openRuns(
-        of session: SessionID,
-        limit: Int
-    ) throws(StoreError) -> [StoredRun] {
+    fileprivate func openRuns(of session: SessionID, limit: Int) throws -> [StoredRun] {
         try storedRuns(
             where: "session=? AND state='open' ORDER BY id LIMIT ?",
             [.integer(session.rawValue), .integer(Int64(clamping: max(0, limit)))]

@@ -9,7 +9,7 @@ extension SQLiteLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
-        try transact(posting: writes) { file, model, now throws(StoreError) in
+        try transact(posting: writes) { file, model, now in
             try file.load(for: order, at: now, into: &model)
         } call: { model, now throws(StoreError) in
             try model.execute(order, at: now)
@@ -51,7 +51,7 @@ extension StoreFile {
         for order: TimerOrder,
         at now: Instant,
         into model: inout StoreModel
-    ) throws(StoreError) {
+    ) throws {
         try load(job: order.job, into: &model)
         model.ledger[HistoryAcceptance.key] = try ledger(HistoryAcceptance.key)
         var found: [TimerRecord] = []
@@ -89,11 +89,7 @@ extension StoreFile {
         }
     }
 
-    private func due(
-        for claim: TimerClaim,
-        of job: UID,
-        at now: Instant
-    ) throws(StoreError) -> [TimerRecord] {
+    private func due(for claim: TimerClaim, of job: UID, at now: Instant) throws -> [TimerRecord] {
         try timers(
             """
             \(Self.inOrder) AND at BETWEEN ? AND ? AND (at<=? OR \(Self.isInLanes))
@@ -112,7 +108,7 @@ extension StoreFile {
         of claim: TimerClaim,
         _ job: UID,
         at now: Instant
-    ) throws(StoreError) -> [TimerPosition] {
+    ) throws -> [TimerPosition] {
         let sql = """
             SELECT at, mark FROM timer \(Self.inOrder) AND at>? AND at<=? AND \(Self.isInLanes)
             ORDER BY at, mark LIMIT 1
@@ -138,7 +134,7 @@ extension StoreFile {
         }
     }
 
-    func putTimers(_ delta: StoreDelta, from before: StoreModel) throws(StoreError) {
+    func putTimers(_ delta: StoreDelta, from before: StoreModel) throws {
         guard let job = (delta.timers.put.first?.key ?? delta.timers.removed.first)?.job else {
             return
         }
@@ -146,12 +142,10 @@ extension StoreFile {
             try run("DELETE FROM timer WHERE mark=? AND job=? AND key=?", id.values)
         }
         for timer in delta.timers.put.map(\.value) {
-            try run(
-                "INSERT OR REPLACE INTO timer VALUES(?, ?, ?, ?, ?, ?)",
-                timer.id.values + [
-                    .integer(timer.state.code), .instant(timer.at), .blob(timer.bytes),
-                ]
-            )
+            let rest: [SQLValue] = [
+                .integer(timer.state.code), .instant(timer.at), .blob(timer.bytes),
+            ]
+            try insert(timer.id.values + rest, into: "timer", replacing: true)
         }
         for (state, change) in delta.timerCounts(from: before) {
             try run(

@@ -12,7 +12,7 @@ extension SQLiteLeaseStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
-        try transact(posting: writes) { file, model, now throws(StoreError) in
+        try transact(posting: writes) { file, model, now in
             if let kept = try file.recordedOutcome(id, unpack: { $0.trigger(author: author) }) {
                 model.requests[id] = .trigger(kept)
             } else if let job = try file.loadJob(named: job, into: &model) {
@@ -66,7 +66,7 @@ extension SQLiteLeaseStore {
         of job: UID,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
-        try transact(posting: writes) { file, model, _ throws(StoreError) in
+        try transact(posting: writes) { file, model, _ in
             guard let waiting = try file.pending(trigger) else { return }
             model.add(waiting)
             try file.load(job: waiting.trigger.key.job, into: &model)
@@ -79,7 +79,7 @@ extension SQLiteLeaseStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> RunRecord? {
-        try transact(posting: writes) { file, model, _ throws(StoreError) in
+        try transact(posting: writes) { file, model, _ in
             guard let run = try file.storedRun(order.run) else { return }
             model.add(run)
             try file.loadTriggers(
@@ -102,7 +102,7 @@ extension StoreFile {
         of job: JobCursor,
         at now: Instant,
         into model: inout StoreModel
-    ) throws(StoreError) {
+    ) throws {
         let later: [SQLValue] = [.text(job.uid.text), .instant(now)]
         try loadRuns(where: "uid=? AND instant>=?", later, into: &model)
         try loadTriggers(where: "uid=? AND instant>=?", later, into: &model)

@@ -67,23 +67,22 @@ package actor SQLiteLeaseStore: LeaseStore {
     }
 
     /// Runs `work` on a consistent snapshot of the file.
-    func read<Value>(_ work: (StoreFile) throws(StoreError) -> Value) throws(StoreError) -> Value {
+    func read<Value>(_ work: (StoreFile) throws -> Value) throws(StoreError) -> Value {
         let file = try file()
-        return try file.read { () throws(StoreError) in try work(file) }
+        return try file.read { try work(file) }
     }
 
     /// Loads, decides and writes one call in a transaction; both closures get the store's clock.
     func transact<Answer>(
         items: [ClaimItem] = [],
         posting writes: [LedgerWrite] = [],
-        load: (StoreFile, inout StoreModel, Instant) throws(StoreError) -> Void = { _, _, _ in },
+        load: (StoreFile, inout StoreModel, Instant) throws -> Void = { _, _, _ in },
         call: (inout StoreModel, Instant) throws(StoreError) -> Answer
     ) throws(StoreError) -> Answer {
         let file = try file()
-        return try file.write { () throws(StoreError) in
+        return try file.write {
             let now = settings.clock()
-            return try file.decide(at: now, items: items, posting: writes) {
-                model throws(StoreError) in
+            return try file.decide(at: now, items: items, posting: writes) { model in
                 try load(file, &model, now)
             } call: { model throws(StoreError) in
                 try call(&model, now)

@@ -19,9 +19,9 @@ extension StoreFile {
         at now: Instant,
         items: [ClaimItem] = [],
         posting writes: [LedgerWrite] = [],
-        load: (inout StoreModel) throws(StoreError) -> Void,
+        load: (inout StoreModel) throws -> Void,
         call: (inout StoreModel) throws(StoreError) -> Answer
-    ) throws(StoreError) -> Answer {
+    ) throws -> Answer {
         var before = StoreModel.slice(
             tolerance: settings.tolerance,
             requestMemory: settings.requestRetention
@@ -50,9 +50,7 @@ extension StoreFile {
     ///
     /// AUTOINCREMENT keeps its count in `sqlite_sequence`. <https://www.sqlite.org/autoinc.html>
     func highestID(in table: String) throws(StoreError) -> Int64 {
-        try first("SELECT seq FROM sqlite_sequence WHERE name=?", [.text(table)]) {
-            $0.integer(0)
-        } ?? 0
+        try integer("SELECT seq FROM sqlite_sequence WHERE name=?", [.text(table)]) ?? 0
     }
 
     // MARK: Writing the difference
@@ -62,7 +60,7 @@ extension StoreFile {
         from before: StoreModel,
         items: [ClaimItem],
         at now: Instant
-    ) throws(StoreError) {
+    ) throws {
         try putList(delta)
         try put(delta.ledger)
         for entry in delta.cursors.put {
@@ -99,76 +97,56 @@ extension StoreFile {
         for request in delta.requests where !request.outcome.isRecoverableFromRuns {
             try recordOutcome(request.id, PackedBytes(request.outcome, of: items), at: now)
         }
-        for entry in delta.sessions.put { try put(entry, before: before.sessions[entry.key]) }
+        for entry in delta.sessions.put { try put(entry.value, before: before.sessions[entry.key]) }
         let (old, new) = (delta.counters.before, delta.counters.after)
-        if new.triggerPulse != old.triggerPulse { bumpTriggerPulse() }
-        if new.killPulse != old.killPulse { bumpKillPulse() }
+        if new.triggerPulse != old.triggerPulse { hasMovedTriggers = true }
+        if new.killPulse != old.killPulse { hasMovedKills = true }
     }
 
-    private func putList(_ delta: StoreDelta) throws(StoreError) {
+    private func putList(_ delta: StoreDelta) throws {
         let columns = StoreSchema.objectColumns
         for object in delta.objects.put {
-            try run(
-                "INSERT OR REPLACE INTO object(\(columns)) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?)",
-                object.value.values
-            )
+            try insert(object.value.values, into: "object(\(columns))", replacing: true)
         }
         for batch in delta.batches {
             for (ordinal, record) in batch.records.enumerated() {
-                try run(
-                    """
-                    INSERT INTO change(\(columns), ordinal)
-                    VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?)
-                    """,
-                    record.values + [.integer(ordinal)]
-                )
+                try insert(record.values + [.integer(ordinal)], into: "change(\(columns), ordinal)")
             }
             try put(batch)
         }
     }
 
-    private func put(_ batch: ChangeBatch) throws(StoreError) {
-        let (previous, position) = (batch.previous, batch.position)
-        try run(
-            """
-            INSERT INTO batch(sequence, epoch, digest, previous_epoch, previous_sequence,
-            previous_digest) VALUES(?, ?, ?, ?, ?, ?)
-            """,
-            [
-                .sequence(position.revision), .epoch(position.revision), .digest(position.digest),
-                .epoch(previous.revision), .sequence(previous.revision), .digest(previous.digest),
-            ]
-        )
-        try run(
-            "UPDATE meta SET head_epoch=?, sequence=?, digest=?",
-            [.epoch(position.revision), .sequence(position.revision), .digest(position.digest)]
-        )
+    private func put(_ batch: ChangeBatch) throws {
+        let head = batch.position.values
+        let columns = "epoch, sequence, digest, previous_epoch, previous_sequence, previous_digest"
+        try insert(head + batch.previous.values, into: "batch(\(columns))")
+        try run("UPDATE meta SET head_epoch=?, sequence=?, digest=?", head)
     }
 
-    private func put(_ job: JobCursor) throws(StoreError) {
-        try run(
-            """
-            INSERT OR REPLACE INTO cursor(\(JobCursor.columns))
-            VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)
-            """,
-            job.values
-        )
+    /// Inserts one row; `table` lists the columns of `values`, unless those are all of its columns.
+    func insert(_ values: [SQLValue], into table: String, replacing: Bool = false) throws {
+        let placeholders = "?" + String(repeating: ",?", count: values.count - 1)
+        try run("\(replacing ? "REPLACE" : "INSERT") INTO \(table) VALUES(\(placeholders))", values)
+    }
+
+    private func put(_ job: JobCursor) throws {
+        try insert(job.values, into: "cursor(\(JobCursor.columns))", replacing: true)
     }
 
     /// Writes the job's cursor position, fencing token and number of open runs.
-    private func move(_ job: JobCursor) throws(StoreError) {
-        try withClaimStatements { try $0.move(job) }
+    private func move(_ job: JobCursor) throws {
+        try claimStatements().move(job)
         recordChange()
     }
 
     /// Inserts the record of a new run.
-    private func open(_ run: StoredRun) throws(StoreError) {
-        try withClaimStatements { try $0.open(run) }
+    private func open(_ run: StoredRun) throws {
+        try claimStatements().open(run)
         recordChange()
     }
 
     /// Writes a run that has ended in another cluster.
-    private func restore(_ saved: StoredRun) throws(StoreError) {
+    private func restore(_ saved: StoredRun) throws {
         // Backups omit the manual flag, so set it where the unique index would otherwise clash.
         let twin = try first(
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
@@ -179,7 +157,7 @@ extension StoreFile {
     }
 
     /// Writes a run's mutable fields: its kill order and its outcome.
-    private func update(_ run: StoredRun) throws(StoreError) {
+    private func update(_ run: StoredRun) throws {
         let (record, exit) = (run.record, run.record.exit?.columns)
         try self.run(
             """
@@ -196,62 +174,45 @@ extension StoreFile {
         )
     }
 
-    private func put(_ waiting: PendingTrigger) throws(StoreError) {
+    private func put(_ waiting: PendingTrigger) throws {
         let (trigger, lineage) = (waiting.trigger, waiting.lineage)
-        try run(
-            """
-            INSERT INTO pending(\(PendingTrigger.columns)) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?)
-            """,
-            [.integer(trigger.id.rawValue)] + trigger.key.values + [
-                .text(trigger.name.tenant), .text(trigger.name.name), .text(trigger.cause.word),
-                .text(trigger.cause.detail), .flag(lineage.isManual), .integer(lineage.retries),
-                .integer(lineage.losses), .instant(trigger.notBefore),
-            ]
-        )
+        let rest: [SQLValue] = [
+            .text(trigger.name.tenant), .text(trigger.name.name), .text(trigger.cause.word),
+            .text(trigger.cause.detail), .flag(lineage.isManual), .integer(lineage.retries),
+            .integer(lineage.losses), .instant(trigger.notBefore),
+        ]
+        let values = [.integer(trigger.id.rawValue)] + trigger.key.values + rest
+        try insert(values, into: "pending(\(PendingTrigger.columns))")
     }
 
-    func put(_ skip: StoredSkip, of job: UID) throws(StoreError) {
+    func put(_ skip: StoredSkip, of job: UID) throws {
         let range = skip.range
-        try run(
-            """
-            INSERT OR REPLACE INTO skip(uid, through, since, count, reason, at)
-            VALUES(?, ?, ?, ?, ?, ?)
-            """,
-            [
-                .text(job.text), .instant(range.through), .instant(range.from),
-                .integer(range.count), .text(range.reason.rawValue), .instant(skip.at),
-            ]
-        )
+        let values: [SQLValue] = [
+            .text(job.text), .instant(range.through), .instant(range.from),
+            .integer(range.count), .text(range.reason.rawValue), .instant(skip.at),
+        ]
+        try insert(values, into: "skip(uid, through, since, count, reason, at)", replacing: true)
     }
 
-    private func put(
-        _ entry: Changes<SessionID, StoreModel.Session>.Entry,
-        before: StoreModel.Session?
-    ) throws(StoreError) {
-        let (id, view) = (SQLValue.integer(entry.key.rawValue), entry.value.view)
+    private func put(_ session: StoreModel.Session, before: StoreModel.Session?) throws {
+        let (id, view) = (SQLValue.integer(session.view.id.rawValue), session.view)
         guard let before else {
-            try run(
-                """
-                INSERT INTO session(id, node, boot_id, pid, address, beat, term_ms, live)
-                VALUES(?, ?, ?, ?, ?, ?, ?, 1)
-                """,
-                [
-                    id, .text(view.node.name.text), .text(view.node.bootID),
-                    .integer(Int64(view.node.processID)), .text(view.node.address),
-                    .integer(view.beat.rawValue), .integer(view.term.milliseconds),
-                ]
-            )
-            return
+            let values: [SQLValue] = [
+                id, .text(view.node.name.text), .text(view.node.bootID),
+                .integer(Int64(view.node.processID)), .text(view.node.address),
+                .integer(view.beat.rawValue), .integer(view.term.milliseconds), .flag(true),
+            ]
+            return try insert(values, into: "session(\(SessionView.columns))")
         }
         if !view.isLive {
             try run(
                 "UPDATE session SET live=0, ended_at=? WHERE id=?",
-                [.optional(entry.value.endedAt?.unixMilliseconds), id]
+                [.optional(session.endedAt?.unixMilliseconds), id]
             )
         }
         if view.beat != before.view.beat {
             try run("UPDATE session SET beat=? WHERE id=?", [.integer(view.beat.rawValue), id])
-            recordBeat()
+            hasRaisedBeat = true
         }
     }
 }

@@ -5,7 +5,7 @@ internal import SQLite
 internal import Vocabulary
 
 extension StoreFile {
-    func load(session: SessionID, into model: inout StoreModel) throws(StoreError) {
+    func load(session: SessionID, into model: inout StoreModel) throws {
         let sql = "SELECT \(SessionView.columns), 0 FROM session WHERE id=?"
         let found = try decodeAll("a session", sql, [.integer(session.rawValue)]) { $0.session($1) }
         for view in found { model.add(view) }
@@ -13,18 +13,18 @@ extension StoreFile {
 
     /// Loads a job's row unless `model` already has it, and returns it.
     @discardableResult
-    func load(job uid: UID, into model: inout StoreModel) throws(StoreError) -> JobCursor? {
+    func load(job uid: UID, into model: inout StoreModel) throws -> JobCursor? {
         if let known = model.jobs[uid]?.cursor { return known }
-        guard let job = try cursor(of: uid) else { return nil }
+        guard let row = try claimStatements().cursor(of: uid) else { return nil }
+        guard let job = row else {
+            throw StoreError.corrupt("\(path): cannot decode the row of job \(uid)")
+        }
         model.add(job)
         return job
     }
 
     /// Loads the object and row of the job called `name`, if it exists.
-    func loadJob(
-        named name: ObjectKey,
-        into model: inout StoreModel
-    ) throws(StoreError) -> JobCursor? {
+    func loadJob(named name: ObjectKey, into model: inout StoreModel) throws -> JobCursor? {
         guard name.kind == .job, let object = try object(name), !object.isDeleted else {
             return nil
         }
@@ -32,17 +32,13 @@ extension StoreFile {
         return try load(job: object.uid, into: &model)
     }
 
-    func loadRuns(
-        where condition: String,
-        _ values: [SQLValue],
-        into model: inout StoreModel
-    ) throws(StoreError) {
-        for run in try storedRuns(where: condition, values) { model.add(run) }
+    func loadRuns(where sql: String, _ values: [SQLValue], into model: inout StoreModel) throws {
+        for run in try storedRuns(where: sql, values) { model.add(run) }
     }
 
     /// Loads a job's open runs, newest first until all are found, as it may have millions of closed
     /// ones.
-    func loadOpenRuns(of job: JobCursor, into model: inout StoreModel) throws(StoreError) {
+    func loadOpenRuns(of job: JobCursor, into model: inout StoreModel) throws {
         guard job.open > 0 else { return }
         try loadRuns(
             where: "uid=? AND state='open' ORDER BY instant DESC LIMIT ?",
@@ -51,17 +47,14 @@ extension StoreFile {
         )
     }
 
-    func loadTriggers(
-        where condition: String,
-        _ values: [SQLValue],
-        into model: inout StoreModel
-    ) throws(StoreError) {
-        for waiting in try triggers(where: condition, values) { model.add(waiting) }
+    func loadTriggers(where sql: String, _ values: [SQLValue], into model: inout StoreModel) throws
+    {
+        for waiting in try triggers(where: sql, values) { model.add(waiting) }
     }
 
     /// Loads runs that are about to end, their jobs, and one waiting trigger per job, which is
     /// enough to know that any is waiting.
-    func loadEnding(_ runs: [StoredRun], into model: inout StoreModel) throws(StoreError) {
+    func loadEnding(_ runs: [StoredRun], into model: inout StoreModel) throws {
         for run in runs {
             model.add(run)
             let uid = run.record.key.job

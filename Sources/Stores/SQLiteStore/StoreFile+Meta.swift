@@ -68,16 +68,10 @@ extension StoreFile {
     }
 
     /// Records a request's outcome, and occasionally deletes expired ones.
-    func recordOutcome(
-        _ id: RequestID,
-        _ outcome: PackedBytes,
-        at now: Instant
-    ) throws(StoreError) {
+    func recordOutcome(_ id: RequestID, _ outcome: PackedBytes, at now: Instant) throws {
         try pruneRequests(at: now)
-        try run(
-            "INSERT INTO request(id, at, outcome) VALUES(?, ?, ?)",
-            [.text(id.text), .instant(now), .blob(outcome.bytes)]
-        )
+        let values: [SQLValue] = [.text(id.text), .instant(now), .blob(outcome.bytes)]
+        try insert(values, into: "request(id, at, outcome)")
     }
 
     /// Deletes expired requests in rare batches; one by one, each would cost a claim two synced
@@ -102,12 +96,6 @@ extension StoreFile {
     }
 
     // MARK: Rows by key
-
-    func cursor(of job: UID) throws(StoreError) -> JobCursor? {
-        guard let found = try withClaimStatements({ try $0.cursor(of: job) }) else { return nil }
-        guard let found else { throw .corrupt("\(path): cannot decode the row of job \(job)") }
-        return found
-    }
 
     func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
         let sql = """

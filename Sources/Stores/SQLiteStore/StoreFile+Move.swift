@@ -35,8 +35,9 @@ extension StoreFile: MoveSource {
 
     /// Returns the ticket (id) of the move that retired this store, or `nil` if none has.
     func retirement() throws(StoreError) -> MoveTicket? {
-        let table = try first("SELECT 1 FROM sqlite_master WHERE name='retired'") { $0.integer(0) }
-        guard table != nil else { return nil }
+        guard try integer("SELECT 1 FROM sqlite_master WHERE name='retired'") != nil else {
+            return nil
+        }
         return try first("SELECT ticket FROM retired") { $0.text(0) }.flatMap { MoveTicket($0) }
     }
 
@@ -79,7 +80,7 @@ extension StoreFile: MoveSource {
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
         let (table, columns, order) = kind.query
         let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"
-        let found: [MovedItem?]? = try next(sql) { [$0.decoded(by: kind.item)] }
+        let found = try withStoreErrors { try connection.next(sql) { [$0.decoded(by: kind.item)] } }
         guard let found else { return nil }
         if let item = found[0] { return item }
         throw .corrupt("\(path): cannot decode the row of one of the \(kind.rawValue)")
@@ -87,7 +88,7 @@ extension StoreFile: MoveSource {
 
     func event(after position: EventPosition) throws(StoreError) -> RunEventBatch? {
         // The oldest row only marks how far back the events go.
-        let oldest = try first("SELECT min(number) FROM event") { $0.integer(0) } ?? 0
+        let oldest = try integer("SELECT min(number) FROM event") ?? 0
         let start = EventPosition(epoch: position.epoch, commit: max(oldest, position.commit))
         return try events(after: start, limit: 1).first
     }

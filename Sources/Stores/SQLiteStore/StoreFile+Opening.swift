@@ -17,23 +17,23 @@ extension StoreFile {
     ) throws(StoreError) -> StoreFile {
         try checkLocation(path)
         guard settings.createsStore || FileStore.exists(path) else { throw noStore(at: path) }
-        let connection = try connect(path, settings: settings)
+        let connection = try connect(path)
         try checkKind(path, connection)
         PrivateFile.restrict(path)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
         try file.prepare()
-        try file.exclusively { () throws(StoreError) in
+        try file.exclusively {
             // Another process may have initialized the file while we waited for the lock.
             try checkKind(path, connection)
             try file.createIfNew()
             if try file.retirement() == nil {
                 try file.migrate()
             } else if !isForMove {
-                throw .incompatible("\(path): \(retiredMessage)")
+                throw StoreError.incompatible("\(path): \(retiredMessage)")
             }
         }
         let size = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size"
-        if try file.first(size, row: { $0.integer(0) }) ?? 0 <= settings.checkedBytes {
+        if try file.integer(size) ?? 0 <= settings.checkedBytes {
             try file.checkPages()
         }
         return file
@@ -44,7 +44,7 @@ extension StoreFile {
         path: String,
         settings: SQLiteStoreSettings
     ) throws(StoreError) -> StoreFile {
-        let connection = try connect(path, settings: settings)
+        let connection = try connect(path)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
         try file.prepare()
         return file
@@ -62,10 +62,7 @@ extension StoreFile {
         )
     }
 
-    private static func connect(
-        _ path: String,
-        settings: SQLiteStoreSettings
-    ) throws(StoreError) -> Connection {
+    private static func connect(_ path: String) throws(StoreError) -> Connection {
         do throws(SQLiteError) {
             let connection = try Connection(path: path)
             try connection.execute("PRAGMA busy_timeout=\(busyMilliseconds)")
@@ -92,18 +89,16 @@ extension StoreFile {
         } catch {
             throw openError(path, error)
         }
-        guard pragmas[1] != StoreSchema.applicationID else {
-            guard pragmas[2] <= StoreSchema.version else {
-                throw .incompatible(
-                    """
-                    the store \(path) has schema \(pragmas[2]); this release supports \
-                    \(StoreSchema.version). Run the newer release
-                    """
-                )
-            }
-            return
+        let isStore = pragmas[1] == StoreSchema.applicationID
+        if isStore, pragmas[2] > StoreSchema.version {
+            throw .incompatible(
+                """
+                the store \(path) has schema \(pragmas[2]); this release supports \
+                \(StoreSchema.version). Run the newer release
+                """
+            )
         }
-        guard pragmas[0] == 0, pragmas[1] == 0 else {
+        guard isStore || pragmas[0] == 0 && pragmas[1] == 0 else {
             throw .incompatible(
                 "\(path) is a database, but not a Rota store. Use another file"
             )
@@ -131,7 +126,8 @@ extension StoreFile {
     }
 
     private func prepare() throws(StoreError) {
-        try disableCheckpoints()
+        // Checkpoints are left to `write`.
+        try withStoreErrors { try connection.disableCheckpoints() }
         // FULL, because a commit lost to a power failure would repeat a run after the next boot.
         try execute("PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF; PRAGMA temp_store=MEMORY")
         if let limit = settings.pageLimit { try execute("PRAGMA max_page_count=\(limit)") }
@@ -145,7 +141,7 @@ extension StoreFile {
                 "\(path) cannot use a write-ahead log; its journal mode is \(mode ?? "none")"
             )
         }
-        guard try first("PRAGMA schema_version", row: { $0.integer(0) }) == 0 else { return }
+        guard try integer("PRAGMA schema_version") == 0 else { return }
         guard settings.createsStore else { throw Self.noStore(at: path) }
         var random = SystemRandomNumberGenerator()
         let id = RunID.make(at: settings.clock(), using: &random).text
@@ -161,14 +157,14 @@ extension StoreFile {
 
     /// Migrates an older release's tables; called with the write lock held.
     private func migrate() throws(StoreError) {
-        let version = try first("PRAGMA user_version") { $0.integer(0) } ?? 0
+        let version = try integer("PRAGMA user_version") ?? 0
         for (next, script) in StoreSchema.migrations where next > version {
             try execute("BEGIN IMMEDIATE; \(script) PRAGMA user_version=\(next); COMMIT")
         }
         try execute(StoreSchema.additions)
         for (table, column) in StoreSchema.addedColumns {
             let query = "SELECT 1 FROM pragma_table_info('\(table)') WHERE name='\(column)'"
-            guard try first(query, row: { $0.integer(0) }) == nil else { continue }
+            guard try integer(query) == nil else { continue }
             try execute("ALTER TABLE \(table) ADD COLUMN \(column) BLOB")
         }
     }

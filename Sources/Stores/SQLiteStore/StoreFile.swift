@@ -16,14 +16,17 @@ internal import Vocabulary
 final class StoreFile {
     let path: String
     let settings: SQLiteStoreSettings
-    private let connection: Connection
+    let connection: Connection
     private let writeLock: FileLock
-    private var claimStatements: ClaimStatements?
+    private var prepared: ClaimStatements?
     private var checkpointAt: Int64
     private var changed = 0
-    private var hasMovedTriggers = false
-    private var hasMovedKills = false
-    private var hasRaisedBeat = false
+    /// Whether the current transaction must increment the counter that signals new triggers.
+    var hasMovedTriggers = false
+    /// Whether it must increment the counter that signals new kill orders.
+    var hasMovedKills = false
+    /// Whether it has raised one session's heartbeat counter (its beat).
+    var hasRaisedBeat = false
     /// A lower bound on the time of the oldest recorded request, or `nil` if unknown.
     var oldestRequest: Instant?
 
@@ -42,16 +45,14 @@ final class StoreFile {
     ///
     /// Counts one write if anything changed. `work` must not suspend, since the file would stay
     /// locked.
-    func write<Result>(
-        _ work: () throws(StoreError) -> Result
-    ) throws(StoreError) -> Result {
+    func write<Result>(_ work: () throws -> Result) throws(StoreError) -> Result {
         try acquireWriteLock()
         defer { writeLock.unlock() }
         (changed, hasMovedTriggers, hasMovedKills, hasRaisedBeat) = (0, false, false, false)
         try run("BEGIN IMMEDIATE")
         let result: Result
         do throws(StoreError) {
-            result = try work()
+            result = try withStoreErrors(work)
             if changed > 0 { try countWrite() }
         } catch {
             rollBack()
@@ -63,17 +64,17 @@ final class StoreFile {
     }
 
     /// Runs `work` on a consistent snapshot of the file.
-    func read<Result>(_ work: () throws(StoreError) -> Result) throws(StoreError) -> Result {
+    func read<Result>(_ work: () throws -> Result) throws(StoreError) -> Result {
         try run("BEGIN")
         defer { rollBack() }
-        return try work()
+        return try withStoreErrors(work)
     }
 
     /// Holds the write lock during `work`, outside any transaction.
-    func exclusively(_ work: () throws(StoreError) -> Void) throws(StoreError) {
+    func exclusively(_ work: () throws -> Void) throws(StoreError) {
         try acquireWriteLock()
         defer { writeLock.unlock() }
-        try work()
+        try withStoreErrors(work)
     }
 
     /// Keeps all other connections out until this one closes; `false` if another is open.
@@ -88,13 +89,6 @@ final class StoreFile {
             return false
         }
     }
-
-    /// Makes the current transaction increment the counter that signals new triggers.
-    func bumpTriggerPulse() { hasMovedTriggers = true }
-    /// Makes the current transaction increment the counter that signals new kill orders.
-    func bumpKillPulse() { hasMovedKills = true }
-    /// Records that this transaction raised one session's heartbeat counter (its beat).
-    func recordBeat() { hasRaisedBeat = true }
 
     private func acquireWriteLock() throws(StoreError) {
         if try withStoreErrors({ try writeLock.lock(within: settings.lockTimeout) }) { return }
@@ -174,17 +168,17 @@ final class StoreFile {
         try withStoreErrors { try connection.query(sql, values, row: row) }
     }
 
-    /// The next row of a statement that is read over many calls.
-    func next<Result>(_ sql: String, row: (borrowing Row) -> Result) throws(StoreError) -> Result? {
-        try withStoreErrors { try connection.next(sql, row: row) }
-    }
-
     func first<Result>(
         _ sql: String,
         _ values: [SQLValue] = [],
         row: (borrowing Row) -> Result
     ) throws(StoreError) -> Result? {
         try rows(sql, values, row: row).first
+    }
+
+    /// The first column of the first row, or `nil` if there is no row.
+    func integer(_ sql: String, _ values: [SQLValue] = []) throws(StoreError) -> Int64? {
+        try first(sql, values) { $0.integer(0) }
     }
 
     /// Runs a statement, and returns how many rows it changed.
@@ -196,16 +190,12 @@ final class StoreFile {
         return count
     }
 
-    /// Runs `work` with the claim statements, preparing them on first use.
-    func withClaimStatements<Result>(
-        _ work: (ClaimStatements) throws -> Result
-    ) throws(StoreError) -> Result {
-        try withStoreErrors {
-            if let claimStatements { return try work(claimStatements) }
-            let made = try ClaimStatements(connection)
-            claimStatements = made
-            return try work(made)
-        }
+    /// Returns the statements that every claim runs, preparing them on first use.
+    func claimStatements() throws(SQLiteError) -> ClaimStatements {
+        if let prepared { return prepared }
+        let statements = try ClaimStatements(connection)
+        prepared = statements
+        return statements
     }
 
     func recordChange() { changed += 1 }
@@ -213,17 +203,12 @@ final class StoreFile {
     func execute(_ script: String) throws(StoreError) {
         try withStoreErrors { try connection.execute(script) }
     }
-
-    /// Turns off automatic checkpoints, leaving them to ``write(_:)``.
-    func disableCheckpoints() throws(StoreError) {
-        try withStoreErrors { try connection.disableCheckpoints() }
-    }
 }
 
 /// Runs `work`, and converts an error from SQLite or the operating system.
 func withStoreErrors<Value>(_ work: () throws -> Value) throws(StoreError) -> Value {
     do { return try work() } catch {
-        throw (error as? SQLiteError).map { StoreError($0) } ?? .unavailable("\(error)")
+        throw (error as? SQLiteError).map { StoreError($0) } ?? StoreError(converting: error)
     }
 }
 
