@@ -25,9 +25,9 @@ import Vocabulary
             path,
             Array(body.utf8),
             .writes
-        ) { scanner throws(GatewayParseError) in
+        ) { scanner in
             var header = EtcdResponseHeader()
-            try scanner.object { scanner, name throws(GatewayParseError) in
+            try scanner.object { scanner, name in
                 if name == "header" { header = try scanner.header() }
             }
             return (header, ())

@@ -159,7 +159,7 @@ import Vocabulary
             // Its gate alone, so that no other key that the end has read is written.
             var slice = await slow.slice()
             let fast = try #require(flows.bench.other as? EtcdLeaseStore)
-            try await fast.load([last.uid], everythingOf: false, into: &slice)
+            try await fast.load(jobs: [last.uid], into: &slice)
             var gate = try #require(slice.model.jobs[last.uid]?.cursor.gate)
             gate.flow?.pausedUntil = .endOfTime
             let edit = ObjectEdit(

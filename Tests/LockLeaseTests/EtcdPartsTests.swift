@@ -159,8 +159,8 @@ import Vocabulary
         let ids = ["run-1", "run-12", "run-2", "s"].map { RunID($0) }
         // Newest first.
         #expect(ids.map(keys.run) == ids.map(keys.run).sorted().reversed())
-        #expect(keys.due(TriggerID(9), at: .epoch) < keys.due(after: .epoch))
-        #expect(keys.due(after: .epoch) <= keys.due(TriggerID(0), at: Instant(unixMilliseconds: 1)))
+        let later = keys.due(TriggerID(0), at: Instant(unixMilliseconds: 1))
+        #expect(keys.due(TriggerID(9), at: .epoch) < later)
     }
 
     @Test func `are read back`() throws {

@@ -2,6 +2,7 @@
 
 internal import HTTPClient
 package import LockLease
+internal import Vocabulary
 
 extension EtcdSettings {
     private static let hint = "Example: etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
@@ -50,11 +51,8 @@ extension EtcdSettings {
     }
 
     private static func flag(_ value: String, _ name: String) throws(StoreError) -> Bool {
-        switch value {
-        case "true": return true
-        case "false": return false
-        default: throw invalid("\(name) is \"\(value)\"; write true or false")
-        }
+        if let flag = Bool(value) { return flag }
+        throw invalid("\(name) is \"\(value)\"; write true or false")
     }
 
     private mutating func readUser(_ text: Substring?) throws(StoreError) {
@@ -104,10 +102,7 @@ extension EtcdSettings {
     }
 
     private static func isNameByte(_ byte: UInt8) -> Bool {
-        switch Unicode.Scalar(byte) {
-        case "a"..."z", "A"..."Z", "0"..."9", ".", "-", "_": true
-        default: false
-        }
+        byte.isLetterOrDigit || ".-_".utf8.contains(byte)
     }
 
     private static func file(_ value: String, _ name: String) throws(StoreError) -> String {
@@ -144,19 +139,12 @@ extension EtcdSettings {
         }
 
         func options() throws(StoreError) -> [(String, String)] {
-            var options: [(String, String)] = []
-            for part in query.split(separator: "&") {
-                let sides = part.split(
-                    separator: "=",
-                    maxSplits: 1,
-                    omittingEmptySubsequences: false
-                )
-                guard sides.count == 2, let value = sides[1].percentDecoded else {
-                    throw invalid("an option after the ? is not of the form name=value")
-                }
-                options.append((String(sides[0]), value))
+            try query.split(separator: "&").map { part throws(StoreError) in
+                let name = part.prefix { $0 != "=" }
+                guard name != part, let value = part[name.endIndex...].dropFirst().percentDecoded
+                else { throw invalid("an option after the ? is not of the form name=value") }
+                return (String(name), value)
             }
-            return options
         }
     }
 }

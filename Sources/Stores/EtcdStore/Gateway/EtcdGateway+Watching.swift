@@ -22,25 +22,21 @@ extension EtcdGateway {
         after revision: Int64,
         within limit: Duration
     ) async -> Bool {
-        guard let call = await watchRequest(prefix, from: revision + 1, within: limit) else {
-            return false
+        let call = await ifSuccessful {
+            try await watchRequest(prefix, from: revision + 1, within: limit)
         }
+        guard let call else { return false }
         return await wait(for: call)
     }
 
-    /// Builds the request to watch all keys under `prefix`; returns `nil` if authentication fails.
+    /// Builds the request to watch all keys under `prefix`, signing in if necessary.
     private func watchRequest(
         _ prefix: EtcdKey,
         from revision: Int64,
         within limit: Duration
-    ) async -> HTTPCall? {
+    ) async throws(GatewayError) -> HTTPCall {
         let (endpoint, _) = nextEndpoint()
-        let token: String?
-        do throws(GatewayError) {
-            token = try await self.token(from: endpoint)
-        } catch {
-            return nil
-        }
+        let token = try await token(from: endpoint)
         var writer = GatewayWriter()
         writer.write("{\"create_request\":{\"key\":", data: prefix.bytes)
         writer.write(",\"range_end\":", data: prefix.prefixEnd)
@@ -83,11 +79,9 @@ extension EtcdGateway {
         revisions: ClosedRange<Int64>,
         limit: Int
     ) async -> KeyHistory {
-        let call = await watchRequest(
-            prefix,
-            from: revisions.lowerBound,
-            within: Self.historyTimeout
-        )
+        let call = await ifSuccessful {
+            try await watchRequest(prefix, from: revisions.lowerBound, within: Self.historyTimeout)
+        }
         guard let call else { return .broken("could not authenticate to etcd") }
         let (responses, continuation) = AsyncStream<WatchResponse>.makeStream()
         return await withTaskGroup(of: Void.self) { group in

@@ -63,8 +63,7 @@ final class EtcdGateway: Sendable {
         var writer = GatewayWriter(capacity: 4_096)
         writer.write(transaction)
         let effect: Effect = transaction.writes ? .writes : .none
-        return try await call("/v3/kv/txn", writer.bytes, effect) {
-            scanner throws(GatewayParseError) in
+        return try await call("/v3/kv/txn", writer.bytes, effect) { scanner in
             let response = try scanner.transactionResponse()
             return (response.header, response)
         }
@@ -73,8 +72,7 @@ final class EtcdGateway: Sendable {
     func read(_ range: KeyRange) async throws(GatewayError) -> (RangeResponse, revision: Int64) {
         var writer = GatewayWriter()
         writer.write(range)
-        return try await call("/v3/kv/range", writer.bytes, .none) {
-            scanner throws(GatewayParseError) in
+        return try await call("/v3/kv/range", writer.bytes, .none) { scanner in
             let (header, response) = try scanner.rangeResponse()
             return (header, (response, header.revision ?? 0))
         }
@@ -86,7 +84,7 @@ final class EtcdGateway: Sendable {
         _ path: String,
         _ body: [UInt8],
         _ effect: Effect,
-        read: (inout GatewayScanner) throws(GatewayParseError) -> (EtcdResponseHeader, Answer)
+        read: (inout GatewayScanner) throws -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
         var failure = GatewayError.notDone("no etcd member was contacted")
         var hasToken = false
@@ -144,8 +142,7 @@ final class EtcdGateway: Sendable {
         let key = EtcdKey(settings.prefix + "/m/store")
         writer.write(KeyRange(start: key, content: .countOnly))
         do throws(GatewayError) {
-            try await request(endpoint, "/v3/kv/range", writer.bytes) {
-                scanner throws(GatewayParseError) in
+            try await request(endpoint, "/v3/kv/range", writer.bytes) { scanner in
                 (try scanner.rangeResponse().header, ())
             }
         } catch {
@@ -157,24 +154,23 @@ final class EtcdGateway: Sendable {
         _ endpoint: String,
         _ path: String,
         _ body: [UInt8],
-        _ read: (inout GatewayScanner) throws(GatewayParseError) -> (EtcdResponseHeader, Answer)
+        _ read: (inout GatewayScanner) throws -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
         let sentAt = SystemClock.monotonic
         let before = state.withLock { $0.revision }
         let token = try await token(from: endpoint)
-        let response = try await post(endpoint, path, body, token)
+        let response = try await post(httpCall(endpoint, path, body, token))
         guard response.status == 200 else {
             throw GatewayError(status: response.status, body: response.body, from: endpoint)
         }
         var scanner = GatewayScanner(response.body)
         let header: EtcdResponseHeader
         let result: Answer
-        do throws(GatewayParseError) {
+        do {
             (header, result) = try read(&scanner)
         } catch {
-            throw .lost(
-                "\(endpoint) did not send a valid etcd response: expected \(error.expected)"
-            )
+            let expected = (error as? GatewayParseError)?.expected ?? "\(error)"
+            throw .lost("\(endpoint) did not send a valid etcd response: expected \(expected)")
         }
         try validate(header, from: endpoint, since: before)
         if let date = response.header("date").flatMap(Instant.init(httpDate:)) {
@@ -189,13 +185,11 @@ final class EtcdGateway: Sendable {
         from endpoint: String,
         since before: Int64
     ) throws(GatewayError) {
-        let (isOurs, cluster) = state.withLock { state in
-            (
-                state.endpoints.recordSuccess(endpoint, cluster: header.cluster),
-                state.endpoints.cluster
-            )
+        let isOurs = state.withLock {
+            $0.endpoints.recordSuccess(endpoint, cluster: header.cluster)
         }
         guard isOurs else {
+            let cluster = state.withLock { $0.endpoints.cluster }
             throw .refused(
                 """
                 \(endpoint) belongs to the etcd cluster \(header.cluster), but the other endpoints \
@@ -216,16 +210,9 @@ final class EtcdGateway: Sendable {
         state.withLock { $0.revision = max($0.revision, revision) }
     }
 
-    private func post(
-        _ endpoint: String,
-        _ path: String,
-        _ body: [UInt8],
-        _ token: String?
-    ) async throws(GatewayError) -> HTTPClientResponse {
-        var call = httpCall(endpoint, path, body, token, timeout: callTimeout)
-        call.maximumResponse = 64 << 20
+    private func post(_ call: HTTPCall) async throws(GatewayError) -> HTTPClientResponse {
         do throws(HTTPClientError) {
-            return try await client.send(call)
+            return try await client.send(modified(call) { $0.maximumResponse = 64 << 20 })
         } catch {
             throw GatewayError(error)
         }
@@ -236,14 +223,14 @@ final class EtcdGateway: Sendable {
         _ path: String,
         _ body: [UInt8],
         _ token: String?,
-        timeout: Duration
+        timeout: Duration? = nil
     ) -> HTTPCall {
         var call = HTTPCall(
             method: "POST",
             url: settings.url(of: endpoint, path),
             headers: [("Content-Type", "application/json")],
             body: body,
-            timeout: timeout,
+            timeout: timeout ?? callTimeout,
             connectTimeout: settings.connectTimeout,
             identity: settings.identity,
             proxy: .none
@@ -272,7 +259,9 @@ final class EtcdGateway: Sendable {
         }
         let response: HTTPClientResponse
         do throws(GatewayError) {
-            response = try await post(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
+            response = try await post(
+                httpCall(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
+            )
         } catch {
             throw error.asReadError
         }
@@ -284,13 +273,8 @@ final class EtcdGateway: Sendable {
             throw error.asReadError
         }
         var scanner = GatewayScanner(response.body)
-        var token = ""
-        bestEffort {
-            try scanner.object { scanner, name throws(GatewayParseError) in
-                if name == "token" { token = try scanner.text() }
-            }
-        }
-        guard !token.isEmpty else {
+        let token = ifValid { try scanner.member("token") { try $0.text() } }
+        guard let token, !token.isEmpty else {
             throw .notDone("\(endpoint) authenticated \(user) but returned no token")
         }
         state.withLock { $0.token = token }

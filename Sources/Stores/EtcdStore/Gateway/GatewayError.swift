@@ -71,7 +71,7 @@ extension GatewayError {
         var scanner = GatewayScanner(body)
         var message = ""
         bestEffort {
-            try scanner.object { scanner, name throws(GatewayParseError) in
+            try scanner.object { scanner, name in
                 if name == "error" || name == "message" { message = try scanner.text() }
             }
         }

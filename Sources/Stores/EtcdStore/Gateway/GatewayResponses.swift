@@ -45,10 +45,7 @@ struct TransactionResponse: Equatable, Sendable {
 
     /// The results of the reads in the branch taken, in order.
     var ranges: [RangeResponse] {
-        responses.compactMap { response in
-            guard case .range(let range) = response else { return nil }
-            return range
-        }
+        responses.compactMap { if case .range(let range) = $0 { range } else { nil } }
     }
 }
 
@@ -62,9 +59,9 @@ struct WatchResponse: Equatable, Sendable {
 // Protobuf's JSON leaves out what is zero, false or empty: every member has that as its default.
 
 extension GatewayScanner {
-    mutating func header() throws(GatewayParseError) -> EtcdResponseHeader {
+    mutating func header() throws -> EtcdResponseHeader {
         var header = EtcdResponseHeader()
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             switch name {
             case "cluster_id": header.cluster = try scanner.unsigned()
             case "revision": header.revision = try scanner.integer()
@@ -74,15 +71,15 @@ extension GatewayScanner {
         return header
     }
 
-    mutating func transactionResponse() throws(GatewayParseError) -> TransactionResponse {
+    mutating func transactionResponse() throws -> TransactionResponse {
         var response = TransactionResponse()
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             switch name {
             // The headers of nested responses are empty; only the outer one counts.
             case "header": response.header = try scanner.header()
             case "succeeded": response.isSuccess = try scanner.flag()
             case "responses":
-                try scanner.list { scanner throws(GatewayParseError) in
+                try scanner.list { scanner in
                     if let step = try scanner.operationResponse() {
                         response.responses.append(step)
                     }
@@ -93,12 +90,13 @@ extension GatewayScanner {
         return response
     }
 
-    private mutating func operationResponse() throws(GatewayParseError) -> OperationResponse? {
+    private mutating func operationResponse() throws -> OperationResponse? {
         var response: OperationResponse?
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             switch name {
             case "response_put": response = .put
-            case "response_delete_range": response = .deleted(try scanner.deletedCount())
+            case "response_delete_range":
+                response = .deleted(try scanner.member("deleted") { try $0.integer() } ?? 0)
             case "response_range": response = .range(try scanner.rangeResponse().answer)
             case "response_txn":
                 let nested = try scanner.transactionResponse()
@@ -109,26 +107,13 @@ extension GatewayScanner {
         return response
     }
 
-    private mutating func deletedCount() throws(GatewayParseError) -> Int64 {
-        var count: Int64 = 0
-        try object { scanner, name throws(GatewayParseError) in
-            if name == "deleted" { count = try scanner.integer() }
-        }
-        return count
-    }
-
-    mutating func rangeResponse() throws(GatewayParseError) -> (
-        header: EtcdResponseHeader, answer: RangeResponse
-    ) {
+    mutating func rangeResponse() throws -> (header: EtcdResponseHeader, answer: RangeResponse) {
         var header = EtcdResponseHeader()
         var response = RangeResponse()
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             switch name {
             case "header": header = try scanner.header()
-            case "kvs":
-                try scanner.list { scanner throws(GatewayParseError) in
-                    response.entries.append(try scanner.entry())
-                }
+            case "kvs": try scanner.list { response.entries.append(try $0.entry()) }
             case "more": response.hasMore = try scanner.flag()
             case "count": response.count = try scanner.integer()
             default: break
@@ -137,16 +122,16 @@ extension GatewayScanner {
         return (header, response)
     }
 
-    mutating func watchResponse() throws(GatewayParseError) -> WatchResponse {
+    mutating func watchResponse() throws -> WatchResponse {
         var response = WatchResponse()
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             guard name == "result" else { return }
-            try scanner.object { scanner, name throws(GatewayParseError) in
+            try scanner.object { scanner, name in
                 switch name {
                 case "compact_revision": response.compactedAt = try scanner.integer()
                 case "events":
-                    try scanner.list { scanner throws(GatewayParseError) in
-                        try scanner.object { scanner, name throws(GatewayParseError) in
+                    try scanner.list { scanner in
+                        try scanner.object { scanner, name in
                             if name == "kv" { response.entries.append(try scanner.entry()) }
                         }
                     }
@@ -157,9 +142,9 @@ extension GatewayScanner {
         return response
     }
 
-    private mutating func entry() throws(GatewayParseError) -> KeyEntry {
+    private mutating func entry() throws -> KeyEntry {
         var entry = KeyEntry()
-        try object { scanner, name throws(GatewayParseError) in
+        try object { scanner, name in
             switch name {
             case "key": entry.key = EtcdKey(try scanner.data())
             case "value": entry.value = try scanner.data()

@@ -26,9 +26,7 @@ struct GatewayScanner {
     }
 
     /// Reads one object; `member` must read each value, or leave it to be skipped.
-    mutating func object(
-        _ member: (inout Self, String) throws(GatewayParseError) -> Void
-    ) throws(GatewayParseError) {
+    mutating func object(_ member: (inout Self, String) throws -> Void) throws {
         try enter(UInt8(ascii: "{"), "an object")
         defer { depth -= 1 }
         if accept(UInt8(ascii: "}")) { return }
@@ -44,10 +42,18 @@ struct GatewayScanner {
         }
     }
 
+    /// Reads one object, and returns the result of `read` for its member `name`, if it has one.
+    mutating func member<Value>(
+        _ name: String,
+        _ read: (inout Self) throws -> Value
+    ) throws -> Value? {
+        var value: Value?
+        try object { if $1 == name { value = try read(&$0) } }
+        return value
+    }
+
     /// Reads one list; `item` must read each item.
-    mutating func list(
-        _ item: (inout Self) throws(GatewayParseError) -> Void
-    ) throws(GatewayParseError) {
+    mutating func list(_ item: (inout Self) throws -> Void) throws {
         try enter(UInt8(ascii: "["), "a list")
         defer { depth -= 1 }
         if accept(UInt8(ascii: "]")) { return }
@@ -59,12 +65,12 @@ struct GatewayScanner {
     }
 
     /// Parses a signed 64-bit integer, quoted or not.
-    mutating func integer() throws(GatewayParseError) -> Int64 {
+    mutating func integer() throws -> Int64 {
         Int64(bitPattern: try unsigned())
     }
 
     /// Parses an unsigned 64-bit integer, quoted or not, as used for IDs.
-    mutating func unsigned() throws(GatewayParseError) -> UInt64 {
+    mutating func unsigned() throws -> UInt64 {
         skipSpace()
         let isQuoted = accept(UInt8(ascii: "\""))
         let isNegative = accept(UInt8(ascii: "-"))
@@ -87,7 +93,7 @@ struct GatewayScanner {
         return UInt64(bitPattern: -Int64(value))
     }
 
-    mutating func flag() throws(GatewayParseError) -> Bool {
+    mutating func flag() throws -> Bool {
         skipSpace()
         if accept(word: "true") { return true }
         if accept(word: "false") { return false }
@@ -95,13 +101,13 @@ struct GatewayScanner {
     }
 
     /// Parses a quoted Base64 string.
-    mutating func data() throws(GatewayParseError) -> [UInt8] {
+    mutating func data() throws -> [UInt8] {
         guard let data = Base64Codec.bytes(try rawText()) else { throw parseError("base64") }
         return data
     }
 
     /// Parses a string for display; escapes are not decoded, but just lose their backslash.
-    mutating func text() throws(GatewayParseError) -> String {
+    mutating func text() throws -> String {
         // Go's JSON encoder escapes the `>` of `local->remote` in network errors.
         String(decoding: try rawText(), as: UTF8.self).replacing("\\u003e", with: ">").filter {
             $0 != "\\"
@@ -109,7 +115,7 @@ struct GatewayScanner {
     }
 
     /// Returns the bytes between the quotes, without decoding escapes.
-    private mutating func rawText() throws(GatewayParseError) -> ArraySlice<UInt8> {
+    private mutating func rawText() throws -> ArraySlice<UInt8> {
         try require(UInt8(ascii: "\""))
         let start = position
         while position < bytes.count {
@@ -127,13 +133,12 @@ struct GatewayScanner {
 
     // MARK: Skipping
 
-    private mutating func skipValue() throws(GatewayParseError) {
+    private mutating func skipValue() throws {
         skipSpace()
         guard position < bytes.count else { throw parseError("a value") }
         switch bytes[position] {
         case UInt8(ascii: "{"): try object { _, _ in }
-        case UInt8(ascii: "["):
-            try list { scanner throws(GatewayParseError) in try scanner.skipValue() }
+        case UInt8(ascii: "["): try list { try $0.skipValue() }
         case UInt8(ascii: "\""): _ = try rawText()
         default:
             let start = position
@@ -142,18 +147,11 @@ struct GatewayScanner {
         }
     }
 
-    private static func endsWord(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: ","), UInt8(ascii: "}"), UInt8(ascii: "]"), UInt8(ascii: " "),
-            UInt8(ascii: "\n"), UInt8(ascii: "\r"), UInt8(ascii: "\t"):
-            true
-        default: false
-        }
-    }
+    private static func endsWord(_ byte: UInt8) -> Bool { ",}] \n\r\t".utf8.contains(byte) }
 
     // MARK: Tokens
 
-    private mutating func enter(_ byte: UInt8, _ what: String) throws(GatewayParseError) {
+    private mutating func enter(_ byte: UInt8, _ what: String) throws {
         skipSpace()
         guard accept(byte) else { throw parseError(what) }
         depth += 1
@@ -162,7 +160,7 @@ struct GatewayScanner {
         }
     }
 
-    private mutating func require(_ byte: UInt8) throws(GatewayParseError) {
+    private mutating func require(_ byte: UInt8) throws {
         guard accept(byte) else { throw parseError("`\(Character(Unicode.Scalar(byte)))`") }
     }
 

@@ -2,7 +2,6 @@
 
 /// The state of one member.
 struct GatewayStatus: Equatable, Sendable {
-    var version = ""
     /// The size of the database file in bytes, to which the quota applies.
     var size: Int64 = 0
     /// The bytes in use; the rest of the file is free for reuse.
@@ -13,13 +12,11 @@ struct GatewayStatus: Equatable, Sendable {
 
 extension EtcdGateway {
     func status() async throws(GatewayError) -> GatewayStatus {
-        try await call("/v3/maintenance/status", Array("{}".utf8), .none) {
-            scanner throws(GatewayParseError) in
+        try await call("/v3/maintenance/status", Array("{}".utf8), .none) { scanner in
             var (header, status) = (EtcdResponseHeader(), GatewayStatus())
-            try scanner.object { scanner, name throws(GatewayParseError) in
+            try scanner.object { scanner, name in
                 switch name {
                 case "header": header = try scanner.header()
-                case "version": status.version = try scanner.text()
                 case "dbSize": status.size = try scanner.integer()
                 case "dbSizeInUse": status.sizeInUse = try scanner.integer()
                 case "dbSizeQuota": status.quota = try scanner.integer()
@@ -38,19 +35,13 @@ extension EtcdGateway {
         writer.write("{\"revision\":", number: revision)
         writer.write("}")
         do throws(GatewayError) {
-            try await call("/v3/kv/compaction", writer.bytes, .none) {
-                scanner throws(GatewayParseError) in
-                var header = EtcdResponseHeader()
-                try scanner.object { scanner, name throws(GatewayParseError) in
-                    if name == "header" { header = try scanner.header() }
-                }
-                header.revision = nil
-                return (header, ())
+            try await call("/v3/kv/compaction", writer.bytes, .none) { scanner in
+                let cluster = try scanner.member("header") { try $0.header().cluster }
+                return (EtcdResponseHeader(cluster: cluster ?? 0, revision: nil), ())
             }
         } catch {
             // Another client has already compacted further.
-            guard error != .compacted else { return }
-            throw error
+            if error != .compacted { throw error }
         }
     }
 }

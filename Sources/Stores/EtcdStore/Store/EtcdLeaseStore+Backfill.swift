@@ -49,27 +49,20 @@ extension EtcdLeaseStore {
         of uid: UID,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let revision = try await load(jobs: [uid], at: slice.revision, into: &slice)
+        try await load(jobs: [uid], into: &slice)
         guard let first = order.scheduledTimes.first, let last = order.scheduledTimes.last else {
             return
         }
-        var wanted = try await openRuns(of: uid, in: slice, at: revision)
-        try await allPages(under: keys.closed(of: uid), at: revision, size: 1_000) {
-            entries throws(StoreError) in
-            for entry in entries {
-                let (id, summary) = try closedRun(entry)
-                if first <= summary.scheduledTime, summary.scheduledTime <= last {
-                    wanted.append(id)
-                }
-            }
+        var wanted = try await openRuns(of: uid, in: slice)
+        try await allPages(under: keys.closed(of: uid), at: slice.revision, size: 1_000) {
+            entries in
+            for (id, summary) in try entries.map(closedRun)
+            where (first...last).contains(summary.scheduledTime) { wanted.append(id) }
         }
-        try await load(runs: wanted, at: revision, into: &slice)
-        try await load(allWaitingFor: uid, at: revision, into: &slice)
-        try await pages(
-            under: keys.skips(of: uid),
-            from: keys.skip(of: uid, through: first),
-            at: revision
-        ) { entries throws(StoreError) in
+        try await load(runs: wanted, into: &slice)
+        try await load(allWaitingFor: uid, into: &slice)
+        let start = keys.skip(of: uid, through: first)
+        try await pages(under: keys.skips(of: uid), from: start, at: slice.revision) { entries in
             for entry in entries {
                 let skip = try skip(entry)
                 guard skip.range.from < last else { return false }

@@ -234,9 +234,9 @@ extension EtcdLeaseStore {
         try add(jobs, Array(reading.responses[5...]), in: &slice)
         try await loadQuotas(reading.responses[4], at: reading.revision, into: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
-        try await load(restOf: items, runs, at: reading.revision, into: &slice)
+        try await load(restOf: items, runs, into: &slice)
         // Recover only before the first write; afterwards the record is this call's own.
-        if !attempt.hasWritten { try await recover(kept, &attempt, reading.revision, &slice) }
+        if !attempt.hasWritten { try await recover(kept, &attempt, &slice) }
         return slice
     }
 
@@ -244,7 +244,6 @@ extension EtcdLeaseStore {
     private func recover(
         _ kept: RequestOutcomeValue?,
         _ attempt: inout ClaimAttempt,
-        _ revision: Int64,
         _ slice: inout EtcdSlice
     ) async throws(StoreError) {
         if let kept {
@@ -257,7 +256,7 @@ extension EtcdLeaseStore {
             !attempt.openItems.allSatisfy({ model.isStillClaimable($0) })
         else { return }
         let ids = attempt.openItems.flatMap(\.runIDs)
-        try await load(runs: ids, at: revision, into: &slice)
+        try await load(runs: ids, into: &slice)
         var digests: [RunID: Digest] = [:]
         for run in ids.compactMap({ slice.model.runs[$0]?.record }) {
             digests[run.id] = try await digest(of: run, slice.model)
@@ -283,7 +282,6 @@ extension EtcdLeaseStore {
     private func load(
         restOf items: [ClaimItem],
         _ runs: [RunID],
-        at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         var triggers: [EtcdKey] = []
@@ -298,7 +296,7 @@ extension EtcdLeaseStore {
             case .scheduledTimes:
                 triggers += cursor.overlapTriggers.map { keys.waiting($0, of: item.job) }
                 if gate.gate.overlap == .replace {
-                    wanted += try await openRuns(of: item.job, in: slice, at: revision)
+                    wanted += try await openRuns(of: item.job, in: slice)
                 }
             }
             calendars += item.calendarNames(in: gate.name.tenant)
@@ -306,7 +304,7 @@ extension EtcdLeaseStore {
         calendars = Array(Set(calendars)).sorted()
         let ranges = triggers.map(KeyRange.one) + calendars.map { .one(keys.object($0)) }
         if !ranges.isEmpty {
-            let reading = try await read(ranges, at: revision)
+            let reading = try await read(ranges, at: slice.revision)
             for entry in reading.responses[..<triggers.count].compactMap(\.entries.first) {
                 try add(waiting: entry, in: &slice)
             }
@@ -317,7 +315,7 @@ extension EtcdLeaseStore {
                 cache.remember(record, at: key, revision: slice.revisions[key] ?? 0)
             }
         }
-        try await load(runs: wanted, at: revision, into: &slice)
+        try await load(runs: wanted, into: &slice)
     }
 
     package func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant] {

@@ -136,9 +136,9 @@ extension EtcdLeaseStore {
             if let entry = response.entries.first { runs.append(try decode(run: id, entry)) }
         }
         let jobs = Set(runs.map(\.record.key.job)).sorted()
-        let revision = try await load(jobs: jobs, at: slice.revision, into: &slice)
+        try await load(jobs: jobs, into: &slice)
         for run in runs { slice.model.add(run) }
-        try await load(firstWaitingFor: jobs, at: revision, into: &slice)
+        try await load(firstWaitingFor: jobs, into: &slice)
     }
 
     // MARK: Runs of sessions that ended
@@ -178,20 +178,13 @@ extension EtcdLeaseStore {
                 guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
                 let failed: Set<UID>?
                 do throws(StoreError) {
-                    failed = try await write(
-                        slice,
-                        model,
-                        .eachJob,
-                        if: [.exists(keys.liveSession(session))],
-                        in: &turn
-                    )
+                    let isLive = KeyCondition.exists(keys.liveSession(session))
+                    failed = try await write(slice, model, .eachJob, if: [isLive], in: &turn)
                 } catch {
                     batch = try Self.smaller(than: batch, after: error)
                     continue
                 }
-                let closed = taken.filter { run in
-                    failed.map { !$0.contains(run.key.job) } ?? false
-                }
+                let closed = taken.filter { failed?.contains($0.key.job) == false }
                 lost += closed
                 if lost.count >= limit { return lost.sorted { $0.id < $1.id } }
                 guard closed.count < taken.count else { continue }
@@ -247,9 +240,7 @@ extension EtcdLeaseStore {
                     isOurs = isOurs || end.nonce == nonce
                     guard isOurs, !slice.model.openRuns.isEmpty else { return }
                 }
-                var living = value
-                living.end = nil
-                slice.add(session: session, living, beat: entry.beat)
+                slice.add(session: session, modified(value) { $0.end = nil }, beat: entry.beat)
                 let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.closeSession(session, at: gateway.clock)
                 }

@@ -79,20 +79,17 @@ extension EtcdLeaseStore {
             return Array(responses.prefix(count))
         }
         if !slice.isInFlow { slice.reservations = next(1).flatMap(\.entries).map(Reservation.init) }
-        for (name, response) in zip(names, next(names.count)) {
-            let entry = slice.add(keys.ledger(name), response)
-            slice.model.ledger[name] = entry?.value
-        }
+        slice.add(ledger: names, next(names.count))
         try add(jobs, next(jobs.count), in: &slice)
         for entry in next(works.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
         var runs: [RunID] = []
-        for job in works { runs += try await openRuns(of: job, in: slice, at: slice.revision) }
+        for job in works { runs += try await openRuns(of: job, in: slice) }
         for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
             let times = Set(wanted.map(\.scheduledTime))
             runs += try await closedRuns(of: job, for: times, from: page, at: slice.revision)
         }
         let unread = runs.filter { slice.model.runs[$0] == nil }
-        try await load(runs: unread, at: slice.revision, into: &slice)
+        try await load(runs: unread, into: &slice)
         slice.model.facts?.add(facts)
     }
 

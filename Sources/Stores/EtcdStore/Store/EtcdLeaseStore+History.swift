@@ -33,13 +33,8 @@ extension EtcdLeaseStore {
     private func findIdentity() async throws(StoreError) -> IdentityValue {
         while true {
             let anything = KeyRange.all(under: keys.everything, limit: 1, .keysOnly)
-            let response = try await send(
-                EtcdTransaction(
-                    success: [
-                        .read(.one(keys.identity)), .read(anything), .delete(keys.absent),
-                    ]
-                )
-            )
+            let reads: [KeyOperation] = [.read(.one(keys.identity)), .read(anything)]
+            let response = try await send(EtcdTransaction(success: reads + [.delete(keys.absent)]))
             if let entry = response.ranges.first?.entries.first {
                 return try adoptIdentity(entry.value)
             }
@@ -49,12 +44,11 @@ extension EtcdLeaseStore {
             let created = IdentityValue(
                 id: RunID.make(at: gateway.clock, using: &random).text
             )
-            let creation = EtcdTransaction(
-                conditions: [.isEmpty(.all(under: keys.everything))],
-                success: [.put(keys.identity, created.bytes)]
-            )
+            let isEmpty = KeyCondition.isEmpty(.all(under: keys.everything))
             // If another member created the identity meanwhile, use that one.
-            guard try await send(creation).isSuccess else { continue }
+            guard try await send([.put(keys.identity, created.bytes)], if: [isEmpty]) else {
+                continue
+            }
             identity = created
             return created
         }
@@ -101,8 +95,7 @@ extension EtcdLeaseStore {
         let slice = try await readHead()
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
         var jobs: [UID] = []
-        try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) {
-            entries throws(StoreError) in
+        try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) { entries in
             for entry in entries where entry.key.bytes.last == UInt8(ascii: "c") {
                 jobs.append(try job(of: entry.key))
             }
@@ -142,18 +135,17 @@ extension EtcdLeaseStore {
     private func accept(_ uid: UID, of epoch: UInt32, at now: Instant) async throws(StoreError) {
         for attempt in 1... {
             var slice = slice()
-            try await load([uid], everythingOf: true, into: &slice)
+            try await load(jobs: [uid], into: &slice)
+            try await load(runs: openRuns(of: uid, in: slice), into: &slice)
+            if slice.hasWaiting(uid) { try await load(allWaitingFor: uid, into: &slice) }
             // The upcoming epoch determines where fencing tokens continue.
             slice.model.epoch = epoch
             var model = slice.model
             _ = model.acceptHistory(at: now)
             let delta = StoreDelta(from: slice.model, to: model)
             guard let write = slice.jobWrites(delta, to: model).first else { return }
-            let transaction = EtcdTransaction(
-                conditions: write.conditions,
-                success: EtcdTransaction.grouped(write.operations, width: 100)
-            )
-            if try await send(transaction).isSuccess { return }
+            let operations = EtcdTransaction.grouped(write.operations, width: 100)
+            if try await send(operations, if: write.conditions) { return }
             try await backOff(attempt, "job \(uid)")
         }
     }
@@ -174,20 +166,16 @@ extension EtcdLeaseStore {
             _ = model.acceptHistory(beyond: past, at: gateway.clock)
             var counters = slice.raising(slice.counters, as: model)
             counters.triggers = max(counters.triggers, model.counters.triggers)
-            let transaction = EtcdTransaction(
-                conditions: [keys.head, keys.sessionCount, keys.counters].map(slice.unchanged),
-                success: [
-                    .put(keys.head, slice.headValue(of: model).bytes),
-                    .put(keys.sessionCount, countBytes(model.counters.sessions)),
-                    .put(keys.counters, counters.bytes),
-                    .put(
-                        keys.ledger(HistoryAcceptance.key),
-                        model.ledger[HistoryAcceptance.key] ?? []
-                    ),
-                    .delete(keys.accepting),
-                ]
-            )
-            if try await send(transaction).isSuccess { return }
+            let acceptance = model.ledger[HistoryAcceptance.key] ?? []
+            let operations: [KeyOperation] = [
+                .put(keys.head, slice.headValue(of: model).bytes),
+                .put(keys.sessionCount, countBytes(model.counters.sessions)),
+                .put(keys.counters, counters.bytes),
+                .put(keys.ledger(HistoryAcceptance.key), acceptance),
+                .delete(keys.accepting),
+            ]
+            let conditions = [keys.head, keys.sessionCount, keys.counters].map(slice.unchanged)
+            if try await send(operations, if: conditions) { return }
             try await backOff(attempt, "the job list's head")
         }
     }

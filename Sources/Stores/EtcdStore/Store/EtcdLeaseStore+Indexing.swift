@@ -28,20 +28,14 @@ extension EtcdLeaseStore {
             guard changes.seen == revision else {
                 throw .unavailable("cannot update the index of runs: the etcd member is lagging")
             }
-            let old = try await records(
-                Array(changes.replaced),
-                RunFilter(),
-                at: update.state.revision
-            )
+            let replaced = Array(changes.replaced)
+            let old =
+                try await records(replaced, RunFilter(), at: changes.base) + changes.shortLived
             let new = Array(changes.written.values)
-            try await write(
-                indexWrites(from: old + changes.shortLived, to: new, at: revision),
-                in: &update
-            )
+            try await write(indexWrites(from: old, to: new, at: revision), in: &update)
         } else {
             update.state = RunIndexState(resumeKey: keys.runs.bytes)
-            try await allPages(under: keys.runIndex, size: 5_000, .keysOnly) {
-                entries throws(StoreError) in
+            try await allPages(under: keys.runIndex, size: 5_000, .keysOnly) { entries in
                 try await write(entries.map { .delete($0.key) }, in: &update)
             }
         }
@@ -55,7 +49,7 @@ extension EtcdLeaseStore {
         let revision = update.state.revision
         var pagesLeft = Self.pagesPerUpdate
         try await pages(under: keys.runs, from: EtcdKey(update.state.resumeKey), at: revision) {
-            entries throws(StoreError) in
+            entries in
             let runs = try entries.map(runRecord)
             try await write(indexWrites(from: [], to: runs, at: revision), in: &update)
             if let last = entries.last { update.state.resumeKey = last.key.bytes + [0] }

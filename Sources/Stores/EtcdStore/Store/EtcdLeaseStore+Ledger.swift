@@ -55,10 +55,7 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read(names.map { .one(keys.ledger($0)) }, at: revision)
-        for (name, response) in zip(names, reading.responses) {
-            let entry = slice.add(keys.ledger(name), response)
-            slice.model.ledger[name] = entry?.value
-        }
+        slice.add(ledger: names, reading.responses)
     }
 
     /// Reads the quotas of the slice's tenants, and their use; `known` has the keys of all quotas.
@@ -93,6 +90,12 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
+    mutating func add(ledger names: [String], _ responses: [RangeResponse]) {
+        for (name, response) in zip(names, responses) {
+            model.ledger[name] = add(keys.ledger(name), response)?.value
+        }
+    }
+
     /// The conditions that each tenant still has no quota, or has started nothing since the slice
     /// was read.
     var quotaConditions: [KeyCondition] {

@@ -73,18 +73,18 @@ extension EtcdLeaseStore {
         for (name, response) in zip(names, first.responses[4...]) {
             try add(object: name, response, in: &slice)
         }
-        try await load(jobsOf: names, edits, at: first.revision, into: &slice)
+        slice.revision = first.revision
+        try await load(jobsOf: names, edits, into: &slice)
         return nil
     }
 
     private func load(
         jobsOf names: [ObjectKey],
         _ edits: [ObjectEdit],
-        at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let jobs = names.filter { $0.kind == .job }.compactMap { slice.model.objects[$0]?.uid }
-        let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
+        let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: slice.revision)
         for (uid, response) in zip(jobs, reading.responses) {
             try decoding("job \(uid)") { try slice.add(job: uid, response) }
             guard slice.model.jobs[uid] != nil else {
@@ -94,13 +94,9 @@ extension EtcdLeaseStore {
         let deleted = Set(
             edits.filter { $0.change == .delete }.compactMap { slice.model.objects[$0.key]?.uid }
         )
-        try await load(
-            firstWaitingFor: jobs.filter { !deleted.contains($0) },
-            at: revision,
-            into: &slice
-        )
+        try await load(firstWaitingFor: jobs.filter { !deleted.contains($0) }, into: &slice)
         for uid in jobs where deleted.contains(uid) && slice.hasWaiting(uid) {
-            try await load(allWaitingFor: uid, at: revision, into: &slice)
+            try await load(allWaitingFor: uid, into: &slice)
         }
     }
 
@@ -177,7 +173,7 @@ extension EtcdLeaseStore {
             from: keys.batch(revision.sequence + 1),
             at: slice.revision,
             size: min(limit, 100)
-        ) { entries throws(StoreError) in
+        ) { entries in
             for entry in entries.prefix(limit - batches.count) {
                 batches.append(try decoding("a commit") { try ChangeBatch(entry.value) })
             }
@@ -200,7 +196,7 @@ extension EtcdLeaseStore {
             from: key.map { keys.object($0).successor },
             at: slice.revision,
             size: min(limit, settings.pageSize)
-        ) { entries throws(StoreError) in
+        ) { entries in
             for entry in entries.prefix(limit - records.count) {
                 records.append(try decoding("an object") { try ObjectRecord(entry.value) })
             }

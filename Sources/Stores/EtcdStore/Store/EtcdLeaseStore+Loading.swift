@@ -4,33 +4,11 @@ internal import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Loads `jobs`, and with `isWhole` also their open runs and waiting triggers.
-    func load(
-        _ jobs: [UID],
-        everythingOf isWhole: Bool,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
-        let revision = try await load(jobs: jobs, into: &slice)
-        guard isWhole else { return }
-        for uid in jobs {
-            let open = try await openRuns(of: uid, in: slice, at: revision)
-            try await load(runs: open, at: revision, into: &slice)
-        }
-        for uid in jobs where slice.hasWaiting(uid) {
-            try await load(allWaitingFor: uid, at: revision, into: &slice)
-        }
-    }
-
-    /// Loads the settings and run state of `jobs`, and returns the revision that was read.
-    @discardableResult
-    func load(
-        jobs: [UID],
-        at revision: Int64 = 0,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) -> Int64 {
-        let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
+    /// Loads the settings and run state of `jobs`, and pins `slice` to the revision that was read.
+    func load(jobs: [UID], into slice: inout EtcdSlice) async throws(StoreError) {
+        let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: slice.revision)
         try add(jobs, reading.responses, in: &slice)
-        return reading.revision
+        slice.revision = reading.revision
     }
 
     /// Adds the jobs read as `responses` to `slice`, and caches them for later claims.
@@ -45,13 +23,8 @@ extension EtcdLeaseStore {
         }
     }
 
-    func load(
-        runs ids: [RunID],
-        at revision: Int64 = 0,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
-        guard !ids.isEmpty else { return }
-        let reading = try await read(ids.map { .one(keys.run($0)) }, at: revision)
+    func load(runs ids: [RunID], into slice: inout EtcdSlice) async throws(StoreError) {
+        let reading = try await read(ids.map { .one(keys.run($0)) }, at: slice.revision)
         for (id, response) in zip(ids, reading.responses) {
             guard let entry = response.entries.first else { continue }
             slice.model.add(try decode(run: id, entry))
@@ -73,28 +46,20 @@ extension EtcdLeaseStore {
 
     /// Returns the ids of a job's unfinished runs, from its run state (cursor) or, if there are too
     /// many for that, from the index of all open runs.
-    func openRuns(
-        of uid: UID,
-        in slice: EtcdSlice,
-        at revision: Int64
-    ) async throws(StoreError) -> [RunID] {
+    func openRuns(of uid: UID, in slice: EtcdSlice) async throws(StoreError) -> [RunID] {
         guard let open = slice.storedJobs[uid]?.cursor?.open else { return [] }
         if let ids = open.ids { return ids }
         let value = Array(uid.text.utf8)
         var ids: [RunID] = []
-        try await allPages(under: keys.open, at: revision, size: 1_000) { entries in
+        try await allPages(under: keys.open, at: slice.revision, size: 1_000) { entries in
             ids += entries.filter { $0.value == value }.map { RunID(keys.lastPart($0.key)) }
         }
         return ids.sorted()
     }
 
-    func load(
-        allWaitingFor uid: UID,
-        at revision: Int64,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
+    func load(allWaitingFor uid: UID, into slice: inout EtcdSlice) async throws(StoreError) {
         var entries: [KeyEntry] = []
-        try await allPages(under: keys.waiting(of: uid), at: revision) { entries += $0 }
+        try await allPages(under: keys.waiting(of: uid), at: slice.revision) { entries += $0 }
         for entry in entries { try add(waiting: entry, in: &slice) }
     }
 
@@ -106,16 +71,10 @@ extension EtcdLeaseStore {
     }
 
     /// Loads at most one waiting trigger per job, since most calls only ask whether any exists.
-    func load(
-        firstWaitingFor jobs: [UID],
-        at revision: Int64,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
+    func load(firstWaitingFor jobs: [UID], into slice: inout EtcdSlice) async throws(StoreError) {
         let busy = jobs.filter { slice.hasWaiting($0) }
-        guard !busy.isEmpty else { return }
         let ranges = busy.map { KeyRange.all(under: keys.waiting(of: $0), limit: 1) }
-        for response in try await read(ranges, at: revision).responses {
-            guard let entry = response.entries.first else { continue }
+        for entry in try await read(ranges, at: slice.revision).responses.flatMap(\.entries) {
             try add(waiting: entry, in: &slice)
         }
     }

@@ -89,20 +89,15 @@ extension EtcdLeaseStore: MoveTarget {
         var value = SessionValue(node: view.node, term: view.term, nonce: 0)
         value.end = session.endedAt.map { SessionValue.End(beat: view.beat, at: $0, nonce: 0) }
         guard value.end == nil else { return [.put(keys.deadSession(view.id), value.bytes)] }
-        return [
-            .put(keys.liveSession(view.id), value.bytes),
-            .put(keys.node(view.node.name), Array(hexText(view.id).utf8)),
-        ]
+        return begin(view.id, value)
     }
 
     private func commit(
         _ operations: [KeyOperation],
         ifStoreIs id: String
     ) async throws(StoreError) {
-        let transaction = EtcdTransaction(
-            conditions: [.value(keys.identity, IdentityValue(id: id).bytes)],
-            success: EtcdTransaction.grouped(operations, width: 100)
-        )
-        guard try await send(transaction).isSuccess else { throw .overtakenMove }
+        let isExpected = KeyCondition.value(keys.identity, IdentityValue(id: id).bytes)
+        let steps = EtcdTransaction.grouped(operations, width: 100)
+        guard try await send(steps, if: [isExpected]) else { throw .overtakenMove }
     }
 }

@@ -27,7 +27,7 @@ extension EtcdLeaseStore {
 
     func allJobs() async throws(StoreError) -> [UID: EtcdSlice.StoredJob] {
         var storedJobs: [UID: EtcdSlice.StoredJob] = [:]
-        try await allPages(under: keys.jobs) { entries throws(StoreError) in
+        try await allPages(under: keys.jobs) { entries in
             for entry in entries {
                 try decoding("the key \(entry.key)") {
                     let (uid, rest) = try keys.jobAndRest(entry.key, under: keys.jobs)
@@ -58,7 +58,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Int {
         var removed = 0
         var current: (job: UID, pruner: RunPruner)?
-        try await allPages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
+        try await allPages(under: keys.closed, size: 1_000) { entries in
             var operations: [KeyOperation] = []
             for entry in entries {
                 let (uid, id) = try decoding("a closed run") {
@@ -85,13 +85,10 @@ extension EtcdLeaseStore {
 
     private func pruneSkips(before oldest: Instant) async throws(StoreError) -> Int {
         var removed = 0
-        try await allPages(under: keys.skips, size: 1_000) { entries throws(StoreError) in
-            var operations: [KeyOperation] = []
-            for entry in entries where try skip(entry).at < oldest {
-                operations.append(.delete(entry.key))
-            }
-            removed += operations.count
-            try await remove(operations)
+        try await allPages(under: keys.skips, size: 1_000) { entries in
+            let old = try entries.filter { try skip($0).at < oldest }
+            removed += old.count
+            try await remove(old.map { .delete($0.key) })
         }
         return removed
     }
@@ -100,17 +97,14 @@ extension EtcdLeaseStore {
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
         let oldest = now - deadSessionRetention
         var old: [KeyEntry] = []
-        let revision = try await allPages(under: keys.deadSession) { entries throws(StoreError) in
+        let revision = try await allPages(under: keys.deadSession) { entries in
             for entry in entries {
                 let end = try decoding("a session") { try SessionValue(entry.value).end }
                 if let end, end.at < oldest { old.append(entry) }
             }
         }
-        var ranges: [KeyRange] = []
-        for entry in old {
-            let id = try decoding("a session") { SessionID(try keys.lastNumber(entry.key)) }
-            ranges.append(.all(under: keys.open(by: id), .countOnly))
-        }
+        let ids = try decoding("a session") { try old.map { try keys.lastNumber($0.key) } }
+        let ranges = ids.map { KeyRange.all(under: keys.open(by: SessionID($0)), .countOnly) }
         let counts = try await read(ranges, at: revision).responses.map(\.count)
         let gone = zip(old, counts).filter { $1 == 0 }
         try await remove(gone.map { .delete($0.0.key) })
@@ -126,12 +120,12 @@ extension EtcdLeaseStore {
         var kept = Set(jobs.keys)
         for (uid, stored) in jobs.sorted(by: { $0.key < $1.key }) {
             guard let deletedAt = stored.gate?.deletedAt, deletedAt < oldest,
-                let cursor = stored.cursor, cursor.open.count == 0
+                stored.cursor?.open.count == 0
             else { continue }
-            if try await purge(uid, stored, fence: cursor.fence) { kept.remove(uid) }
+            if try await purge(uid, stored) { kept.remove(uid) }
         }
         var gone: [KeyEntry] = []
-        try await allPages(under: keys.objects) { entries throws(StoreError) in
+        try await allPages(under: keys.objects) { entries in
             for entry in entries {
                 let record = try decoding("an object") { try ObjectRecord(entry.value) }
                 guard record.isDeleted, record.updatedAt < oldest, !kept.contains(record.uid)
@@ -142,35 +136,27 @@ extension EtcdLeaseStore {
         var removed = 0
         for entry in gone {
             // Delete only if the name has not been reused: a commit would have rewritten the key.
-            let transaction = EtcdTransaction(
-                conditions: [.modified(entry.key, at: entry.modified)],
-                success: [.delete(entry.key), .touch(keys.head)]
-            )
-            if try await send(transaction).isSuccess { removed += 1 }
+            let steps: [KeyOperation] = [.delete(entry.key), .touch(keys.head)]
+            if try await send(steps, if: [.modified(entry.key, at: entry.modified)]) {
+                removed += 1
+            }
         }
         return removed
     }
 
     /// Deletes a deleted job's remaining data, and saves its fencing token for any job that reuses
     /// the name.
-    private func purge(
-        _ uid: UID,
-        _ stored: EtcdSlice.StoredJob,
-        fence: FencingToken
-    ) async throws(StoreError) -> Bool {
+    private func purge(_ uid: UID, _ stored: EtcdSlice.StoredJob) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
-        for index in [keys.closed(of: uid), keys.skips(of: uid), keys.waiting(of: uid)] {
-            try await allPages(under: index, size: 500) { entries throws(StoreError) in
-                var operations: [KeyOperation] = []
-                for entry in entries {
-                    operations += try removals(of: entry, under: index, of: uid)
-                }
-                try await remove(operations)
-            }
+        try await removeAll(under: keys.closed(of: uid)) { [keys.run(try closedRun($0).0)] }
+        try await removeAll(under: keys.skips(of: uid)) { _ in [] }
+        try await removeAll(under: keys.waiting(of: uid)) { entry in
+            let waiting = try decode(waiting: entry).trigger
+            return [keys.due(waiting.id, at: waiting.notBefore)]
         }
         let slice = try await readHead()
         var head = slice.head
-        head.fenceFloor = max(head.fenceFloor, fence)
+        head.fenceFloor = max(head.fenceFloor, stored.cursor?.fence ?? head.fenceFloor)
         let transaction = EtcdTransaction(
             conditions: [
                 slice.unchanged(keys.head), .modified(keys.gate(uid), at: stored.gateRevision),
@@ -184,19 +170,14 @@ extension EtcdLeaseStore {
         return try await send(transaction).isSuccess
     }
 
-    /// Returns the operations that delete an index entry and any key that it refers to.
-    private func removals(
-        of entry: KeyEntry,
+    /// Deletes the entries of `index`, each with the keys that it refers to.
+    private func removeAll(
         under index: EtcdKey,
-        of uid: UID
-    ) throws(StoreError) -> [KeyOperation] {
-        if index == keys.closed(of: uid) {
-            let (id, _) = try closedRun(entry)
-            return [.delete(entry.key), .delete(keys.run(id))]
+        and referred: (KeyEntry) throws -> [EtcdKey]
+    ) async throws(StoreError) {
+        try await allPages(under: index, size: 500) { entries in
+            try await remove(entries.flatMap { try [$0.key] + referred($0) }.map { .delete($0) })
         }
-        guard index == keys.waiting(of: uid) else { return [.delete(entry.key)] }
-        let waiting = try decode(waiting: entry).trigger
-        return [.delete(entry.key), .delete(keys.due(waiting.id, at: waiting.notBefore))]
     }
 
     // MARK: Commits
@@ -211,11 +192,8 @@ extension EtcdLeaseStore {
             guard first > 0 else { return 0 }
             if UInt64(first) > head.prunedThrough {
                 head.prunedThrough = UInt64(first)
-                let transaction = EtcdTransaction(
-                    conditions: [slice.unchanged(keys.head)],
-                    success: [.put(keys.head, head.bytes)]
-                )
-                guard try await send(transaction).isSuccess else {
+                let isUnchanged = slice.unchanged(keys.head)
+                guard try await send([.put(keys.head, head.bytes)], if: [isUnchanged]) else {
                     rounds += 1
                     try await backOff(rounds, "the job list's head")
                     continue
@@ -228,7 +206,7 @@ extension EtcdLeaseStore {
     /// Deletes the keys under `prefix` that sort before `end`, and returns their number.
     func remove(under prefix: EtcdKey, before end: EtcdKey) async throws(StoreError) -> Int {
         var removed = 0
-        try await pages(under: prefix, size: 500, .keysOnly) { entries throws(StoreError) in
+        try await pages(under: prefix, size: 500, .keysOnly) { entries in
             let old = entries.filter { $0.key < end }
             removed += old.count
             try await remove(old.map { .delete($0.key) })

@@ -48,7 +48,7 @@ extension EtcdLeaseStore {
         }
         let notified = ifValid {
             var (epoch, commit): (Int64, Int64?) = (0, nil)
-            try notifier.object { scanner, name throws(GatewayParseError) in
+            try notifier.object { scanner, name in
                 if name == "epoch" { epoch = try scanner.integer() }
                 if name == "commit" { commit = try scanner.integer() }
             }

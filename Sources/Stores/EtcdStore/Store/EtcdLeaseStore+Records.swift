@@ -28,11 +28,8 @@ extension EtcdLeaseStore {
         var found: [RunRecord] = []
         var isFirstPage = true
         let (size, lowest) = (min(settings.pageSize, max(50, limit)), filter.lowestID ?? "")
-        try await pages(
-            under: keys.runs,
-            from: filter.before.map { keys.run($0).successor },
-            size: size
-        ) { entries throws(StoreError) in
+        let start = filter.before.map { keys.run($0).successor }
+        try await pages(under: keys.runs, from: start, size: size) { entries in
             let runs = try entries.map(runRecord)
             found += runs.filter(filter.matches)
             guard found.count < limit, runs.allSatisfy({ $0.id.text >= lowest }) else {
@@ -55,8 +52,9 @@ extension EtcdLeaseStore {
         _ limit: Int
     ) async throws(StoreError) -> [RunRecord] {
         var slice = slice()
-        let revision = try await load(jobs: [job], into: &slice)
-        var open = try await openRuns(of: job, in: slice, at: revision).sorted(by: >)
+        try await load(jobs: [job], into: &slice)
+        let revision = slice.revision
+        var open = try await openRuns(of: job, in: slice).sorted(by: >)
         guard filter.states != [.open] else {
             return Array(try await records(open, filter, at: revision).prefix(limit))
         }
@@ -68,7 +66,7 @@ extension EtcdLeaseStore {
             from: filter.before.map { keys.closed($0, of: job) },
             at: revision,
             size: max(50, min(limit, settings.pageSize))
-        ) { entries throws(StoreError) in
+        ) { entries in
             var ids: [RunID] = []
             for entry in entries {
                 let (id, summary) = try closedRun(entry)
@@ -102,13 +100,14 @@ extension EtcdLeaseStore {
                 + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
         )
         var slice = slice()
+        slice.revision = first.revision
         try add(jobs, first.responses, in: &slice)
         var ids: [RunID] = []
         for (job, closed) in zip(jobs, first.responses[jobs.count...]) {
-            ids += try await openRuns(of: job, in: slice, at: first.revision)
+            ids += try await openRuns(of: job, in: slice)
             for entry in closed.entries.prefix(count) { ids.append(try closedID(entry)) }
         }
-        try await load(runs: ids, at: first.revision, into: &slice)
+        try await load(runs: ids, into: &slice)
         return RecentRuns(
             slice.model.runs.values.map(\.record),
             sessions: slice.model.openRuns.isEmpty ? [] : try await sessions()
@@ -165,7 +164,8 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         let wanted = ids.filter { id in filter.before.map { id < $0 } ?? true }
         var slice = slice()
-        try await load(runs: wanted, at: revision, into: &slice)
+        slice.revision = revision
+        try await load(runs: wanted, into: &slice)
         return wanted.compactMap { slice.model.runs[$0]?.record }.filter(filter.matches)
     }
 
@@ -179,14 +179,9 @@ extension EtcdLeaseStore {
         let limit = bounded(limit)
         var found: [SkipRange] = []
         guard limit > 0 else { return [] }
-        try await pages(
-            under: keys.skips(of: job),
-            from: keys.skip(of: job, through: from)
-        ) { entries throws(StoreError) in
-            for entry in entries {
-                let skip = try skip(entry).range
-                if skip.from < through { found.append(skip) }
-            }
+        let start = keys.skip(of: job, through: from)
+        try await pages(under: keys.skips(of: job), from: start) { entries in
+            found += try entries.map { try skip($0).range }.filter { $0.from < through }
             return found.count < limit
         }
         return Array(found.prefix(limit))

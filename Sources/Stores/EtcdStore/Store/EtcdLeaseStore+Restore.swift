@@ -23,6 +23,7 @@ extension EtcdLeaseStore {
         var slice = slice()
         try await load(jobs: past.jobs, into: &slice)
         cache.forget(past.jobs, session: nil)
+        slice.revision = 0
         try await load(runs: past.runIDs, into: &slice)
         var model = slice.model
         model.restore(past: past, at: gateway.clock)
@@ -37,10 +38,7 @@ extension EtcdLeaseStore {
         }
         guard !operations.isEmpty else { return true }
         let width = EtcdTransaction.width - Self.restoreBatchSize
-        let transaction = EtcdTransaction(
-            conditions: delta.cursors.put.map { .isAbsent(keys.cursor($0.key)) },
-            success: EtcdTransaction.grouped(operations, width: width)
-        )
-        return try await send(transaction).isSuccess
+        let areNew = delta.cursors.put.map { KeyCondition.isAbsent(keys.cursor($0.key)) }
+        return try await send(EtcdTransaction.grouped(operations, width: width), if: areNew)
     }
 }

@@ -87,9 +87,8 @@ extension EtcdLeaseStore {
             at: changes.revision,
             size: min(settings.pageSize, max(50, limit)),
             .keysOnly
-        ) { entries throws(StoreError) in
-            var ids: [RunID] = []
-            for entry in entries { ids.append(try runID(entry, under: prefix)) }
+        ) { entries in
+            let ids = try entries.map { try runID($0, under: prefix) }
             let wanted = ids.filter { $0.text >= lowest && changes.written[$0] == nil }
             found += try await records(wanted, filter, at: changes.revision)
             return found.count < limit && ids.allSatisfy { $0.text >= lowest }

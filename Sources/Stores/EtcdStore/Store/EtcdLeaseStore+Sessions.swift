@@ -10,6 +10,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> SessionID {
         try await ready()
         let nonce = random.next()
+        let value = SessionValue(node: node, term: .milliseconds(term.milliseconds), nonce: nonce)
         var rounds = 0
         while true {
             let reading = try await read([
@@ -29,28 +30,14 @@ extension EtcdLeaseStore {
                     throw .nodeNameInUse(view)
                 }
             }
-            let count = try decodeCount(reading.responses[1].entries.first) + 1
-            let session = SessionID(count)
-            let value = SessionValue(
-                node: node,
-                term: .milliseconds(term.milliseconds),
-                nonce: nonce
-            )
-            let transaction = EtcdTransaction(
-                conditions: [
-                    .isAbsent(keys.node(node.name)), .isAbsent(keys.accepting),
-                    .modified(
-                        keys.sessionCount,
-                        at: reading.responses[1].entries.first?.modified ?? 0
-                    ),
-                ],
-                success: [
-                    .put(keys.liveSession(session), value.bytes),
-                    .put(keys.node(node.name), Array(hexText(session).utf8)),
-                    .put(keys.sessionCount, countBytes(count)),
-                ]
-            )
-            if try await send(transaction).isSuccess {
+            let counter = reading.responses[1].entries.first
+            let session = SessionID(try decodeCount(counter) + 1)
+            let conditions: [KeyCondition] = [
+                .isAbsent(keys.node(node.name)), .isAbsent(keys.accepting),
+                .modified(keys.sessionCount, at: counter?.modified ?? 0),
+            ]
+            let count = KeyOperation.put(keys.sessionCount, countBytes(session.rawValue))
+            if try await send(begin(session, value) + [count], if: conditions) {
                 cache.sessions[session] = value
                 return session
             }
@@ -59,8 +46,11 @@ extension EtcdLeaseStore {
         }
     }
 
-    func hexText(_ session: SessionID) -> String {
-        keys.lastPart(keys.liveSession(session))
+    /// Returns the operations that store a live session and reserve its node's name.
+    func begin(_ session: SessionID, _ value: SessionValue) -> [KeyOperation] {
+        let key = keys.liveSession(session)
+        let hexID = Array(keys.lastPart(key).utf8)
+        return [.put(key, value.bytes), .put(keys.node(value.node.name), hexID)]
     }
 
     func countBytes(_ count: Int64) -> [UInt8] { modified(ByteWriter()) { $0.put(count) }.bytes }
@@ -98,18 +88,16 @@ extension EtcdLeaseStore {
         let revision = try await allPages(under: keys.liveSession) { entries += $0 }
         try await allPages(under: keys.deadSession, at: revision) { entries += $0 }
         let found = try decoding("a session") {
-            try entries.map {
-                try (
-                    id: SessionID(keys.lastNumber($0.key)), value: SessionValue($0.value),
-                    beat: $0.beat
-                )
+            try entries.map { entry in
+                let id = SessionID(try keys.lastNumber(entry.key))
+                return try SessionValue(entry.value).view(id, beat: entry.beat, openRuns: 0)
             }
         }
         let counts = try await read(
             found.map { .all(under: keys.open(by: $0.id), .countOnly) },
             at: revision
         ).responses.map { Int($0.count) }
-        return zip(found, counts).map { $0.value.view($0.id, beat: $0.beat, openRuns: $1) }
+        return zip(found, counts).map { view, count in modified(view) { $0.openRuns = count } }
             .sorted { $0.id < $1.id }
     }
 

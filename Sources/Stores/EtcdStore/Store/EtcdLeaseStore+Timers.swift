@@ -45,18 +45,18 @@ extension EtcdLeaseStore {
         return try await withTurn("timers") { turn throws(StoreError) in
             while true {
                 let now = gateway.clock
-                var (slice, ids) = try await load(
-                    for: order,
-                    limit: limit,
-                    at: now,
-                    isContested: limit < Self.timersPerWrite
-                )
+                var (slice, ids) = try await load(for: order, limit: limit, at: now)
                 var (model, outcome) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.execute(order, at: now)
                 }
                 try await post(writes, &slice, &model)
                 if model.counters == slice.model.counters { return outcome }
-                let conditions = conditions(of: order, ids, slice)
+                var conditions = ids.map { slice.unchanged(keys.timer($0)) }
+                conditions.append(slice.unchanged(keys.ledger(HistoryAcceptance.key)))
+                conditions.append(slice.unchanged(gateOf: order.job))
+                if let claim = order.claim {
+                    conditions += [.exists(keys.liveSession(claim.session))] + slice.quotaConditions
+                }
                 do throws(StoreError) {
                     let steps = steps(from: slice.model, to: model, of: order.job)
                     if try await write(slice, model, .whole, if: conditions, with: steps, in: &turn)
@@ -79,15 +79,12 @@ extension EtcdLeaseStore {
     private func load(
         for order: TimerOrder,
         limit: Int,
-        at now: Instant,
-        isContested: Bool
+        at now: Instant
     ) async throws(StoreError) -> (EtcdSlice, [TimerID]) {
         let accepted = keys.ledger(HistoryAcceptance.key)
-        var ranges: [KeyRange] = [
-            .all(under: keys.job(order.job)), .one(accepted), .one(keys.counters),
-        ]
         var ids = order.ids
-        ranges += ids.map { .one(keys.timer($0)) }
+        var ranges = [KeyRange.all(under: keys.job(order.job))]
+        ranges += ([accepted, keys.counters] + ids.map(keys.timer)).map(KeyRange.one)
         if case .purge(let state, _, let most) = order.action {
             let queue = keys.timerQueue(of: order.job, state)
             ranges.append(.all(under: queue, limit: max(1, min(most, limit)), .keysOnly))
@@ -112,14 +109,14 @@ extension EtcdLeaseStore {
             }
             try await loadQuotas(responses[4], at: reading.revision, into: &slice)
             let page = try queueEntries(responses[5], of: order.job)
-            var choice = TimerSelection(page, isTruncated: responses[5].hasMore)
-            ids = choice.take(
-                min(limit, claim.limit),
-                for: claim,
-                at: now,
-                preferringOwn: isContested
-            )
-            slice.model.timerFacts.ahead = choice.rest
+            ids = select(page, for: claim, limit: limit, at: now)
+            let taken = Set(ids)
+            var ahead = page.filter { !taken.contains($0.id) }.map { ($0.at, $0.id.keyHash) }
+            if responses[5].hasMore, let end = page.last?.at {
+                // Any lane may have a timer just past the page.
+                ahead += (0..<TimerLanes.count).map { (end, TimerHash(Int64($0))) }
+            }
+            slice.model.timerFacts.ahead = ahead.map { TimerPosition(at: $0, keyHash: $1) }
             slice.model.timerFacts.number = reading.revision
         } else if case .purge = order.action {
             ids = try queueEntries(responses[3], of: order.job).map(\.id)
@@ -134,6 +131,24 @@ extension EtcdLeaseStore {
         return (slice, ids)
     }
 
+    /// Selects the oldest due timers from the head of a job's queue.
+    ///
+    /// After a lost race, which reduces `limit`, it prefers the claim's lanes: the hash buckets of
+    /// timers in which this node goes first.
+    private func select(
+        _ page: [(id: TimerID, at: Instant)],
+        for claim: TimerClaim,
+        limit: Int,
+        at now: Instant
+    ) -> [TimerID] {
+        let due = page.filter {
+            claim.claimableTime(at: TimerPosition(at: $0.at, keyHash: $0.id.keyHash)) <= now
+        }
+        let own = due.filter { claim.lanes.has($0.id.keyHash) }
+        let preferred = limit < Self.timersPerWrite && !own.isEmpty ? own : due
+        return preferred.prefix(max(0, min(limit, claim.limit))).map(\.id).sorted()
+    }
+
     private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
         func key(_ time: Instant) -> EtcdKey {
             keys.queueKey(TimerPosition(at: time, keyHash: TimerHash(0)), of: job, .waiting)
@@ -145,21 +160,6 @@ extension EtcdLeaseStore {
             limit: 4 * Self.timersPerWrite,
             content: .keysOnly
         )
-    }
-
-    private func conditions(
-        of order: TimerOrder,
-        _ ids: [TimerID],
-        _ slice: EtcdSlice
-    ) -> [KeyCondition] {
-        var conditions = (ids.map(keys.timer) + [keys.ledger(HistoryAcceptance.key)]).map(
-            slice.unchanged
-        )
-        conditions.append(
-            .modified(keys.gate(order.job), at: slice.storedJobs[order.job]?.gateRevision ?? 0)
-        )
-        guard let claim = order.claim else { return conditions }
-        return conditions + [.exists(keys.liveSession(claim.session))] + slice.quotaConditions
     }
 
     /// Returns the etcd writes that turn the job's timers in `before` into those in `after`.
@@ -182,47 +182,6 @@ extension EtcdLeaseStore {
 
     private func unlistJob(ifEmpty job: UID) async throws(StoreError) {
         let isEmpty = KeyCondition.isEmpty(.all(under: keys.timerQueue(of: job)))
-        _ = try await send(
-            EtcdTransaction(conditions: [isEmpty], success: [.delete(keys.timerJob(job))])
-        )
-    }
-}
-
-/// Which of the timers at the head of a job's queue a claim reads.
-private struct TimerSelection {
-    private var page: [(id: TimerID, at: Instant)]
-    /// The time of the page's last timer, if more timers follow the page.
-    private let end: Instant?
-
-    init(_ page: [(id: TimerID, at: Instant)], isTruncated: Bool) {
-        self.page = page
-        end = isTruncated ? page.last?.at : nil
-    }
-
-    /// Takes the oldest due timers; after a lost race, prefers the claim's lanes, the hash buckets
-    /// of timers in which this node goes first.
-    mutating func take(
-        _ limit: Int,
-        for claim: TimerClaim,
-        at now: Instant,
-        preferringOwn: Bool
-    ) -> [TimerID] {
-        let due = page.filter {
-            claim.claimableTime(at: TimerPosition(at: $0.at, keyHash: $0.id.keyHash)) <= now
-        }
-        .map(\.id)
-        let own = due.filter { claim.lanes.has($0.keyHash) }
-        let taken = Set((preferringOwn && !own.isEmpty ? own : due).prefix(max(0, limit)))
-        page.removeAll { taken.contains($0.id) }
-        return taken.sorted()
-    }
-
-    /// The positions of the timers not taken, assuming that any lane may have one just past the
-    /// page.
-    var rest: [TimerPosition] {
-        let unseen = end.map { end in
-            (0..<TimerLanes.count).map { TimerPosition(at: end, keyHash: TimerHash(Int64($0))) }
-        }
-        return page.map { TimerPosition(at: $0.at, keyHash: $0.id.keyHash) } + (unseen ?? [])
+        _ = try await send([.delete(keys.timerJob(job))], if: [isEmpty])
     }
 }

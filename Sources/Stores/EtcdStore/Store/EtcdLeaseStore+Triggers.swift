@@ -66,18 +66,15 @@ extension EtcdLeaseStore {
         at now: Instant,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let revision = try await load(jobs: [uid], at: slice.revision, into: &slice)
-        var wanted = try await openRuns(of: uid, in: slice, at: revision)
-        try await pages(under: keys.closed(of: uid), at: revision, size: Self.shortHistory) {
-            entries throws(StoreError) in
-            for entry in entries {
-                let (id, summary) = try closedRun(entry)
-                if summary.scheduledTime >= now { wanted.append(id) }
-            }
+        try await load(jobs: [uid], into: &slice)
+        var wanted = try await openRuns(of: uid, in: slice)
+        try await pages(under: keys.closed(of: uid), at: slice.revision, size: Self.shortHistory) {
+            entries in
+            wanted += try entries.map(closedRun).filter { $1.scheduledTime >= now }.map(\.0)
             return try mayHaveRuns(since: now, after: entries)
         }
-        try await load(runs: wanted, at: revision, into: &slice)
-        try await load(allWaitingFor: uid, at: revision, into: &slice)
+        try await load(runs: wanted, into: &slice)
+        try await load(allWaitingFor: uid, into: &slice)
     }
 
     func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedRunSummary) {
@@ -98,12 +95,10 @@ extension EtcdLeaseStore {
                 let run = try decode(run: order.run, entry)
                 var slice = try slice(counters: first.responses[1], at: first.revision)
                 let uid = run.record.key.job
-                try await load(jobs: [uid], at: first.revision, into: &slice)
+                try await load(jobs: [uid], into: &slice)
                 guard slice.model.jobs[uid] != nil else { return run.record }
-                try await load(runs: [order.run], at: first.revision, into: &slice)
-                if slice.hasWaiting(uid) {
-                    try await load(allWaitingFor: uid, at: first.revision, into: &slice)
-                }
+                try await load(runs: [order.run], into: &slice)
+                if slice.hasWaiting(uid) { try await load(allWaitingFor: uid, into: &slice) }
                 let (model, record) = try await decide(on: &slice) { $0.kill(order) }
                 if try await writeOrWait(slice, model, writes, in: &turn) { return record }
             }
@@ -130,7 +125,6 @@ extension EtcdLeaseStore {
     /// Loads the triggers of one page of the index, and their jobs.
     private func load(
         due entries: [KeyEntry],
-        at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         var lookupKeys: [EtcdKey] = []
@@ -145,7 +139,7 @@ extension EtcdLeaseStore {
         }
         let order = jobs.sorted()
         let jobReads = order.map { KeyRange.all(under: keys.job($0)) }
-        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: revision)
+        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: slice.revision)
             .responses
         for (uid, response) in zip(order, responses) {
             try decoding("job \(uid)") { try slice.add(job: uid, response) }
@@ -158,8 +152,8 @@ extension EtcdLeaseStore {
     package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
         try await ready()
         var slice = slice()
-        let revision = try await load(jobs: [job], into: &slice)
-        try await load(allWaitingFor: job, at: revision, into: &slice)
+        try await load(jobs: [job], into: &slice)
+        try await load(allWaitingFor: job, into: &slice)
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
@@ -171,13 +165,12 @@ extension EtcdLeaseStore {
         try await ready()
         let limit = bounded(limit)
         var slice = slice()
-        var revision: Int64 = 0
         var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
         while true {
-            let page = try await read([range], at: revision)
-            revision = page.revision
+            let page = try await read([range], at: slice.revision)
+            slice.revision = page.revision
             let entries = page.responses[0].entries
-            try await load(due: entries, at: revision, into: &slice)
+            try await load(due: entries, into: &slice)
             let found = slice.model.waitingTriggers(in: tenant, limit: limit)
             guard found.count < limit, page.responses[0].hasMore, let last = entries.last else {
                 return found
@@ -195,12 +188,10 @@ extension EtcdLeaseStore {
         return try await withTurn("cancelling a start of \(job)") { turn throws(StoreError) in
             while true {
                 let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
-                var slice = slice()
+                var slice = try slice(counters: first.responses[1], at: first.revision)
                 try add([job], [first.responses[0]], in: &slice)
-                try add(counters: first.responses[1], in: &slice)
-                slice.revision = first.revision
                 guard slice.model.jobs[job] != nil else { return nil }
-                try await load(allWaitingFor: job, at: first.revision, into: &slice)
+                try await load(allWaitingFor: job, into: &slice)
                 let (model, cancelled) = try await decide(on: &slice) {
                     $0.cancel(trigger, of: job, at: gateway.clock)
                 }

@@ -70,9 +70,7 @@ package actor EtcdLeaseStore: LeaseStore {
         for chunk in ranges.chunks(of: Self.rangesPerRead) {
             try ReadRequest.check()
             let steps = chunk.map { range in
-                var range = range
-                range.revision = revision
-                return KeyOperation.read(range)
+                KeyOperation.read(modified(range) { $0.revision = revision })
             }
             let response = try await send(EtcdTransaction(success: steps))
             guard response.ranges.count == steps.count else {
@@ -100,7 +98,7 @@ package actor EtcdLeaseStore: LeaseStore {
         at revision: Int64 = 0,
         size: Int? = nil,
         _ what: KeyRange.Content = .values,
-        _ page: ([KeyEntry]) async throws(StoreError) -> Bool
+        _ page: ([KeyEntry]) async throws -> Bool
     ) async throws(StoreError) -> Int64 {
         var range = KeyRange.all(under: prefix, from: first, limit: size ?? settings.pageSize, what)
         range.revision = revision
@@ -118,7 +116,10 @@ package actor EtcdLeaseStore: LeaseStore {
                 throw reachability.recordFailure(error)
             }
             if range.revision == 0 { range.revision = found }
-            let wantsMore = try await page(response.entries)
+            let wantsMore: Bool
+            do { wantsMore = try await page(response.entries) } catch {
+                throw StoreError(converting: error)
+            }
             guard wantsMore, response.hasMore, let last = response.entries.last else {
                 return range.revision
             }
@@ -133,10 +134,9 @@ package actor EtcdLeaseStore: LeaseStore {
         at revision: Int64 = 0,
         size: Int? = nil,
         _ what: KeyRange.Content = .values,
-        _ page: ([KeyEntry]) async throws(StoreError) -> Void
+        _ page: ([KeyEntry]) async throws -> Void
     ) async throws(StoreError) -> Int64 {
-        try await pages(under: prefix, at: revision, size: size, what) {
-            entries throws(StoreError) in
+        try await pages(under: prefix, at: revision, size: size, what) { entries in
             try await page(entries)
             return true
         }
@@ -162,6 +162,11 @@ package actor EtcdLeaseStore: LeaseStore {
         } catch {
             throw reachability.recordFailure(error)
         }
+    }
+
+    /// Carries out `steps` atomically if all `checks` hold, and returns whether they did.
+    func send(_ steps: [KeyOperation], if checks: [KeyCondition]) async throws(StoreError) -> Bool {
+        try await send(EtcdTransaction(conditions: checks, success: steps)).isSuccess
     }
 
     /// Executes `steps` in preparation for a call, so a failure means that the call was not

@@ -17,7 +17,7 @@ struct EtcdSlice {
     var model: StoreModel
     var storedJobs: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
-    /// The revision at which the counters or the head were read.
+    /// The revision at which further data is loaded; 0 means the latest.
     var revision: Int64 = 0
     var head = HeadValue()
     var counters = CounterValue()
@@ -40,6 +40,10 @@ struct EtcdSlice {
 
     func unchanged(cursorOf uid: UID) -> KeyCondition {
         .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)
+    }
+
+    func unchanged(gateOf uid: UID) -> KeyCondition {
+        .modified(keys.gate(uid), at: storedJobs[uid]?.gateRevision ?? 0)
     }
 
     /// Whether the job has triggers waiting to be claimed.

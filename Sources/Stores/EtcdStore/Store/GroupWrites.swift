@@ -40,10 +40,7 @@ extension EtcdSlice {
 
     /// The conditions that a job is unchanged since it was read.
     func unchanged(job uid: UID) -> [KeyCondition] {
-        [
-            unchanged(cursorOf: uid),
-            .modified(keys.gate(uid), at: storedJobs[uid]?.gateRevision ?? 0),
-        ]
+        [unchanged(cursorOf: uid), unchanged(gateOf: uid)]
     }
 }
 

@@ -18,12 +18,8 @@ struct JobWrite {
 
     /// Returns the write as a nested transaction within `width`, the operations etcd still allows.
     func nested(width: Int) -> KeyOperation {
-        .nested(
-            EtcdTransaction(
-                conditions: conditions,
-                success: EtcdTransaction.grouped(operations, width: width)
-            )
-        )
+        let steps = EtcdTransaction.grouped(operations, width: width)
+        return .nested(EtcdTransaction(conditions: conditions, success: steps))
     }
 }
 
@@ -64,8 +60,18 @@ extension EtcdSlice {
         cursor.at = job.at
         cursor.fence = job.fence
         for run in part.runs { put(run, &cursor, &write) }
-        for waiting in part.added { put(waiting, &cursor, &write) }
-        for waiting in part.removed { remove(waiting, &cursor, &write) }
+        for waiting in part.added {
+            let (id, time) = (waiting.trigger.id, waiting.trigger.notBefore)
+            if waiting.trigger.cause.isCheckedByClaims { cursor.overlapTriggers.append(id) }
+            write.operations.append(.put(keys.waiting(id, of: uid), waiting.bytes))
+            write.operations.append(.put(keys.due(id, at: time), Array(uid.text.utf8)))
+        }
+        for trigger in part.removed.map(\.trigger) {
+            cursor.overlapTriggers.removeAll { $0 == trigger.id }
+            write.operations.append(.delete(keys.waiting(trigger.id, of: uid)))
+            write.operations.append(.delete(keys.due(trigger.id, at: trigger.notBefore)))
+        }
+        cursor.waiting += part.added.count - part.removed.count
         for skip in part.skips {
             write.operations.append(
                 .put(keys.skip(of: uid, through: skip.range.through), skip.bytes)
@@ -114,32 +120,6 @@ extension EtcdSlice {
             write.operations.append(.put(keys.kill(id, for: record.session), order.bytes))
         }
     }
-
-    private func put(
-        _ waiting: PendingTrigger,
-        _ cursor: inout CursorValue,
-        _ write: inout JobWrite
-    ) {
-        let trigger = waiting.trigger
-        cursor.waiting += 1
-        if trigger.cause.isCheckedByClaims { cursor.overlapTriggers.append(trigger.id) }
-        write.operations.append(.put(keys.waiting(trigger.id, of: trigger.key.job), waiting.bytes))
-        write.operations.append(
-            .put(keys.due(trigger.id, at: trigger.notBefore), Array(trigger.key.job.text.utf8))
-        )
-    }
-
-    private func remove(
-        _ waiting: PendingTrigger,
-        _ cursor: inout CursorValue,
-        _ write: inout JobWrite
-    ) {
-        let trigger = waiting.trigger
-        cursor.waiting -= 1
-        cursor.overlapTriggers.removeAll { $0 == trigger.id }
-        write.operations.append(.delete(keys.waiting(trigger.id, of: trigger.key.job)))
-        write.operations.append(.delete(keys.due(trigger.id, at: trigger.notBefore)))
-    }
 }
 
 /// The part of a delta that concerns one job.
@@ -153,11 +133,5 @@ private struct JobDelta {
 
 extension Cause {
     /// Whether a claim of scheduled times checks for waiting triggers with this cause.
-    fileprivate var isCheckedByClaims: Bool {
-        switch self {
-        case .queued, .replacement: true
-        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .shard, .timer:
-            false
-        }
-    }
+    fileprivate var isCheckedByClaims: Bool { self == .queued || self == .replacement }
 }

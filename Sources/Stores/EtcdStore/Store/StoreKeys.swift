@@ -81,9 +81,6 @@ struct StoreKeys: Sendable {
 
     /// Waiting triggers in order of when they are due.
     var due: EtcdKey { key("t/") }
-    func due(after time: Instant) -> EtcdKey {
-        key("t/", hex(time.unixMilliseconds + 1))
-    }
     func due(_ trigger: TriggerID, at time: Instant) -> EtcdKey {
         key("t/", hex(time.unixMilliseconds), "/", hex(trigger.rawValue))
     }
