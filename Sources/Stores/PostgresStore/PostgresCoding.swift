@@ -1,6 +1,6 @@
 // Decoding store values from PostgreSQL rows.
 
-package import LockLease
+internal import LockLease
 package import Postgres
 internal import Vocabulary
 

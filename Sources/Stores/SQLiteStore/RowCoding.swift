@@ -1,6 +1,6 @@
 // Converting store values to and from SQLite columns.
 
-package import LockLease
+internal import LockLease
 package import SQLite
 internal import Vocabulary
 
