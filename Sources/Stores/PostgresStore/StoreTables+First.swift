@@ -51,103 +51,103 @@ extension Migration {
         """
 
     static let first = Migration(
-        number: 1,
-        text: """
-            CREATE TABLE migration(number bigint PRIMARY KEY, at timestamptz NOT NULL);
+        1,
+        """
+        CREATE TABLE migration(number bigint PRIMARY KEY, at timestamptz NOT NULL);
 
-            -- One row. Counters of what no session stands for; floors survive what pruning removes.
-            CREATE TABLE meta(
-                one bigint PRIMARY KEY CHECK(one=1), store_id text NOT NULL,
-                epoch bigint NOT NULL DEFAULT 1, head_epoch bigint NOT NULL DEFAULT 0,
-                sequence bigint NOT NULL DEFAULT 0, digest bytea NOT NULL,
-                writes bigint NOT NULL DEFAULT 0, triggers bigint NOT NULL DEFAULT 0,
-                kills bigint NOT NULL DEFAULT 0, floor bigint NOT NULL DEFAULT 0,
-                fence_floor bigint NOT NULL DEFAULT 0, touched bigint NOT NULL DEFAULT 0
-            ) WITH (\(hotRowOptions));
-            INSERT INTO meta(one, store_id, digest)
-            VALUES(1, '$store_id', decode(repeat('00', 16), 'hex'));
+        -- One row. Counters of what no session stands for; floors survive what pruning removes.
+        CREATE TABLE meta(
+            one bigint PRIMARY KEY CHECK(one=1), store_id text NOT NULL,
+            epoch bigint NOT NULL DEFAULT 1, head_epoch bigint NOT NULL DEFAULT 0,
+            sequence bigint NOT NULL DEFAULT 0, digest bytea NOT NULL,
+            writes bigint NOT NULL DEFAULT 0, triggers bigint NOT NULL DEFAULT 0,
+            kills bigint NOT NULL DEFAULT 0, floor bigint NOT NULL DEFAULT 0,
+            fence_floor bigint NOT NULL DEFAULT 0, touched bigint NOT NULL DEFAULT 0
+        ) WITH (\(hotRowOptions));
+        INSERT INTO meta(one, store_id, digest)
+        VALUES(1, '$store_id', decode(repeat('00', 16), 'hex'));
 
-            -- Ids; a number that was taken for nothing is not missed.
-            CREATE SEQUENCE trigger_id;
-            CREATE SEQUENCE session_id;
+        -- Ids; a number that was taken for nothing is not missed.
+        CREATE SEQUENCE trigger_id;
+        CREATE SEQUENCE session_id;
 
-            -- The list: its state, and every commit that led there.
-            CREATE TABLE object(\(objectFields), PRIMARY KEY(tenant, kind, name));
-            CREATE TABLE change(
-                ordinal bigint NOT NULL, \(objectFields), PRIMARY KEY(sequence, ordinal)
-            );
-            CREATE TABLE batch(
-                sequence bigint PRIMARY KEY, epoch bigint NOT NULL, digest bytea NOT NULL,
-                previous_epoch bigint NOT NULL, previous_sequence bigint NOT NULL,
-                previous_digest bytea NOT NULL
-            );
+        -- The list: its state, and every commit that led there.
+        CREATE TABLE object(\(objectFields), PRIMARY KEY(tenant, kind, name));
+        CREATE TABLE change(
+            ordinal bigint NOT NULL, \(objectFields), PRIMARY KEY(sequence, ordinal)
+        );
+        CREATE TABLE batch(
+            sequence bigint PRIMARY KEY, epoch bigint NOT NULL, digest bytea NOT NULL,
+            previous_epoch bigint NOT NULL, previous_sequence bigint NOT NULL,
+            previous_digest bytea NOT NULL
+        );
 
-            -- One small row per job: what a claim reads and writes. It stands for all that is the
-            -- job's, runs and triggers too: whoever changes any of that moves its turn.
-            CREATE TABLE cursor(
-                uid text COLLATE "C" PRIMARY KEY, tenant text COLLATE "C" NOT NULL,
-                name text COLLATE "C" NOT NULL,
-                epoch bigint NOT NULL, sequence bigint NOT NULL, enabled boolean NOT NULL,
-                overlap text NOT NULL, overlap_limit bigint, retries bigint NOT NULL,
-                losses bigint, keep_runs bigint NOT NULL, keep_ms bigint NOT NULL,
-                digest bytea NOT NULL, at bigint NOT NULL, fence bigint NOT NULL,
-                open bigint NOT NULL DEFAULT 0 CHECK(open >= 0), deleted_at bigint,
-                turn bigint NOT NULL DEFAULT 0
-            ) WITH (\(hotRowOptions));
-            CREATE INDEX cursor_deleted ON cursor(deleted_at) WHERE deleted_at IS NOT NULL;
+        -- One small row per job: what a claim reads and writes. It stands for all that is the
+        -- job's, runs and triggers too: whoever changes any of that moves its turn.
+        CREATE TABLE cursor(
+            uid text COLLATE "C" PRIMARY KEY, tenant text COLLATE "C" NOT NULL,
+            name text COLLATE "C" NOT NULL,
+            epoch bigint NOT NULL, sequence bigint NOT NULL, enabled boolean NOT NULL,
+            overlap text NOT NULL, overlap_limit bigint, retries bigint NOT NULL,
+            losses bigint, keep_runs bigint NOT NULL, keep_ms bigint NOT NULL,
+            digest bytea NOT NULL, at bigint NOT NULL, fence bigint NOT NULL,
+            open bigint NOT NULL DEFAULT 0 CHECK(open >= 0), deleted_at bigint,
+            turn bigint NOT NULL DEFAULT 0
+        ) WITH (\(hotRowOptions));
+        CREATE INDEX cursor_deleted ON cursor(deleted_at) WHERE deleted_at IS NOT NULL;
 
-            -- Two rows for each session, so that renewals and claims, which both move its beat, do not
-            -- wait for each other's commits: one that renewals write, and one that all else writes.
-            CREATE TABLE session(
-                id bigint PRIMARY KEY, node text COLLATE "C" NOT NULL, boot_id text NOT NULL,
-                pid bigint NOT NULL, address text NOT NULL, beat bigint NOT NULL DEFAULT 0,
-                term_ms bigint NOT NULL, live boolean NOT NULL DEFAULT true, ended_at bigint,
-                writes bigint NOT NULL DEFAULT 0
-            ) WITH (\(hotRowOptions));
-            CREATE UNIQUE INDEX session_one_live ON session(node) WHERE live;
-            CREATE TABLE tally(
-                session bigint PRIMARY KEY, live boolean NOT NULL DEFAULT true,
-                beats bigint NOT NULL DEFAULT 0, writes bigint NOT NULL DEFAULT 0,
-                triggers bigint NOT NULL DEFAULT 0, kills bigint NOT NULL DEFAULT 0
-            ) WITH (\(hotRowOptions));
+        -- Two rows for each session, so that renewals and claims, which both move its beat, do not
+        -- wait for each other's commits: one that renewals write, and one that all else writes.
+        CREATE TABLE session(
+            id bigint PRIMARY KEY, node text COLLATE "C" NOT NULL, boot_id text NOT NULL,
+            pid bigint NOT NULL, address text NOT NULL, beat bigint NOT NULL DEFAULT 0,
+            term_ms bigint NOT NULL, live boolean NOT NULL DEFAULT true, ended_at bigint,
+            writes bigint NOT NULL DEFAULT 0
+        ) WITH (\(hotRowOptions));
+        CREATE UNIQUE INDEX session_one_live ON session(node) WHERE live;
+        CREATE TABLE tally(
+            session bigint PRIMARY KEY, live boolean NOT NULL DEFAULT true,
+            beats bigint NOT NULL DEFAULT 0, writes bigint NOT NULL DEFAULT 0,
+            triggers bigint NOT NULL DEFAULT 0, kills bigint NOT NULL DEFAULT 0
+        ) WITH (\(hotRowOptions));
 
-            -- Runs move from one table to the other at their end: the first stays small, whatever the
-            -- second holds, and the second is only ever added to.
-            CREATE TABLE open_run(\(runFields), PRIMARY KEY(id)) WITH (\(transientRowOptions));
-            CREATE UNIQUE INDEX open_run_key
-            ON open_run(uid, instant, shard, shards, attempt, by_hand);
-            CREATE INDEX open_run_session ON open_run(session);
-            CREATE INDEX open_run_killed ON open_run(session) WHERE kill_author IS NOT NULL;
-            CREATE TABLE closed_run(\(runFields), PRIMARY KEY(id)) PARTITION BY RANGE (id);
-            CREATE INDEX closed_run_job ON closed_run(uid, id);
-            CREATE TABLE closed_run_other PARTITION OF closed_run DEFAULT;
+        -- Runs move from one table to the other at their end: the first stays small, whatever the
+        -- second holds, and the second is only ever added to.
+        CREATE TABLE open_run(\(runFields), PRIMARY KEY(id)) WITH (\(transientRowOptions));
+        CREATE UNIQUE INDEX open_run_key
+        ON open_run(uid, instant, shard, shards, attempt, by_hand);
+        CREATE INDEX open_run_session ON open_run(session);
+        CREATE INDEX open_run_killed ON open_run(session) WHERE kill_author IS NOT NULL;
+        CREATE TABLE closed_run(\(runFields), PRIMARY KEY(id)) PARTITION BY RANGE (id);
+        CREATE INDEX closed_run_job ON closed_run(uid, id);
+        CREATE TABLE closed_run_other PARTITION OF closed_run DEFAULT;
 
-            CREATE TABLE pending(
-                id bigint PRIMARY KEY, uid text COLLATE "C" NOT NULL, instant bigint NOT NULL,
-                shard bigint NOT NULL, shards bigint NOT NULL, attempt bigint NOT NULL,
-                tenant text NOT NULL, name text NOT NULL, cause text NOT NULL, detail text NOT NULL,
-                by_hand boolean NOT NULL, retries bigint NOT NULL, losses bigint NOT NULL,
-                not_before bigint NOT NULL
-            ) WITH (\(transientRowOptions));
-            CREATE INDEX pending_job ON pending(uid);
-            CREATE INDEX pending_due ON pending(not_before);
+        CREATE TABLE pending(
+            id bigint PRIMARY KEY, uid text COLLATE "C" NOT NULL, instant bigint NOT NULL,
+            shard bigint NOT NULL, shards bigint NOT NULL, attempt bigint NOT NULL,
+            tenant text NOT NULL, name text NOT NULL, cause text NOT NULL, detail text NOT NULL,
+            by_hand boolean NOT NULL, retries bigint NOT NULL, losses bigint NOT NULL,
+            not_before bigint NOT NULL
+        ) WITH (\(transientRowOptions));
+        CREATE INDEX pending_job ON pending(uid);
+        CREATE INDEX pending_due ON pending(not_before);
 
-            -- Ranges: a skipped year of minutes is one row.
-            CREATE TABLE skip(
-                uid text COLLATE "C" NOT NULL, through bigint NOT NULL, since bigint NOT NULL,
-                count bigint NOT NULL, reason text NOT NULL, at bigint NOT NULL,
-                PRIMARY KEY(uid, through)
-            ) PARTITION BY RANGE (through);
-            CREATE TABLE skip_other PARTITION OF skip DEFAULT;
+        -- Ranges: a skipped year of minutes is one row.
+        CREATE TABLE skip(
+            uid text COLLATE "C" NOT NULL, through bigint NOT NULL, since bigint NOT NULL,
+            count bigint NOT NULL, reason text NOT NULL, at bigint NOT NULL,
+            PRIMARY KEY(uid, through)
+        ) PARTITION BY RANGE (through);
+        CREATE TABLE skip_other PARTITION OF skip DEFAULT;
 
-            -- Outcomes, for whoever asks again.
-            CREATE TABLE request(
-                id text COLLATE "C" PRIMARY KEY, at bigint NOT NULL, outcome bytea NOT NULL,
-                touched bigint NOT NULL DEFAULT 0
-            ) WITH (\(transientRowOptions));
-            CREATE INDEX request_age ON request(at);
+        -- Outcomes, for whoever asks again.
+        CREATE TABLE request(
+            id text COLLATE "C" PRIMARY KEY, at bigint NOT NULL, outcome bytea NOT NULL,
+            touched bigint NOT NULL DEFAULT 0
+        ) WITH (\(transientRowOptions));
+        CREATE INDEX request_age ON request(at);
 
-            \(types)
-            """
+        \(types)
+        """
     )
 }

@@ -114,7 +114,12 @@ struct StoreTables {
 /// One step from a release's tables to the next one's; never changed once released.
 struct Migration {
     let number: Int
-    let text: String
+    private let text: String
+
+    init(_ number: Int, _ text: String) {
+        self.number = number
+        self.text = text
+    }
 
     func script(storeID: String) -> String {
         text.replacing("$store_id", with: storeID)

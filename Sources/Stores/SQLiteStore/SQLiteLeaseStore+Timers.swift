@@ -145,7 +145,7 @@ extension StoreFile {
             let rest: [SQLValue] = [
                 .integer(timer.state.code), .instant(timer.at), .blob(timer.bytes),
             ]
-            try insert(timer.id.values + rest, into: "timer", replacing: true)
+            try run("REPLACE INTO timer VALUES(?, ?, ?, ?, ?, ?)", timer.id.values + rest)
         }
         for (state, change) in delta.timerCounts(from: before) {
             try run(

@@ -123,7 +123,7 @@ extension StoreFile {
         try run("UPDATE meta SET head_epoch=?, sequence=?, digest=?", head)
     }
 
-    /// Inserts one row; `table` lists the columns of `values`, unless those are all of its columns.
+    /// Inserts one row; `table` is the table's name, followed by its columns in parentheses.
     func insert(_ values: [SQLValue], into table: String, replacing: Bool = false) throws {
         let placeholders = "?" + String(repeating: ",?", count: values.count - 1)
         try run("\(replacing ? "REPLACE" : "INSERT") INTO \(table) VALUES(\(placeholders))", values)

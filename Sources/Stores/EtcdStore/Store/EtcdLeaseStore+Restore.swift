@@ -23,6 +23,7 @@ extension EtcdLeaseStore {
         var slice = slice()
         try await load(jobs: past.jobs, into: &slice)
         cache.forget(past.jobs, session: nil)
+        // Read the runs at the latest revision.
         slice.revision = 0
         try await load(runs: past.runIDs, into: &slice)
         var model = slice.model
