@@ -5,8 +5,8 @@ package import Vocabulary
 /// Chooses the jobs for each pass that prunes old runs, without reading a clock.
 ///
 /// Only a job that has run since the last pass can have gained too many runs, so every pass checks
-/// those. Runs also age, and a job's retention can be lowered, so each pass checks the next slice
-/// of all jobs as well.
+/// those. Runs also age, and a job's retention can be lowered, so each pass also checks a slice:
+/// the next part of all jobs, in uid order.
 package struct RunPruneSchedule {
     /// The number of jobs that each pass checks in rotation, whether or not they have run.
     package static let slice = 2_000

@@ -57,7 +57,7 @@ extension StoreError: CustomStringConvertible {
         switch self {
         case .unavailable(let why): "the store is unavailable (nothing was changed): \(why)"
         case .unknown(let why): "the store's response was lost; send the same request again: \(why)"
-        case .sessionLost: "this node's session in the store has ended; open a new one"
+        case .sessionLost: "this node's session in the store has expired or was closed"
         case .nodeNameInUse(let view):
             """
             another node is already running with the name \(view.node.name) (pid \
@@ -65,14 +65,15 @@ extension StoreError: CustomStringConvertible {
             """
         case .conflict(let conflict):
             """
-            \(conflict.key) has changed (expected: \(conflict.expected)). Read it again, then retry
+            \(conflict.key) was changed by another request; this edit expected \
+            \(conflict.expected). Read it again, then retry
             """
         case .ledgerChanged(let key):
             "another request modified \(key) at the same time (nothing was changed); try again"
         case .compacted(let oldest):
             """
-            history before \(oldest) has been compacted; list again and watch from the returned \
-            revision
+            changes to the job list before revision \(oldest) are no longer kept. List the objects \
+            again, and watch from the revision that the listing returns
             """
         case .noSuchJob(let key): "there is no job \(key.name)"
         case .jobBusy(let run): "run \(run) is still running and the job forbids overlap"

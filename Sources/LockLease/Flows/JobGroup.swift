@@ -32,7 +32,7 @@ package struct JobGroup: Equatable {
 }
 
 extension SliceFacts {
-    /// Partitions the data that the call read and the `changed` jobs into disjoint groups.
+    /// Groups the `changed` jobs with the data read for them, merging groups that share any.
     ///
     /// - Complexity: O(jobs²) comparisons of sets.
     package func groups(changing changed: [UID]) -> [JobGroup] {

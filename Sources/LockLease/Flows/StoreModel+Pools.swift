@@ -99,7 +99,7 @@ private struct PoolUsage: StoreEncodable {
         return ahead.count - late.count
     }
 
-    /// Reserves one start per job in `ahead`, which is oldest first; returns the number reserved.
+    /// Makes timers leave one slot for each job in `ahead` (oldest first); returns how many.
     ///
     /// A job that does not use it in time loses its turn. `freedAt` cannot measure this, because
     /// timers free slots constantly.

@@ -160,7 +160,7 @@ extension StoreModel {
         return later.first { self.step(first.uid, $0).attempt > 0 }
     }
 
-    /// Records which scheduled time's data a serial chain now holds.
+    /// Records the scheduled time that last entered a serial chain, and so wrote its shared data.
     ///
     /// Completion order cannot show this, since a cancelled start changes it too.
     mutating func recordBegun(_ time: Instant, of job: JobCursor) {

@@ -27,7 +27,7 @@ package struct MoveTicket: Equatable, Sendable {
     package var text: String { "\(Self.prefix)\(storeID):\(attempt)" }
 }
 
-/// The part of a store that is not copied in pages.
+/// The store-wide state (job list position, counters and sessions) that a move writes first.
 package struct MoveHeader: Sendable {
     package let ticket: MoveTicket
     /// The source's latest job list position, with its epoch (history generation) incremented.

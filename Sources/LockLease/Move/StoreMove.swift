@@ -1,4 +1,4 @@
-// The steps of a move, in the order that makes every interruption harmless.
+// Moves a cluster's data to another store, in steps that can be interrupted and resumed safely.
 
 internal import Vocabulary
 
@@ -80,8 +80,8 @@ package struct StoreMove {
         where try await target.count(moved: kind) < source.count(kind) {
             throw .incompatible(
                 """
-                the new store has lost \(kind.rawValue) since they were copied. Add --start-over \
-                to copy everything again
+                some of the \(kind.rawValue) that were copied to the new store are now missing \
+                there. Add --start-over to copy everything again
                 """
             )
         }

@@ -1,4 +1,4 @@
-// Compact records of request outcomes, which make retries idempotent.
+// Encodes the outcome of a store request, so that a retry gets the same response and has no effect.
 
 package import Vocabulary
 

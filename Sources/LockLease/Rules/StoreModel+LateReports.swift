@@ -26,6 +26,7 @@ extension RunEnding {
 }
 
 extension RunRecord {
+    /// Whether the run's node gave it back unstarted, possibly after the run was declared lost.
     var hasNeverBegun: Bool { ending.lateState ?? state == .returned }
 }
 

@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// The extra data that a back end loads when a node claims timers.
 package struct TimerFacts {
-    /// The basis of the fencing token: greater than at any earlier claim of the same timers.
+    /// A store counter from which fencing tokens are derived; it grows between claims of a timer.
     package var number: Int64?
     /// For a claim, the positions of waiting timers that are not loaded; at least the earliest.
     package var ahead: [TimerPosition] = []

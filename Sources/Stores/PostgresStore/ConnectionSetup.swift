@@ -108,7 +108,7 @@ struct ConnectionSetup {
         let state = try query(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
             .first
         guard state?.flag(0) == false else {
-            throw .unavailable("\(endpoint) is a standby: add the primary to the URL")
+            throw .unavailable("\(endpoint) is a read-only standby. Add the primary to the URL")
         }
         guard state?.flag(1) == true else {
             throw .incompatible(

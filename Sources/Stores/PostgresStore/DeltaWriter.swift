@@ -4,7 +4,9 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// The row that counts a write, so that lost data shows; one shared row would serialize commits.
+/// The row whose write count a commit increments; a total that drops reveals lost data.
+///
+/// Each session has its own row, because a single shared one would serialize commits.
 enum WriteCounter: Equatable {
     case session(SessionID)
     /// The session's row, for a call that only a live session may make.

@@ -249,7 +249,7 @@ final class LaneClient {
     func storeError(_ failure: QueryFailure) -> StoreError {
         switch failure {
         case .conflict(let error):
-            .unavailable("too many conflicting transactions: \(error.message)")
+            .unavailable("gave up after repeated conflicts with other writers: \(error.message)")
         case .blocked(let error): .unavailable(describeLockHolder() ?? error.message)
         case .unavailable(let error), .store(let error): error
         }

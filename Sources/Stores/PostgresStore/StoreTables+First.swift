@@ -55,7 +55,7 @@ extension Migration {
         """
         CREATE TABLE migration(number bigint PRIMARY KEY, at timestamptz NOT NULL);
 
-        -- One row. Counters of what no session stands for; floors survive what pruning removes.
+        -- One row: counts of writes outside sessions, and the highest pruned commit and token.
         CREATE TABLE meta(
             one bigint PRIMARY KEY CHECK(one=1), store_id text NOT NULL,
             epoch bigint NOT NULL DEFAULT 1, head_epoch bigint NOT NULL DEFAULT 0,
@@ -67,11 +67,11 @@ extension Migration {
         INSERT INTO meta(one, store_id, digest)
         VALUES(1, '$store_id', decode(repeat('00', 16), 'hex'));
 
-        -- Ids; a number that was taken for nothing is not missed.
+        -- Id sequences, in which gaps are harmless.
         CREATE SEQUENCE trigger_id;
         CREATE SEQUENCE session_id;
 
-        -- The list: its state, and every commit that led there.
+        -- The job list: its current objects, and the log of commits that changed them.
         CREATE TABLE object(\(objectFields), PRIMARY KEY(tenant, kind, name));
         CREATE TABLE change(
             ordinal bigint NOT NULL, \(objectFields), PRIMARY KEY(sequence, ordinal)
@@ -82,8 +82,8 @@ extension Migration {
             previous_digest bytea NOT NULL
         );
 
-        -- One small row per job: what a claim reads and writes. It stands for all that is the
-        -- job's, runs and triggers too: whoever changes any of that moves its turn.
+        -- One small row per job: what a claim reads and writes. Any change to the job, its runs
+        -- or its triggers increments `turn`, the row's version.
         CREATE TABLE cursor(
             uid text COLLATE "C" PRIMARY KEY, tenant text COLLATE "C" NOT NULL,
             name text COLLATE "C" NOT NULL,
@@ -96,8 +96,8 @@ extension Migration {
         ) WITH (\(hotRowOptions));
         CREATE INDEX cursor_deleted ON cursor(deleted_at) WHERE deleted_at IS NOT NULL;
 
-        -- Two rows for each session, so that renewals and claims, which both move its beat, do not
-        -- wait for each other's commits: one that renewals write, and one that all else writes.
+        -- Two rows for each session, so that renewals and claims, which both count as heartbeats,
+        -- do not wait for each other. Renewals write `session`, and all other calls `tally`.
         CREATE TABLE session(
             id bigint PRIMARY KEY, node text COLLATE "C" NOT NULL, boot_id text NOT NULL,
             pid bigint NOT NULL, address text NOT NULL, beat bigint NOT NULL DEFAULT 0,
@@ -111,8 +111,8 @@ extension Migration {
             triggers bigint NOT NULL DEFAULT 0, kills bigint NOT NULL DEFAULT 0
         ) WITH (\(hotRowOptions));
 
-        -- Runs move from one table to the other at their end: the first stays small, whatever the
-        -- second holds, and the second is only ever added to.
+        -- A run moves from `open_run` to `closed_run` when it ends, so that the table that claims
+        -- write stays small however many runs are kept.
         CREATE TABLE open_run(\(runFields), PRIMARY KEY(id)) WITH (\(transientRowOptions));
         CREATE UNIQUE INDEX open_run_key
         ON open_run(uid, instant, shard, shards, attempt, by_hand);
@@ -132,7 +132,7 @@ extension Migration {
         CREATE INDEX pending_job ON pending(uid);
         CREATE INDEX pending_due ON pending(not_before);
 
-        -- Ranges: a skipped year of minutes is one row.
+        -- Skipped scheduled times, with one row for each range of them.
         CREATE TABLE skip(
             uid text COLLATE "C" NOT NULL, through bigint NOT NULL, since bigint NOT NULL,
             count bigint NOT NULL, reason text NOT NULL, at bigint NOT NULL,
@@ -140,7 +140,7 @@ extension Migration {
         ) PARTITION BY RANGE (through);
         CREATE TABLE skip_other PARTITION OF skip DEFAULT;
 
-        -- Outcomes, for whoever asks again.
+        -- The outcomes of recent requests, kept for retries.
         CREATE TABLE request(
             id text COLLATE "C" PRIMARY KEY, at bigint NOT NULL, outcome bytea NOT NULL,
             touched bigint NOT NULL DEFAULT 0

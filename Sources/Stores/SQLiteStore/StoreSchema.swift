@@ -94,8 +94,8 @@ enum StoreSchema {
         PRAGMA application_id=\(applicationID);
         PRAGMA user_version=\(version);
 
-        -- One row. The counters move with every commit that no session's beat counts; floors
-        -- survive what pruning removes.
+        -- One row. The counters advance with each commit that does not renew a session. The
+        -- floors are the newest commit and the highest fencing token that pruning has removed.
         CREATE TABLE meta(
             one INTEGER PRIMARY KEY CHECK(one=1), store_id TEXT NOT NULL,
             epoch INTEGER NOT NULL DEFAULT 1, head_epoch INTEGER NOT NULL DEFAULT 0,
@@ -105,7 +105,7 @@ enum StoreSchema {
             floor INTEGER NOT NULL DEFAULT 0, fence_floor INTEGER NOT NULL DEFAULT 0
         ) STRICT;
 
-        -- The list: its state, and every commit that led there.
+        -- The job list: its current objects, and the log of commits that changed them.
         CREATE TABLE object(\(objectFields), PRIMARY KEY(tenant, kind, name)) STRICT;
         CREATE TABLE change(
             ordinal INTEGER NOT NULL, \(objectFields), PRIMARY KEY(sequence, ordinal)
@@ -149,7 +149,7 @@ enum StoreSchema {
         CREATE INDEX run_open ON run(session) WHERE state='open';
         \(killIndex)
 
-        -- Triggers, until somebody claims them.
+        -- Triggers: starts that no node has claimed yet.
         CREATE TABLE pending(
             id INTEGER PRIMARY KEY AUTOINCREMENT, uid TEXT NOT NULL, instant INTEGER NOT NULL,
             shard INTEGER NOT NULL, shards INTEGER NOT NULL, attempt INTEGER NOT NULL,
@@ -160,14 +160,14 @@ enum StoreSchema {
         CREATE INDEX pending_job ON pending(uid);
         CREATE INDEX pending_due ON pending(not_before);
 
-        -- Ranges: a skipped year of minutes is one row.
+        -- Skipped scheduled times, with one row for each range of them.
         CREATE TABLE skip(
             uid TEXT NOT NULL, through INTEGER NOT NULL, since INTEGER NOT NULL,
             count INTEGER NOT NULL, reason TEXT NOT NULL, at INTEGER NOT NULL,
             PRIMARY KEY(uid, through)
         ) STRICT, WITHOUT ROWID;
 
-        -- Outcomes, for whoever asks again; in order of age by row number.
+        -- The outcomes of recent requests, kept for retries; row numbers follow their age.
         CREATE TABLE request(
             number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, at INTEGER NOT NULL,
             outcome BLOB NOT NULL

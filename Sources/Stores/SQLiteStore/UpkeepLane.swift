@@ -5,7 +5,7 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Checks and copies the file while the store goes on working; readers hold up no writer.
+/// Checks and copies the file while the store goes on working; reads do not block writers.
 actor UpkeepLane {
     private static let checkInterval = Duration.seconds(86_400)
 

@@ -159,7 +159,7 @@ extension StoreError {
         case .refused(let why): self = .incompatible("store: \(why)")
         case .tooLarge(let why): self = .tooLarge(why)
         case .responseTooLarge(let why), .unauthenticated(let why): self = .unavailable(why)
-        case .compacted: self = .unavailable("etcd was compacted during a read")
+        case .compacted: self = .unavailable("etcd discarded the revision being read; try again")
         case .noSuchKey, .noSuchLease, .leaseExists: self = .unavailable("\(error)")
         }
     }

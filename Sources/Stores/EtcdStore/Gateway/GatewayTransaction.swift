@@ -97,7 +97,7 @@ enum KeyOperation: Equatable, Sendable {
 
 /// Conditions, and what is done if all hold or if one does not.
 ///
-/// The conditions of nested transactions too are decided on the state before the whole one. No key
+/// All conditions, including nested ones, are evaluated before any operation is applied. No key
 /// may be written twice in one branch, nested ones included.
 /// <https://etcd.io/docs/v3.4/learning/api/#transaction>
 struct EtcdTransaction: Equatable, Sendable {

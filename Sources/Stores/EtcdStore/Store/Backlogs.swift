@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// A cache of the pending runs (triggers) of the jobs that have many, as of one etcd revision.
 struct Backlogs {
-    /// The page size; a job with more starts has a backlog, so every backlog spans a page boundary.
+    /// The page size; a job with more starts has a backlog, whose later pages are cached.
     fileprivate static let pageSize = 250
 
     fileprivate var revision: Int64 = 0

@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Vocabulary
 
-/// How a claim's transaction combines each job's own writes with the shared ones, called `beat`.
+/// How a claim's transaction combines each job's own writes with the shared ones.
 ///
 /// The shared writes are the session's renewal, the deduplication record and the change counters.
 ///
@@ -15,7 +15,7 @@ enum ClaimLayout {
     /// A few jobs; the shared writes are skipped if other writers have changed all of them.
     case guarded
     /// Many jobs; the shared writes are always made.
-    case beating
+    case unguarded
 
     private static let guardedJobs = 16
 
@@ -23,47 +23,45 @@ enum ClaimLayout {
         switch jobs {
         case 1: self = .flat
         case ...Self.guardedJobs: self = .guarded
-        default: self = .beating
+        default: self = .unguarded
         }
     }
 
-    /// Puts `jobs` and `beat` into `transaction`, which has its conditions already.
+    /// Puts `jobs` and `shared` into `transaction`, which has its conditions already.
     func fill(
         _ transaction: inout EtcdTransaction,
         with jobs: [JobWrite],
-        _ beat: [KeyOperation],
+        _ shared: [KeyOperation],
         isLost: (UID) -> KeyCondition
     ) {
         switch self {
         case .flat:
             transaction.conditions += jobs.flatMap(\.conditions)
             transaction.success = EtcdTransaction.grouped(
-                beat + jobs.flatMap(\.operations),
+                shared + jobs.flatMap(\.operations),
                 width: EtcdTransaction.width - transaction.conditions.count - EtcdSlice.pulseWidth
             )
         case .guarded:
             let width = EtcdTransaction.width - transaction.conditions.count - jobs.count
-            let allLost = EtcdTransaction(
-                conditions: jobs.map { isLost($0.job) },
-                failure: beat
-            )
+            let allLost = EtcdTransaction(conditions: jobs.map { isLost($0.job) }, failure: shared)
             let each = EtcdTransaction(success: jobs.map { $0.nested(width: width) })
             transaction.success = [.nested(allLost), .nested(each)]
-        case .beating:
-            let outer = max(transaction.conditions.count, beat.count + jobs.count)
+        case .unguarded:
+            let outer = max(transaction.conditions.count, shared.count + jobs.count)
             transaction.success =
-                beat + jobs.map { $0.nested(width: EtcdTransaction.width - outer) }
+                shared + jobs.map { $0.nested(width: EtcdTransaction.width - outer) }
         }
     }
 
     /// Returns the result for each job from a committed transaction.
-    func steps(of response: TransactionResponse, after beat: Int) -> ArraySlice<OperationResponse> {
+    func steps(of response: TransactionResponse, after shared: Int) -> ArraySlice<OperationResponse>
+    {
         switch self {
         case .flat: return [.nested(isSuccess: true, [])]
         case .guarded:
             guard case .nested(_, let steps) = response.responses.last else { return [] }
             return steps[...]
-        case .beating: return response.responses.dropFirst(beat)
+        case .unguarded: return response.responses.dropFirst(shared)
         }
     }
 }

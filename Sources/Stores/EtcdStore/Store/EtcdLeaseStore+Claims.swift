@@ -185,7 +185,7 @@ extension EtcdLeaseStore {
         }
         let revision = response.header.revision ?? 0
         let lost = cache.remember(jobs, form.steps(of: response, after: shared.count), at: revision)
-        if lost.count < jobs.count || form == .beating { attempt.hasWritten = true }
+        if lost.count < jobs.count || form == .unguarded { attempt.hasWritten = true }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
 

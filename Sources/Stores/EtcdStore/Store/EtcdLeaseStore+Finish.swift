@@ -35,7 +35,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [FinishOutcome] {
         var outcomes = [FinishOutcome?](repeating: nil, count: completions.count)
         var isCached = true
-        return try await withTurn("finish") { turn throws(StoreError) in
+        return try await withTurn("recording the results of runs") { turn throws(StoreError) in
             while true {
                 let open = outcomes.indices.filter { outcomes[$0] == nil }
                 let reports = open.map { completions[$0] }

@@ -146,7 +146,7 @@ extension EtcdLeaseStore {
             guard let write = slice.jobWrites(delta, to: model).first else { return }
             let operations = EtcdTransaction.grouped(write.operations, width: 100)
             if try await send(operations, if: write.conditions) { return }
-            try await backOff(attempt, "job \(uid)")
+            try await backOff(attempt, "accepting the restored state of job \(uid)")
         }
     }
 
@@ -176,7 +176,7 @@ extension EtcdLeaseStore {
             ]
             let conditions = [keys.head, keys.sessionCount, keys.counters].map(slice.unchanged)
             if try await send(operations, if: conditions) { return }
-            try await backOff(attempt, "the job list's head")
+            try await backOff(attempt, "accepting the restored store")
         }
     }
 }

@@ -24,7 +24,7 @@ extension EtcdLeaseStore {
 
     package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
         try await ready()
-        try await withTurn("writing the ledger") { turn throws(StoreError) in
+        try await withTurn("writing key-value records") { turn throws(StoreError) in
             while true {
                 var slice = slice()
                 var model = slice.model

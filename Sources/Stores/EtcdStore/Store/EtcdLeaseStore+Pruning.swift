@@ -195,7 +195,7 @@ extension EtcdLeaseStore {
                 let isUnchanged = slice.unchanged(keys.head)
                 guard try await send([.put(keys.head, head.bytes)], if: [isUnchanged]) else {
                     rounds += 1
-                    try await backOff(rounds, "the job list's head")
+                    try await backOff(rounds, "deleting old changes to the job list")
                     continue
                 }
             }

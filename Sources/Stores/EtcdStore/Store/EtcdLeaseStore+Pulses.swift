@@ -18,7 +18,7 @@ extension EtcdLeaseStore {
         let pulseKeys = [keys.head, keys.counters, keys.triggerPulse, keys.killPulse]
         let reading = try await read(pulseKeys.map(KeyRange.one))
         var slice = slice()
-        try decoding("the store's own keys") {
+        try decoding("the store's metadata and change counters") {
             try slice.add(head: reading.responses[0])
             try slice.add(counters: reading.responses[1])
         }

@@ -1,4 +1,4 @@
-// Limits compaction so that it does not discard unread events.
+// Holds back the compaction of etcd's history while it contains run events that are still unread.
 
 internal import LockLease
 internal import Vocabulary

@@ -13,7 +13,7 @@ extension EtcdLeaseStore {
             var rounds = 0
             while try await !write(past: Array(batch)) {
                 rounds += 1
-                try await backOff(rounds, "restored runs")
+                try await backOff(rounds, "restoring runs from a backup")
             }
         }
     }

@@ -1,4 +1,5 @@
-// Reading the index of runs; see `docs/decisions/0030-etcd-layout.md`.
+// Lists runs by tenant, node or failure from a periodically updated index, plus the newer changes
+// in etcd's history; see `docs/decisions/0030-etcd-layout.md`.
 
 internal import LockLease
 internal import Vocabulary

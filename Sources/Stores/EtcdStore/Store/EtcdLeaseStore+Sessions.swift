@@ -18,7 +18,7 @@ extension EtcdLeaseStore {
             ])
             guard reading.responses[2].entries.isEmpty else {
                 throw .unavailable(
-                    "the store was restored or moved, and is still being put into service"
+                    "nodes cannot join until rota-master store accept or store move has finished"
                 )
             }
             if let entry = reading.responses[0].entries.first {
@@ -42,7 +42,7 @@ extension EtcdLeaseStore {
                 return session
             }
             rounds += 1
-            try await backOff(rounds, "a session for \(node.name)")
+            try await backOff(rounds, "opening a session for node \(node.name)")
         }
     }
 

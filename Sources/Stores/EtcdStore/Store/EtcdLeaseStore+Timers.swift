@@ -42,7 +42,7 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
         var limit = Self.timersPerWrite
-        return try await withTurn("timers") { turn throws(StoreError) in
+        return try await withTurn("updating timers") { turn throws(StoreError) in
             while true {
                 let now = gateway.clock
                 var (slice, ids) = try await load(for: order, limit: limit, at: now)

@@ -208,7 +208,7 @@ package actor EtcdLeaseStore: LeaseStore {
     func checkAttempts(_ attempt: Int, _ what: String) throws(StoreError) {
         guard attempt < settings.attemptLimit else {
             throw .unavailable(
-                "\(what): conflicted with other writers \(attempt) times; try again later"
+                "\(what): gave up after \(attempt) conflicts with other etcd writers; retry later"
             )
         }
     }
