@@ -152,17 +152,9 @@ package final class WriteWatch: Sendable {
     package init(of socket: Socket) throws(SystemError) {
         descriptor = epoll_create1(Int32(EPOLL_CLOEXEC))
         guard descriptor >= 0 else { throw .last(while: "create an epoll set") }
-        let code = clinux_epoll_set(
-            descriptor,
-            EPOLL_CTL_ADD,
-            socket.descriptor,
-            EPOLLOUT.rawValue
-        )
-        guard code == 0 else {
-            let error = SystemError.last(while: "watch a socket")
-            close(descriptor)
-            throw error
-        }
+        // The object is fully initialized, so `deinit` closes the descriptor even if this throws.
+        let code = clinux_epoll_set(descriptor, EPOLL_CTL_ADD, socket.descriptor, EPOLLOUT.rawValue)
+        guard code == 0 else { throw .last(while: "watch a socket") }
     }
 
     deinit {
