@@ -86,7 +86,7 @@ package struct ICalendar: Equatable, Sendable {
         do throws(TextFileError) {
             text = try TextFileDecoder.utf8(bytes)
         } catch {
-            throw .notText(error)
+            throw ICalendarError(.notICalendar, line: 1, "\(error)")
         }
         // In a file without any LF, CR ends the lines.
         let lines = text.contains(0x0A) ? text : text.map { $0 == 0x0D ? 0x0A : $0 }
@@ -102,16 +102,18 @@ package struct ICalendar: Equatable, Sendable {
 }
 
 /// Tracks usage of the limits that all events share.
-struct ICalendarBudget {
+final class ICalendarBudget {
+    /// The line of the event that is being expanded, for errors.
+    var line = 1
     private var days = 0
     private var months = 0
 
-    mutating func spend(days count: Int64, line: Int) throws(ICalendarError) {
+    func spend(days count: Int64) throws(ICalendarError) {
         days += Int(count)
         guard days <= ICalendar.Limits.days else { throw .tooManyDays(line: line) }
     }
 
-    mutating func spendMonth(line: Int) throws(ICalendarError) {
+    func spendMonth() throws(ICalendarError) {
         months += 1
         guard months <= ICalendar.Limits.months else { throw .tooManyMonths(line: line) }
     }

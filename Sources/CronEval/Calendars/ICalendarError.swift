@@ -31,7 +31,7 @@ package struct ICalendarError: Error, Equatable, Sendable {
     /// The problem, the offending value and a suggested fix, without the line number.
     package let message: String
 
-    private init(_ code: Code, line: Int, _ message: String) {
+    init(_ code: Code, line: Int, _ message: String) {
         self.code = code
         self.line = line
         self.message = message
@@ -125,39 +125,6 @@ extension ICalendarError {
         )
     }
 
-    static func notText(_ error: TextFileError) -> Self {
-        Self(.notICalendar, line: 1, "\(error)")
-    }
-
-    static func unsupportedVersion(_ value: [UInt8], line: Int) -> Self {
-        Self(
-            .unsupportedVersion,
-            line: line,
-            """
-            version \(value.quoted) is not supported; expected 2.0. Export the calendar as \
-            iCalendar (.ics)
-            """
-        )
-    }
-
-    static func mismatchedEnd(_ name: [UInt8], open: String?, line: Int) -> Self {
-        guard let open else {
-            return Self(
-                .mismatchedEnd,
-                line: line,
-                "END of \(name.quoted) has no matching BEGIN. Remove it"
-            )
-        }
-        return Self(
-            .mismatchedEnd,
-            line: line,
-            """
-            found END of \(name.quoted) while \(open.utf8.quoted) is still open. Add the missing \
-            END first
-            """
-        )
-    }
-
     static func unclosed(_ name: String, line: Int) -> Self {
         Self(
             .unclosed,
@@ -167,67 +134,6 @@ extension ICalendarError {
             again, or write the END
             """
         )
-    }
-
-    static func malformedProperty(_ name: String, line: Int) -> Self {
-        Self(
-            .malformedProperty,
-            line: line,
-            """
-            \(name) lacks a colon and value, or has an unclosed quote. Write it as in \
-            DTSTART;VALUE=DATE:20260217
-            """
-        )
-    }
-
-    static func duplicateProperty(_ name: String, first: Int, line: Int) -> Self {
-        Self(
-            .duplicateProperty,
-            line: line,
-            "this event already has a \(name), on line \(first). Keep one of them"
-        )
-    }
-}
-
-// MARK: - Values
-
-extension ICalendarError {
-    static func endAndDuration(line: Int) -> Self {
-        Self(
-            .contradiction,
-            line: line,
-            "the event has both DURATION and DTEND. Keep one of them"
-        )
-    }
-
-    static func invalidDate(_ value: [UInt8], of name: String, line: Int) -> Self {
-        Self(
-            .invalidDate,
-            line: line,
-            "\(name) value \(value.quoted) is not a date. Write year, month and day, as in 20260217"
-        )
-    }
-
-    static func invalidDuration(_ value: [UInt8], line: Int) -> Self {
-        Self(
-            .invalidDuration,
-            line: line,
-            "\(value.quoted) is not a duration in whole days. Write days or weeks, as in P2D or P1W"
-        )
-    }
-
-    static func endBeforeStart(_ value: [UInt8], line: Int) -> Self {
-        Self(
-            .endBeforeStart,
-            line: line,
-            """
-            DTEND value \(value.quoted) is before DTSTART. Write the day after the event's last day
-            """
-        )
-    }
-
-    static func invalidRule(line: Int, _ problem: String) -> Self {
-        Self(.invalidRule, line: line, problem)
     }
 }
 

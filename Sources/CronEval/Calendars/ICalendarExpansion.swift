@@ -6,7 +6,7 @@ internal import Vocabulary
 struct ICalendarExpansion {
     private(set) var notes: ICalendarNotes
     private(set) var timedEventCount = 0
-    private var budget = ICalendarBudget()
+    private let budget = ICalendarBudget()
     /// For the uid of a series, the days on which its occurrences are replaced by others.
     private var replaced: [[UInt8]: Set<Int64>] = [:]
 
@@ -23,8 +23,12 @@ struct ICalendarExpansion {
         var candidates: [(entry: ICalendarEntry, start: Int64)] = []
         var overrides: [ICalendarEntry] = []
         for entry in entries {
-            if entry[.recurrenceID] != nil {
-                guard try isSupportedOverride(entry) else { continue }
+            if let property = entry[.recurrenceID] {
+                guard try property.parameter("RANGE") == nil else {
+                    let text = "changes all later occurrences, which is not supported"
+                    skip(.unsupportedOverride, entry, text)
+                    continue
+                }
                 overrides.append(entry)
             }
             if let start = try allDayStart(of: entry) { candidates.append((entry, start)) }
@@ -40,14 +44,6 @@ struct ICalendarExpansion {
 
     // MARK: - Which events count
 
-    private mutating func isSupportedOverride(
-        _ entry: ICalendarEntry
-    ) throws(ICalendarError) -> Bool {
-        guard try entry[.recurrenceID]?.parameter("RANGE") != nil else { return true }
-        skip(.unsupportedOverride, entry, "changes all later occurrences, which is not supported")
-        return false
-    }
-
     /// The first day of an event that lasts whole days and is not cancelled.
     private mutating func allDayStart(of entry: ICalendarEntry) throws(ICalendarError) -> Int64? {
         guard !entry.isCancelled else {
@@ -60,9 +56,7 @@ struct ICalendarExpansion {
             return nil
         }
         let value = try property.plainValue()
-        guard let date = ICalendarDate(value) else {
-            throw .invalidDate(value, of: property.name, line: property.line)
-        }
+        guard let date = ICalendarDate(value) else { throw property.invalidDate(value) }
         if date.hasTime {
             if try property.parameter("VALUE") == "DATE" {
                 recordIgnoredTime(of: property, value)
@@ -72,9 +66,7 @@ struct ICalendarExpansion {
                 return nil
             }
         }
-        guard let day = date.day else {
-            throw .invalidDate(value, of: property.name, line: property.line)
-        }
+        guard let day = date.day else { throw property.invalidDate(value) }
         return day
     }
 
@@ -163,31 +155,35 @@ struct ICalendarExpansion {
         from start: Int64
     ) throws(ICalendarError) -> Int64 {
         if let end = entry[.end] {
-            guard entry[.duration] == nil else { throw .endAndDuration(line: end.line) }
+            guard entry[.duration] == nil else {
+                let problem = "the event has both DURATION and DTEND"
+                throw end.error(.contradiction, problem, fix: "Keep one of them")
+            }
             let value = try end.plainValue()
             guard let date = ICalendarDate(value), let day = date.day else {
-                throw .invalidDate(value, of: end.name, line: end.line)
+                throw end.invalidDate(value)
             }
             let isDeclared = try end.parameter("VALUE") == "DATE"
-            guard day >= start else { throw .endBeforeStart(value, line: end.line) }
+            guard day >= start else {
+                let problem = "DTEND value \(value.quoted) is before DTSTART"
+                let fix = "Write the day after the event's last day"
+                throw end.error(.endBeforeStart, problem, fix: fix)
+            }
             guard date.hasTime, !isDeclared, !(date.isLocalMidnight && entry.isMarkedAllDay) else {
                 return max(day - start, 1)
             }
             // The end day is exclusive only at midnight, as it is for a plain date.
             let text = "DTEND value \(value.quoted) has a time, but DTSTART does not"
-            notes.add(
-                .ignoredTime,
-                line: end.line,
-                "\(text): "
-                    + (date.isMidnight
-                        ? "only its date is used" : "its date is used as the last day")
-            )
+            let use = date.isMidnight ? "only its date is used" : "its date is used as the last day"
+            notes.add(.ignoredTime, line: end.line, "\(text): \(use)")
             return max(day - start, 1) + (date.isMidnight || day == start ? 0 : 1)
         }
         guard let duration = entry[.duration] else { return 1 }
         let value = try duration.plainValue()
         guard let days = ICalendarDuration.days(value) else {
-            throw .invalidDuration(value, line: duration.line)
+            let problem = "\(value.quoted) is not a duration in whole days"
+            let fix = "Write days or weeks, as in P2D or P1W"
+            throw duration.error(.invalidDuration, problem, fix: fix)
         }
         return max(days, 1)
     }
@@ -204,6 +200,7 @@ struct ICalendarExpansion {
             skip(.unsupportedRecurrence, entry, text)
             return nil
         }
+        budget.line = entry.line
         var starts: Set<Int64> = []
         var endsBeforeStart = !entry.rules.isEmpty
         for property in entry.rules {
@@ -213,14 +210,14 @@ struct ICalendarExpansion {
                 skip(.unsupportedRecurrence, entry, text)
                 return nil
             case .rule(let rule, let remarks):
-                for (kind, remark) in remarks { notes.add(kind, line: property.line, remark) }
+                for note in remarks { notes.add(note.kind, line: property.line, note.text) }
                 if rule.until.map({ $0 >= start }) ?? true { endsBeforeStart = false }
-                var scan = ICalendarScan(rule, from: start, length: length, line: entry.line)
-                starts.formUnion(try scan.days(spending: &budget))
+                var scan = ICalendarScan(rule, from: start, length: length, budget: budget)
+                starts.formUnion(try scan.days())
             }
         }
         func add(_ day: Int64) throws(ICalendarError) {
-            try budget.spend(days: Self.count(from: day, length: length), line: entry.line)
+            try budget.spend(days: Self.count(from: day, length: length))
             starts.insert(day)
         }
         if !endsBeforeStart { try add(start) }
@@ -258,10 +255,8 @@ extension ICalendarExpansion {
     private mutating func days(_ property: ICalendarProperty) throws(ICalendarError) -> [Int64] {
         let value = try property.plainValue()
         guard !value.isEmpty else { return [] }
-        var days: [Int64] = []
-        let text = value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
-        for word in text { days.append(try day(word.trimmed, of: property)) }
-        return days
+        return try value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+            .map { text throws(ICalendarError) in try day(text.trimmed, of: property) }
     }
 
     private mutating func day(
@@ -269,7 +264,7 @@ extension ICalendarExpansion {
         of property: ICalendarProperty
     ) throws(ICalendarError) -> Int64 {
         guard let date = ICalendarDate(value), let day = date.day else {
-            throw .invalidDate(value, of: property.name, line: property.line)
+            throw property.invalidDate(value)
         }
         if date.hasTime, !date.isLocalMidnight { recordIgnoredTime(of: property, value) }
         return day

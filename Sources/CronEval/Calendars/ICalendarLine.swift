@@ -57,8 +57,18 @@ struct ICalendarProperty {
             return nil
         }
         self.line = line.number
-        name = String(decoding: line.bytes[..<end], as: UTF8.self).uppercased()
+        name = line.bytes[..<end].uppercased
         rest = line.bytes[end...]
+    }
+
+    /// An error on this property's line.
+    func error(_ code: ICalendarError.Code, _ problem: String, fix: String) -> ICalendarError {
+        ICalendarError(code, line: line, "\(problem). \(fix)")
+    }
+
+    func invalidDate(_ value: [UInt8]) -> ICalendarError {
+        let problem = "\(name) value \(value.quoted) is not a date"
+        return error(.invalidDate, problem, fix: "Write year, month and day, as in 20260217")
     }
 
     /// The raw value that follows the parameters.
@@ -84,10 +94,8 @@ struct ICalendarProperty {
             let part = rest.prefix(Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ";")))
             rest = rest[part.endIndex...]
             let pair = part.split(separator: UInt8(ascii: "="), maxSplits: 1)
-            guard pair.count == 2, String(decoding: pair[0], as: UTF8.self).uppercased() == name
-            else { continue }
-            let value = pair[1].filter { $0 != UInt8(ascii: "\"") }
-            return String(decoding: value, as: UTF8.self).uppercased()
+            guard pair.count == 2, pair[0].uppercased == name else { continue }
+            return pair[1].filter { $0 != UInt8(ascii: "\"") }.uppercased
         }
         return nil
     }
@@ -95,7 +103,11 @@ struct ICalendarProperty {
     /// The index of the colon before the value, which is the first one outside quotes.
     private func valueStart() throws(ICalendarError) -> Int {
         let length = Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ":"))
-        guard length < rest.count else { throw .malformedProperty(name, line: line) }
+        guard length < rest.count else {
+            let problem = "\(name) lacks a colon and value, or has an unclosed quote"
+            let fix = "Write it as in DTSTART;VALUE=DATE:20260217"
+            throw error(.malformedProperty, problem, fix: fix)
+        }
         return rest.startIndex + length
     }
 
@@ -135,8 +147,7 @@ extension ICalendarProperty {
             } else if byte == UInt8(ascii: "\\") {
                 isEscaped = true
             } else if byte == separator {
-                texts.append(text)
-                text = []
+                texts.append(exchange(&text, with: []))
             } else {
                 text.append(byte)
             }
@@ -146,6 +157,8 @@ extension ICalendarProperty {
 }
 
 extension Collection<UInt8> {
+    var uppercased: String { String(decoding: self, as: UTF8.self).uppercased() }
+
     /// The bytes without leading and trailing blanks.
     var trimmed: [UInt8] {
         let tail = drop { $0.isBlank }

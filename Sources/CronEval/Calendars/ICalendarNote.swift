@@ -41,10 +41,7 @@ struct ICalendarNotes {
     private(set) var furtherCount = 0
 
     /// The notes sorted by line, and within a line by insertion order.
-    var sorted: [ICalendarNote] {
-        kept.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }
-            .map(\.element)
-    }
+    var sorted: [ICalendarNote] { kept.sorted { $0.line < $1.line } }
 
     mutating func add(_ kind: ICalendarNote.Kind, line: Int, _ message: @autoclosure () -> String) {
         guard kept.count < ICalendar.Limits.notes else {

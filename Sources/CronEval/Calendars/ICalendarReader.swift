@@ -30,7 +30,8 @@ struct ICalendarEntry {
 
     mutating func set(_ single: Single, _ property: ICalendarProperty) throws(ICalendarError) {
         if let first = singles[single] {
-            throw .duplicateProperty(property.name, first: first.line, line: property.line)
+            let problem = "this event already has a \(property.name), on line \(first.line)"
+            throw property.error(.duplicateProperty, problem, fix: "Keep one of them")
         }
         singles[single] = property
     }
@@ -38,6 +39,8 @@ struct ICalendarEntry {
 
 /// Scans the lines and collects the events.
 struct ICalendarReader {
+    private typealias Line = ICalendarLines.Line
+
     private var lines: ICalendarLines
     /// The components that are open, outermost first.
     private var open: [(name: String, line: Int)] = []
@@ -68,17 +71,18 @@ struct ICalendarReader {
                 continue
             }
             switch property.name {
-            case "BEGIN": try begin(property, in: line)
-            case "END": try end(property, in: line)
+            case "BEGIN": try begin(property.value().trimmed.uppercased, in: line)
+            case "END" where hasCalendar: try end(property)
             case _ where open.isEmpty: try ignore(line)
-            default: try read(property)
+            case _ where isDirectlyInCalendar: try readCalendarProperty(property)
+            default: if open.count == 2, entry != nil { try readEventProperty(property) }
             }
         }
         if let (name, line) = open.last { throw .unclosed(name, line: line) }
         guard hasCalendar else { throw .notICalendar([], line: 1) }
     }
 
-    private mutating func ignore(_ line: ICalendarLines.Line) throws(ICalendarError) {
+    private mutating func ignore(_ line: Line) throws(ICalendarError) {
         guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
         let reason = open.isEmpty ? "is outside of any calendar" : "is not a NAME:VALUE line"
         notes.add(.ignoredLine, line: line.number, "\(line.bytes.quoted) \(reason): ignored")
@@ -86,16 +90,14 @@ struct ICalendarReader {
 
     // MARK: - Components
 
-    private mutating func begin(
-        _ property: ICalendarProperty,
-        in line: ICalendarLines.Line
-    ) throws(ICalendarError) {
-        let name = String(decoding: try property.value().trimmed, as: UTF8.self).uppercased()
+    private var isDirectlyInCalendar: Bool { open.count == 1 && open[0].name == Self.calendar }
+
+    private mutating func begin(_ name: String, in line: Line) throws(ICalendarError) {
         if open.isEmpty, name == Self.calendar {
             hasCalendar = true
         } else if open.isEmpty, !hasCalendar {
             throw .notICalendar(line.bytes, line: line.number)
-        } else if open.count == 1, open[0].name == Self.calendar, name == Self.event {
+        } else if isDirectlyInCalendar, name == Self.event {
             guard entries.count < ICalendar.Limits.events else {
                 throw .tooManyEvents(line: line.number)
             }
@@ -112,30 +114,20 @@ struct ICalendarReader {
         open.append((name, line.number))
     }
 
-    private mutating func end(
-        _ property: ICalendarProperty,
-        in line: ICalendarLines.Line
-    ) throws(ICalendarError) {
-        guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
+    private mutating func end(_ property: ICalendarProperty) throws(ICalendarError) {
         let value = try property.value().trimmed
-        guard let last = open.last, String(decoding: value, as: UTF8.self).uppercased() == last.name
-        else { throw .mismatchedEnd(value, open: open.last?.name, line: property.line) }
-        open.removeLast()
-        if open.count == 1, let entry {
-            entries.append(entry)
-            self.entry = nil
+        guard let last = open.popLast()?.name else {
+            let problem = "END of \(value.quoted) has no matching BEGIN"
+            throw property.error(.mismatchedEnd, problem, fix: "Remove it")
         }
+        guard value.uppercased == last else {
+            let problem = "found END of \(value.quoted) while \(last.utf8.quoted) is still open"
+            throw property.error(.mismatchedEnd, problem, fix: "Add the missing END first")
+        }
+        if open.count == 1, let entry = entry.take() { entries.append(entry) }
     }
 
     // MARK: - Properties
-
-    private mutating func read(_ property: ICalendarProperty) throws(ICalendarError) {
-        if open.count == 1, open[0].name == Self.calendar {
-            try readCalendarProperty(property)
-        } else if open.count == 2, entry != nil {
-            try readEventProperty(property)
-        }
-    }
 
     private mutating func readCalendarProperty(_ property: ICalendarProperty) throws(ICalendarError)
     {
@@ -143,10 +135,12 @@ struct ICalendarReader {
         case "VERSION":
             let value = try property.plainValue()
             guard value.first != UInt8(ascii: "1") else {
-                throw .unsupportedVersion(value, line: property.line)
+                let problem = "version \(value.quoted) is not supported; expected 2.0"
+                let fix = "Export the calendar as iCalendar (.ics)"
+                throw property.error(.unsupportedVersion, problem, fix: fix)
             }
         case "NAME", "X-WR-CALNAME":
-            if name == nil { name = text(try property.text(), of: property) }
+            if name == nil { name = notes.decode(try property.text(), of: property) }
         default: break
         }
     }
@@ -161,49 +155,36 @@ struct ICalendarReader {
         case "EXRULE": entry?.exceptRule = property
         case "RDATE": entry?.moreDates.append(property)
         case "EXDATE": entry?.exceptDates.append(property)
-        case "UID":
-            let uid = try property.value().trimmed
-            entry?.uid = uid
-        case "SUMMARY":
-            // Later summaries are translations of the first.
-            guard !hasSummary else { return }
-            let summary = text(try property.text(), of: property)
-            entry?.summary = summary
+        case "UID": entry?.uid = try property.value().trimmed
+        // Later summaries are translations of the first.
+        case "SUMMARY" where !hasSummary:
+            entry?.summary = notes.decode(try property.text(), of: property)
             hasSummary = true
-        case "DESCRIPTION":
-            let details = text(try property.text(), of: property)
-            entry?.details = details
+        case "DESCRIPTION": entry?.details = notes.decode(try property.text(), of: property)
         case "CATEGORIES":
             for bytes in try property.textList() {
-                let category = text(bytes, of: property)
-                entry?.categories.append(category)
+                entry?.categories.append(notes.decode(bytes, of: property))
             }
-        case "STATUS":
-            let status = try keyword(of: property)
-            entry?.isCancelled = status == "CANCELLED"
+        case "STATUS": entry?.isCancelled = try property.plainValue().uppercased == "CANCELLED"
         case "X-APPLE-SPECIAL-DAY":
-            switch try keyword(of: property) {
+            switch try property.plainValue().uppercased {
             case "WORK-HOLIDAY": entry?.marker = .holiday
             case "ALTERNATE-WORKDAY": entry?.marker = .workday
             default: break
             }
         case "X-MICROSOFT-CDO-ALLDAYEVENT", "X-MICROSOFT-MSNCALENDAR-ALLDAYEVENT":
-            if try keyword(of: property) == "TRUE" { entry?.isMarkedAllDay = true }
+            if try property.plainValue().uppercased == "TRUE" { entry?.isMarkedAllDay = true }
         default: break
         }
     }
+}
 
-    private func keyword(of property: ICalendarProperty) throws(ICalendarError) -> String {
-        String(decoding: try property.plainValue(), as: UTF8.self).uppercased()
-    }
-
-    private mutating func text(_ bytes: [UInt8], of property: ICalendarProperty) -> String {
+extension ICalendarNotes {
+    /// Decodes UTF-8, and adds a note if it is damaged.
+    fileprivate mutating func decode(_ bytes: [UInt8], of property: ICalendarProperty) -> String {
         if let text = String(validating: bytes, as: UTF8.self) { return text }
-        notes.add(
-            .damagedText,
-            line: property.line,
-            "\(property.name) value \(bytes.quoted) is not UTF-8: some characters are lost"
-        )
+        let problem = "\(property.name) value \(bytes.quoted) is not UTF-8"
+        add(.damagedText, line: property.line, "\(problem): some characters are lost")
         return String(decoding: bytes, as: UTF8.self)
     }
 }

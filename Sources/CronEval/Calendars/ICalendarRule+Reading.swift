@@ -19,6 +19,7 @@ private struct ICalendarRuleReader {
     let line: Int
     var parts: [(name: String, value: String)] = []
     var remarks: [(kind: ICalendarNote.Kind, text: String)] = []
+    var rule = ICalendarRule(frequency: .yearly)
 
     private static let weekdays = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"]
     private static let subDaily: Set = ["SECONDLY", "MINUTELY", "HOURLY"]
@@ -50,9 +51,9 @@ private struct ICalendarRuleReader {
                 return .unsupported("\(name)=\(value)".utf8.quoted)
             }
         }
-        var rule = ICalendarRule(frequency: frequency)
-        for (name, value) in parts { try read(name, value, into: &rule) }
-        try check(rule)
+        rule.frequency = frequency
+        for (name, value) in parts { try read(name, value) }
+        try checkCombination()
         return .rule(rule, remarks: remarks)
     }
 
@@ -62,7 +63,7 @@ private struct ICalendarRuleReader {
             let bytes = part.trimmed
             guard !bytes.isEmpty else { continue }
             let words = bytes.split(separator: UInt8(ascii: "="), maxSplits: 1)
-                .map { String(decoding: $0.trimmed, as: UTF8.self).uppercased() }
+                .map(\.trimmed.uppercased)
             guard words.count == 2 else {
                 throw invalid(
                     "\(bytes.quoted) is not a valid rule part. Write NAME=VALUE, as in INTERVAL=2"
@@ -81,11 +82,7 @@ private struct ICalendarRuleReader {
 
     // MARK: - Parts
 
-    private mutating func read(
-        _ name: String,
-        _ value: String,
-        into rule: inout ICalendarRule
-    ) throws(ICalendarError) {
+    private mutating func read(_ name: String, _ value: String) throws(ICalendarError) {
         switch name {
         case "INTERVAL": rule.interval = Int64(try count(name, value))
         case "COUNT": rule.count = try count(name, value)
@@ -96,15 +93,12 @@ private struct ICalendarRuleReader {
             }
             rule.weekStart = day
         case "BYMONTH":
-            for month in try numbers(name, value, upTo: 12, fromEnd: false) {
-                rule.months |= 1 << UInt32(month)
-            }
-        case "BYMONTHDAY": rule.monthDays.insert(try numbers(name, value, upTo: 31))
-        case "BYYEARDAY": rule.yearDays.insert(try numbers(name, value, upTo: 366))
-        case "BYWEEKNO": rule.weekNumbers.insert(try numbers(name, value, upTo: 53))
-        case "BYSETPOS": rule.positions.insert(try numbers(name, value, upTo: 366))
-        case "BYDAY":
-            for word in elements(value) { try readWeekday(word, into: &rule) }
+            for month in try numbers(name, in: 1...12) { rule.months |= 1 << UInt32(month) }
+        case "BYMONTHDAY": rule.monthDays.insert(try numbers(name, in: -31...31))
+        case "BYYEARDAY": rule.yearDays.insert(try numbers(name, in: -366...366))
+        case "BYWEEKNO": rule.weekNumbers.insert(try numbers(name, in: -53...53))
+        case "BYSETPOS": rule.positions.insert(try numbers(name, in: -366...366))
+        case "BYDAY": for item in items(of: name) { try readWeekday(item) }
         case "BYHOUR", "BYMINUTE", "BYSECOND":
             // RFC 5545, section 3.3.10, requires ignoring these for dates.
             let part = "\(name)=\(value)".utf8.quoted
@@ -113,8 +107,9 @@ private struct ICalendarRuleReader {
         }
     }
 
-    private func elements(_ value: String) -> [Substring.UTF8View] {
-        value[...].utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+    private func items(of name: String) -> [[UInt8]] {
+        value(name)?.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+            .map(\.trimmed) ?? []
     }
 
     private func count(_ name: String, _ value: String) throws(ICalendarError) -> Int {
@@ -124,40 +119,23 @@ private struct ICalendarRuleReader {
         return number
     }
 
-    private func numbers(
-        _ name: String,
-        _ value: String,
-        upTo last: Int,
-        fromEnd: Bool = true
-    ) throws(ICalendarError) -> [Int] {
-        try elements(value).map { word throws(ICalendarError) in
-            let text = String(decoding: word.trimmed, as: UTF8.self)
-            guard let number = Int(text), (fromEnd ? -last...last : 1...last).contains(number),
-                number != 0
-            else {
-                let remedy =
-                    fromEnd
-                    ? "Write 1 to \(last), or -1 to -\(last) to count from the end"
-                    : "Write 1 to \(last)"
-                throw invalid(name, text, remedy)
-            }
-            return number
+    private func numbers(_ name: String, in range: ClosedRange<Int>) throws(ICalendarError) -> [Int]
+    {
+        try items(of: name).map { item throws(ICalendarError) in
+            let text = String(decoding: item, as: UTF8.self)
+            if let number = Int(text), range.contains(number), number != 0 { return number }
+            let lowest = range.lowerBound
+            let fromEnd = lowest < 0 ? ", or -1 to \(lowest) to count from the end" : ""
+            throw invalid(name, text, "Write 1 to \(range.upperBound)\(fromEnd)")
         }
     }
 
-    private func readWeekday(
-        _ word: Substring.UTF8View,
-        into rule: inout ICalendarRule
-    ) throws(ICalendarError) {
-        let bytes = word.trimmed
+    private mutating func readWeekday(_ bytes: [UInt8]) throws(ICalendarError) {
         let text = String(decoding: bytes, as: UTF8.self)
         let name = String(decoding: bytes.suffix(2), as: UTF8.self)
         guard let day = Self.weekdays.firstIndex(of: name) else {
-            throw invalid(
-                "BYDAY",
-                text,
-                "Write MO for every Monday, 2MO for the second or -1MO for the last"
-            )
+            let remedy = "Write MO for every Monday, 2MO for the second or -1MO for the last"
+            throw invalid("BYDAY", text, remedy)
         }
         if bytes.count == 2 {
             rule.weekdays |= 1 << UInt8(day)
@@ -165,11 +143,8 @@ private struct ICalendarRuleReader {
         }
         let number = Int(String(decoding: bytes.dropLast(2), as: UTF8.self))
         guard let number, (-53...53).contains(number), number != 0 else {
-            throw invalid(
-                "BYDAY",
-                text,
-                "Write 1\(name) to 53\(name), or a negative number to count from the end"
-            )
+            let remedy = "Write 1\(name) to 53\(name), or a negative number to count from the end"
+            throw invalid("BYDAY", text, remedy)
         }
         if rule.numberedWeekdays.isEmpty {
             rule.numberedWeekdays = Array(repeating: ICalendarPositions(), count: 7)
@@ -191,7 +166,7 @@ private struct ICalendarRuleReader {
 
     // MARK: - Valid combinations
 
-    private func check(_ rule: ICalendarRule) throws(ICalendarError) {
+    private func checkCombination() throws(ICalendarError) {
         if rule.count != nil, rule.until != nil {
             throw invalid("the rule has both COUNT and UNTIL. Keep one of them")
         }
@@ -228,6 +203,6 @@ private struct ICalendarRuleReader {
     }
 
     private func invalid(_ problem: String) -> ICalendarError {
-        .invalidRule(line: line, problem)
+        ICalendarError(.invalidRule, line: line, problem)
     }
 }

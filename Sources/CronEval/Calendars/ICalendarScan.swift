@@ -5,8 +5,8 @@ internal import Vocabulary
 /// One search for the days on which one event recurs by one rule.
 struct ICalendarScan {
     private let rule: ICalendarRule
-    /// The event's line number and start date.
-    private let line: Int
+    private let budget: ICalendarBudget
+    /// The event's start date.
     private let start: CivilDate
     private let startDay: Int64
     /// The length of each occurrence, in days.
@@ -26,13 +26,13 @@ struct ICalendarScan {
     ///   - rule: The rule as parsed.
     ///   - startDay: The event's start, in days since 1970-01-01.
     ///   - length: The event's length in days, at least 1.
-    ///   - line: The event's line number.
-    init(_ rule: ICalendarRule, from startDay: Int64, length: Int64, line: Int) {
+    ///   - budget: The limits that all events of the file share.
+    init(_ rule: ICalendarRule, from startDay: Int64, length: Int64, budget: ICalendarBudget) {
         start = CivilDate(daysSinceEpoch: startDay)
         self.rule = rule.completed(by: start)
         self.startDay = startDay
         self.length = length
-        self.line = line
+        self.budget = budget
         lastDay = min(rule.until ?? .max, ICalendarExpansion.bounds.upperBound)
         // The event's own first day is the first occurrence, whether the rule finds it or not.
         remaining = rule.count.map { $0 - 1 }
@@ -41,25 +41,25 @@ struct ICalendarScan {
     /// The sorted start days of all occurrences after the first that overlap 1970 to 2199.
     ///
     /// - Complexity: 40 to 300 ns per month, from 1970 or, with COUNT, from the event's start.
-    mutating func days(spending budget: inout ICalendarBudget) throws(ICalendarError) -> [Int64] {
+    mutating func days() throws(ICalendarError) -> [Int64] {
         guard remaining != 0 else { return [] }
         var month = firstMonth
         // Positions refer to whole periods, so the last period must be scanned to its end.
         let end = rule.positions.isEmpty ? lastDay : lastDay + 366
         while !isDone, month.firstDay <= end {
             if let later = firstInStep(from: month) {
-                try budget.spendMonth(line: line)
+                try budget.spendMonth()
                 month = later
                 continue
             }
             // Months that BYMONTH excludes are cheap to skip, so they do not use the budget.
             if rule.months == 0 || rule.months >> UInt32(month.month) & 1 == 1 {
-                try budget.spendMonth(line: line)
-                try search(month, spending: &budget)
+                try budget.spendMonth()
+                try search(month)
             }
             month.advance()
         }
-        try selectByPosition(spending: &budget)
+        try selectByPosition()
         return found
     }
 
@@ -101,17 +101,14 @@ struct ICalendarScan {
 
     // MARK: - Days
 
-    private mutating func search(
-        _ month: Month,
-        spending budget: inout ICalendarBudget
-    ) throws(ICalendarError) {
+    private mutating func search(_ month: Month) throws(ICalendarError) {
         for number in 1...month.length where selects(number, of: month) {
             let day = month.firstDay + Int64(number - 1)
             guard let period = period(of: day, in: month) else { continue }
             if rule.positions.isEmpty {
-                try addOccurrence(day, spending: &budget)
+                try addOccurrence(day)
             } else {
-                if period != self.period { try selectByPosition(spending: &budget) }
+                if period != self.period { try selectByPosition() }
                 self.period = period
                 candidates.append(day)
             }
@@ -134,28 +131,23 @@ struct ICalendarScan {
     }
 
     /// Ends a period by adding the candidate days that BYSETPOS selects.
-    private mutating func selectByPosition(
-        spending budget: inout ICalendarBudget
-    ) throws(ICalendarError) {
+    private mutating func selectByPosition() throws(ICalendarError) {
         let count = candidates.count
         for (position, day) in candidates.enumerated()
         where rule.positions.contains(position + 1, fromEnd: count - position) {
-            try addOccurrence(day, spending: &budget)
+            try addOccurrence(day)
         }
         candidates.removeAll(keepingCapacity: true)
     }
 
-    private mutating func addOccurrence(
-        _ day: Int64,
-        spending budget: inout ICalendarBudget
-    ) throws(ICalendarError) {
+    private mutating func addOccurrence(_ day: Int64) throws(ICalendarError) {
         guard day > startDay, !isDone else { return }
         guard day <= lastDay else {
             isDone = true
             return
         }
         let count = ICalendarExpansion.count(from: day, length: length)
-        try budget.spend(days: count, line: line)
+        try budget.spend(days: count)
         if count > 0 { found.append(day) }
         if let left = remaining {
             remaining = left - 1
