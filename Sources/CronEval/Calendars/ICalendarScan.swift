@@ -57,7 +57,7 @@ struct ICalendarScan {
                 try budget.spendMonth()
                 try search(month)
             }
-            month.advance()
+            month = Month(index: month.index + 1)
         }
         try selectByPosition()
         return found
@@ -72,9 +72,7 @@ struct ICalendarScan {
         let day = rule.frequency == .weekly ? earliest - 6 : earliest
         let date = CivilDate(daysSinceEpoch: day)
         return Month(
-            year: Int64(date.year),
-            month: rule.frequency == .yearly ? 1 : date.month,
-            weekStart: !rule.weekNumbers.isEmpty ? rule.weekStart : nil
+            index: Int64(date.year * 12 + (rule.frequency == .yearly ? 0 : date.month - 1))
         )
     }
 
@@ -83,27 +81,21 @@ struct ICalendarScan {
         switch rule.frequency {
         case .daily, .weekly: return nil
         case .monthly:
-            let index = month.year * 12 + Int64(month.month)
-            let late = (index - Int64(start.year * 12 + start.month)) % rule.interval
-            guard late != 0 else { return nil }
-            let next = index + rule.interval - late - 1
-            return Month(year: next / 12, month: Int(next % 12) + 1, weekStart: month.weekStart)
+            let late = (month.index - Int64(start.year * 12 + start.month - 1)) % rule.interval
+            return late == 0 ? nil : Month(index: month.index + rule.interval - late)
         case .yearly:
             let late = (month.year - Int64(start.year)) % rule.interval
-            guard late != 0 else { return nil }
-            return Month(
-                year: month.year + rule.interval - late,
-                month: 1,
-                weekStart: month.weekStart
-            )
+            return late == 0 ? nil : Month(index: (month.year + rule.interval - late) * 12)
         }
     }
 
     // MARK: - Days
 
     private mutating func search(_ month: Month) throws(ICalendarError) {
+        let firstWeeks = rule.weekNumbers.isEmpty ? [] : month.firstWeeks(from: rule.weekStart)
         for number in 1...month.length where selects(number, of: month) {
             let day = month.firstDay + Int64(number - 1)
+            guard firstWeeks.isEmpty || selectsWeek(of: day, firstWeeks) else { continue }
             guard let period = period(of: day, in: month) else { continue }
             if rule.positions.isEmpty {
                 try addOccurrence(day)
@@ -125,7 +117,7 @@ struct ICalendarScan {
             let week = (day + 4 - Int64(rule.weekStart)).floorDivided(by: 7)
             let first = (startDay + 4 - Int64(rule.weekStart)).floorDivided(by: 7)
             return (week - first) % rule.interval == 0 ? week : nil
-        case .monthly: return month.year * 12 + Int64(month.month)
+        case .monthly: return month.index
         case .yearly: return month.year
         }
     }
@@ -168,83 +160,54 @@ struct ICalendarScan {
             return false
         }
         let weekday = (month.firstWeekday + number - 1) % 7
-        if rule.namesWeekdays, rule.weekdays >> UInt8(weekday) & 1 == 0,
-            !hasNumbered(weekday, number, position, of: month)
-        {
-            return false
-        }
-        guard !rule.weekNumbers.isEmpty else { return true }
-        let (week, fromEnd) = month.week(of: month.firstDay + Int64(number - 1))
-        return rule.weekNumbers.contains(week, fromEnd: fromEnd)
+        if !rule.namesWeekdays || rule.weekdays >> UInt8(weekday) & 1 == 1 { return true }
+        guard !rule.numberedWeekdays.isEmpty else { return false }
+        // A numbered weekday such as `2MO` counts within its month or year.
+        let isOfYear = rule.frequency == .yearly && rule.months == 0
+        let (day, length) = isOfYear ? (position, month.yearLength) : (number, month.length)
+        return rule.numberedWeekdays[weekday]
+            .contains((day - 1) / 7 + 1, fromEnd: (length - day) / 7 + 1)
     }
 
-    /// Whether a numbered weekday such as `2MO` selects the day, within its month or year.
-    private func hasNumbered(
-        _ weekday: Int,
-        _ number: Int,
-        _ position: Int,
-        of month: Month
-    ) -> Bool {
-        guard !rule.numberedWeekdays.isEmpty else { return false }
-        let isOfYear = rule.frequency == .yearly && rule.months == 0
-        let (position, length) = isOfYear ? (position, month.yearLength) : (number, month.length)
-        return rule.numberedWeekdays[weekday]
-            .contains((position - 1) / 7 + 1, fromEnd: (length - position) / 7 + 1)
+    /// Whether BYWEEKNO selects the week of `day`; RFC 5545, section 3.3.10.
+    private func selectsWeek(of day: Int64, _ firstWeeks: [Int64]) -> Bool {
+        let year = day < firstWeeks[1] ? 0 : day < firstWeeks[2] ? 1 : 2
+        let week = Int(day - firstWeeks[year]) / 7
+        let weeks = Int(firstWeeks[year + 1] - firstWeeks[year]) / 7
+        return rule.weekNumbers.contains(week + 1, fromEnd: weeks - week)
     }
 }
 
 extension ICalendarScan {
     /// A month, with the precomputed facts about it and its year that the scan needs.
     private struct Month {
-        private(set) var year: Int64
-        private(set) var month: Int
-        private(set) var firstDay: Int64
+        /// Months since January of the year 0.
+        let index: Int64
+        let year: Int64
+        let month: Int
+        let firstDay: Int64
         /// The 1-based day of the year on which the month begins.
-        private(set) var firstDayOfYear: Int
-        private(set) var length = 0
+        let firstDayOfYear: Int
+        let length: Int
         /// 0 for Sunday.
-        private(set) var firstWeekday = 0
-        private(set) var yearLength = 0
-        /// If weeks are numbered, the first weekday, and the start of week 1 in the surrounding
-        /// years.
-        let weekStart: Int?
-        private var firstWeeks: [Int64] = []
+        let firstWeekday: Int
+        let yearLength: Int
 
-        /// - Precondition: `month` is from 1 to 12.
-        init(year: Int64, month: Int, weekStart: Int?) {
-            self.year = year
-            self.month = month
-            self.weekStart = weekStart
-            firstDay = Self.newYear(year)
-            firstDayOfYear = 1
-            for earlier in 1..<month {
-                firstDayOfYear += CivilDate.length(ofMonth: earlier, year: Int(year))
-            }
-            firstDay += Int64(firstDayOfYear - 1)
-            updateYearFacts()
-            updateMonthFacts()
-        }
-
-        mutating func advance() {
-            firstDay += Int64(length)
-            firstDayOfYear += length
-            month += 1
-            if month > 12 {
-                (year, month, firstDayOfYear) = (year + 1, 1, 1)
-                updateYearFacts()
-            }
-            updateMonthFacts()
-        }
-
-        private mutating func updateMonthFacts() {
+        init(index: Int64) {
+            self.index = index
+            year = index.floorDivided(by: 12)
+            month = Int(index - year * 12) + 1
             length = CivilDate.length(ofMonth: month, year: Int(year))
+            yearLength = CivilDate.isLeap(Int(year)) ? 366 : 365
+            // Count as if February had 30 days, and then correct for that.
+            firstDayOfYear = (367 * month - 350) / 12 - (month > 2 ? 367 - yearLength : 0)
+            firstDay = Self.newYear(year) + Int64(firstDayOfYear - 1)
             firstWeekday = Int((firstDay + 4).floorRemainder(dividingBy: 7))
         }
 
-        private mutating func updateYearFacts() {
-            yearLength = CivilDate.isLeap(Int(year)) ? 366 : 365
-            guard let weekStart else { return }
-            firstWeeks = (year - 1...year + 2).map { year in
+        /// The first day of week 1 in the previous year, this year and the next two.
+        func firstWeeks(from weekStart: Int) -> [Int64] {
+            (year - 1...year + 2).map { year in
                 // Week 1 is the first that has at least four days in the year.
                 let fourth = Self.newYear(year) + 3
                 return fourth - (fourth + 4 - Int64(weekStart)).floorRemainder(dividingBy: 7)
@@ -255,18 +218,6 @@ extension ICalendarScan {
             let last = year - 1
             return 365 * (year - 1970) + last.floorDivided(by: 4) - last.floorDivided(by: 100)
                 + last.floorDivided(by: 400) - 477
-        }
-
-        /// The number of the week that `day` of this month is in, and its number from the end.
-        ///
-        /// - SeeAlso: RFC 5545, section 3.3.10, BYWEEKNO.
-        func week(of day: Int64) -> (number: Int, fromEnd: Int) {
-            var position = 1
-            if day < firstWeeks[1] { position = 0 }
-            if day >= firstWeeks[2] { position = 2 }
-            let week = (day - firstWeeks[position]) / 7
-            let weeks = (firstWeeks[position + 1] - firstWeeks[position]) / 7
-            return (Int(week + 1), Int(weeks - week))
         }
     }
 }
