@@ -3,67 +3,26 @@
 internal import Vocabulary
 
 /// Filters fire times by calendar days and blackout periods, then delays them by the jitter.
-final class Restriction: Sendable {
-    let calendar: CalendarRule?
-    let blackouts: ExcludedPeriods
+struct Restriction: Sendable {
+    var calendar: CalendarRule?
+    var blackouts = ExcludedPeriods()
     /// Added to every fire, unless there are ``periods``.
-    let delay: Duration
+    var delay = Duration.zero
     /// The delay for each range of scheduled times; empty unless the jitter has been edited.
-    let periods: [DelayPeriod]
+    var periods: [DelayPeriod] = []
     /// The schedules of a list such as `A | B`; if present, their union supplies the fire times.
-    let alternatives: [Schedule]
+    var alternatives: [Schedule] = []
     /// The bounds, kept for descriptions; `blackouts` is what enforces them.
-    let bounds: ScheduleBounds
+    private(set) var bounds = ScheduleBounds()
 
-    init(
-        calendar: CalendarRule?,
-        blackouts: ExcludedPeriods,
-        delay: Duration,
-        periods: [DelayPeriod] = [],
-        alternatives: [Schedule] = [],
-        bounds: ScheduleBounds = ScheduleBounds()
-    ) {
+    mutating func setBounds(_ bounds: ScheduleBounds, in zone: TimeZoneRules) {
         self.bounds = bounds
-        self.alternatives = alternatives
-        self.calendar = calendar
-        self.blackouts = blackouts
-        self.delay = delay
-        self.periods = periods
-    }
-
-    /// Copies `other`, or starts empty if it is `nil`, and sets the delay.
-    convenience init(like other: Restriction?, delay: Duration, periods: [DelayPeriod] = []) {
-        self.init(
-            calendar: other?.calendar,
-            blackouts: other?.blackouts ?? ExcludedPeriods(),
-            delay: delay,
-            periods: periods,
-            alternatives: other?.alternatives ?? [],
-            bounds: other?.bounds ?? ScheduleBounds()
-        )
-    }
-
-    /// Copies `other`, or starts empty if it is `nil`, and replaces the bounds.
-    convenience init(
-        like other: Restriction?,
-        within bounds: ScheduleBounds,
-        in zone: TimeZoneRules
-    ) {
         let ever: Range<Int64> = -100_000..<Grid.last / 500
         let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
         let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
         // Each member of a schedule list applies the blackouts itself.
-        let calendar = other?.alternatives.isEmpty == true ? other?.calendar : nil
-        var blackouts = ExcludedPeriods(calendar?.blackouts ?? [], in: zone)
+        blackouts = ExcludedPeriods(alternatives.isEmpty ? calendar?.blackouts ?? [] : [], in: zone)
         blackouts.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
-        self.init(
-            calendar: other?.calendar,
-            blackouts: blackouts,
-            delay: other?.delay ?? .zero,
-            periods: other?.periods ?? [],
-            alternatives: other?.alternatives ?? [],
-            bounds: bounds
-        )
     }
 
     func next(after instant: Instant, of schedule: Schedule) -> Instant? {
@@ -100,7 +59,7 @@ final class Restriction: Sendable {
             return alternatives.lazy.compactMap { $0.next(after: instant) }.min()
         }
         guard let calendar else { return schedule.timing.next(after: instant, by: schedule.clock) }
-        return schedule.timing.next(after: instant, by: schedule.clock, under: calendar)
+        return calendar.next(after: instant, of: schedule)
     }
 
     private func previousOnAllowedDay(before instant: Instant, of schedule: Schedule) -> Instant? {
@@ -110,13 +69,13 @@ final class Restriction: Sendable {
         guard let calendar else {
             return schedule.timing.previous(before: instant, by: schedule.clock)
         }
-        return schedule.timing.previous(before: instant, by: schedule.clock, under: calendar)
+        return calendar.previous(before: instant, of: schedule)
     }
 
     private func countOnAllowedDays(in range: Range<Instant>, of schedule: Schedule) -> Int {
         guard alternatives.isEmpty else { return alternatives.countDistinct(in: range) }
         guard let calendar else { return schedule.timing.count(in: range, by: schedule.clock) }
-        return schedule.timing.count(in: range, by: schedule.clock, under: calendar)
+        return calendar.count(in: range, of: schedule)
     }
 
     /// `instant` with the jitter subtracted, clamped so that no arithmetic overflows.
@@ -129,10 +88,8 @@ final class Restriction: Sendable {
 
 extension Restriction: Equatable {
     static func == (lhs: Restriction, rhs: Restriction) -> Bool {
-        lhs === rhs
-            || lhs.calendar == rhs.calendar && lhs.blackouts == rhs.blackouts
-                && lhs.delay == rhs.delay && lhs.periods == rhs.periods
-                && lhs.alternatives == rhs.alternatives
+        lhs.calendar == rhs.calendar && lhs.blackouts == rhs.blackouts && lhs.delay == rhs.delay
+            && lhs.periods == rhs.periods && lhs.alternatives == rhs.alternatives
     }
 }
 

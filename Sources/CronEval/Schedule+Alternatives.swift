@@ -19,7 +19,7 @@ extension Schedule {
         return alternatives.firstIndex { $0.fires(at: time) }
     }
 
-    var alternatives: [Schedule] { restriction?.alternatives ?? [] }
+    var alternatives: [Schedule] { restriction?.value.alternatives ?? [] }
 
     func fires(at instant: Instant) -> Bool {
         next(after: instant - .milliseconds(1)) == instant

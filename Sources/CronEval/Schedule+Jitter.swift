@@ -99,7 +99,7 @@ extension Schedule {
         }
         let present = Spread.delay(upTo: newest.newJitter, of: seed)
         add(through: DelayPeriod.latest, present)
-        return restricted(by: Restriction(like: restriction, delay: present, periods: periods))
+        return delayed(by: present, periods: periods)
     }
 
     /// The job's schedule in the past period `era`, or `nil` if it had none or it cannot be parsed.
@@ -112,7 +112,7 @@ extension Schedule {
                 in: zones,
                 seed: seed,
                 clockChanges: era.rules.clockChanges,
-                calendar: restriction?.calendar
+                calendar: restriction?.value.calendar
             ).anchored(by: era.rules.bounds)
         }
     }
@@ -130,10 +130,14 @@ extension Schedule {
     }
 
     private var periods: [DelayPeriod] {
-        if let all = restriction?.periods, !all.isEmpty { all } else { [DelayPeriod(delay: delay)] }
+        if let all = restriction?.value.periods, !all.isEmpty {
+            all
+        } else {
+            [DelayPeriod(delay: delay)]
+        }
     }
 
-    private var withoutJitter: Self { restricted(by: Restriction(like: restriction, delay: .zero)) }
+    private var withoutJitter: Self { delayed(by: .zero) }
 
     // After jitter is shortened, the fire times of two periods may interleave, so check all
     // periods.

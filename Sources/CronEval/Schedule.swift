@@ -9,14 +9,14 @@ package import Vocabulary
 /// zone; jitter moves the last ones a little beyond.
 package struct Schedule: Equatable, Sendable {
     /// The original text, including whitespace.
-    package let text: String
+    package private(set) var text: String
     /// The schedule's time zone, taken from the `CRON_TZ=` prefix if there is one.
     package let zoneName: String
     private(set) var timing: Timing
     let clock: WallClock
     /// Declared here because it fits into the padding after `clock`.
-    private let warningSet: WarningSet
-    private(set) var restriction: Restriction?
+    private var warningSet: WarningSet
+    private(set) var restriction: Shared<Restriction>?
 }
 
 extension Schedule {
@@ -61,11 +61,8 @@ extension Schedule {
                         )
                     )
                 }
-                self = Self(
-                    text,
-                    anyOf: all,
-                    delay: try Spread.delay(upTo: jitter ?? .zero, seed: seed)
-                )
+                let delay = try Spread.delay(upTo: jitter ?? .zero, seed: seed)
+                self = Self(text, anyOf: all, delay: delay)
                 return
             }
             self = try Self.parseFully(
@@ -85,8 +82,7 @@ extension Schedule {
             zoneName: zone,
             timing: .fields(plain.pattern),
             clock: WallClock(consume rules, clockChanges, isInterval: plain.isInterval),
-            warningSet: plain.warnings,
-            restriction: nil
+            warningSet: plain.warnings
         )
     }
 
@@ -104,7 +100,7 @@ extension Schedule {
         calendar: CalendarRule?,
         jitter: Duration
     ) throws(ScheduleError) -> Self {
-        var warnings: WarningSet
+        let warnings: WarningSet
         let (zoneName, timing, clock): (String, Timing, WallClock)
         if let plain = PlainReader.read(text) {
             zoneName = zone
@@ -120,43 +116,31 @@ extension Schedule {
             clock = WallClock(rules, clockChanges, for: timing)
             warnings = reader.warnings
         }
-        var restriction: Restriction?
-        if calendar != nil || jitter > .zero {
-            let delay = try Spread.delay(upTo: jitter, seed: seed)
-            // `@every` has no day to shift.
-            if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
-            let blackouts = ExcludedPeriods(calendar?.blackouts ?? [], in: clock.zone)
-            restriction = Restriction(calendar: calendar, blackouts: blackouts, delay: delay)
-        }
-        if let calendar, timing.hasNoAllowedDay(by: clock, under: calendar) {
-            warnings.insert(.neverFires)
-        }
-        return Self(
+        var schedule = Self(
             text: text,
             zoneName: zoneName,
             timing: timing,
             clock: clock,
-            warningSet: warnings,
-            restriction: restriction
+            warningSet: warnings
         )
+        guard calendar != nil || jitter > .zero else { return schedule }
+        let delay = try Spread.delay(upTo: jitter, seed: seed)
+        // `@every` has no day to shift.
+        if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
+        if calendar?.allowsNoDay(of: schedule) == true { schedule.warningSet.insert(.neverFires) }
+        let blackouts = ExcludedPeriods(calendar?.blackouts ?? [], in: clock.zone)
+        let restriction = Restriction(calendar: calendar, blackouts: blackouts, delay: delay)
+        schedule.restriction = Shared(restriction)
+        return schedule
     }
 
     private init(_ text: String, anyOf all: [Self], delay: Duration) {
-        var warnings = all.reduce(into: WarningSet()) { $0.formUnion($1.warningSet) }
-        if !all.allSatisfy(\.neverFires) { warnings.remove(.neverFires) }
-        self.init(
-            text: text,
-            zoneName: all[0].zoneName,
-            timing: all[0].timing,
-            clock: all[0].clock,
-            warningSet: warnings,
-            restriction: Restriction(
-                calendar: all[0].restriction?.calendar,
-                blackouts: ExcludedPeriods(),
-                delay: delay,
-                alternatives: all
-            )
-        )
+        self = all[0]
+        self.text = text
+        for other in all { warningSet.formUnion(other.warningSet) }
+        if !all.allSatisfy(\.neverFires) { warningSet.remove(.neverFires) }
+        let calendar = restriction?.value.calendar
+        restriction = Shared(Restriction(calendar: calendar, delay: delay, alternatives: all))
     }
 
     /// Warnings about valid but possibly surprising parts of the schedule.
@@ -177,8 +161,8 @@ extension Schedule {
     package func next(after instant: Instant) -> Instant? {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.next(after: instant, by: clock) }
-        guard restriction.periods.isEmpty else { return nextInPeriods(after: instant) }
-        return restriction.next(after: instant, of: self)
+        guard restriction.value.periods.isEmpty else { return nextInPeriods(after: instant) }
+        return restriction.value.next(after: instant, of: self)
     }
 
     /// The last fire strictly before `instant`, or `nil` if there is none since 1970.
@@ -187,8 +171,8 @@ extension Schedule {
     package func previous(before instant: Instant) -> Instant? {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.previous(before: instant, by: clock) }
-        guard restriction.periods.isEmpty else { return previousInPeriods(before: instant) }
-        return restriction.previous(before: instant, of: self)
+        guard restriction.value.periods.isEmpty else { return previousInPeriods(before: instant) }
+        return restriction.value.previous(before: instant, of: self)
     }
 
     /// Counts the fire times in `range` without enumerating them.
@@ -197,8 +181,8 @@ extension Schedule {
     package func count(in range: Range<Instant>) -> Int {
         guard !neverFires else { return 0 }
         guard let restriction else { return timing.count(in: range, by: clock) }
-        guard restriction.periods.isEmpty else { return countInPeriods(range) }
-        return restriction.count(in: range, of: self)
+        guard restriction.value.periods.isEmpty else { return countInPeriods(range) }
+        return restriction.value.count(in: range, of: self)
     }
 
     /// Returns the schedule with jitter, as in
@@ -208,17 +192,13 @@ extension Schedule {
     package func delayed(upTo jitter: Duration, seed: String) -> Self {
         precondition(delay == .zero, "the schedule already has a jitter delay of \(delay)")
         let delay = Spread.delay(upTo: jitter, of: seed)
-        guard delay > .zero else { return self }
-        return restricted(by: Restriction(like: restriction, delay: delay))
+        return delay > .zero ? delayed(by: delay) : self
     }
 
     /// Returns the schedule restricted to fire times within `bounds`.
     package func within(_ bounds: ScheduleBounds) -> Self {
         guard !bounds.isUnbounded else { return self }
-        let moved = anchored(by: bounds)
-        return moved.restricted(
-            by: Restriction(like: moved.restriction, within: bounds, in: clock.zone)
-        )
+        return anchored(by: bounds).restricted { $0.setBounds(bounds, in: clock.zone) }
     }
 
     /// Returns the schedule with intervals counted from the first day, if `bounds` requests that.
@@ -228,25 +208,26 @@ extension Schedule {
             return Self(text, anyOf: alternatives.map { $0.anchored(by: bounds) }, delay: delay)
         }
         let start = Instant(unixSeconds: first.seconds(in: clock.zone).lowerBound)
-        var anchored = self
-        anchored.timing = timing.anchored(at: start, in: clock.zone)
-        return anchored
+        return modified(self) { $0.timing = timing.anchored(at: start, in: clock.zone) }
     }
 
     /// The schedule with its end date removed.
     package var withoutLastDay: Self {
-        guard var bounds = restriction?.bounds, bounds.last.take() != nil else { return self }
-        return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
+        guard var bounds = restriction?.value.bounds, bounds.last.take() != nil else { return self }
+        return restricted { $0.setBounds(bounds, in: clock.zone) }
     }
 
-    func restricted(by restriction: Restriction) -> Self {
-        var restricted = self
-        restricted.restriction = restriction
-        return restricted
+    func delayed(by delay: Duration, periods: [DelayPeriod] = []) -> Self {
+        restricted { ($0.delay, $0.periods) = (delay, periods) }
+    }
+
+    private func restricted(_ change: (inout Restriction) -> Void) -> Self {
+        let changed = modified(restriction?.value ?? Restriction(), change)
+        return modified(self) { $0.restriction = Shared(changed) }
     }
 
     /// The delay that the current jitter adds to each scheduled time.
-    package var delay: Duration { restriction?.delay ?? .zero }
+    package var delay: Duration { restriction?.value.delay ?? .zero }
 }
 
 extension ZoneCatalog {

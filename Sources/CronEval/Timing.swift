@@ -51,81 +51,57 @@ extension Timing {
 }
 
 /// Fire time searches restricted to the days that a calendar allows.
-extension Timing {
-    func next(
-        after instant: Instant,
-        by clock: WallClock,
-        under calendar: CalendarRule
-    ) -> Instant? {
-        switch self {
-        case .fields(let pattern):
-            calendar.wallTimes(of: pattern).next(after: instant, by: clock)
-        case .every(let grid): calendar.filter(grid, in: clock.zone).first(after: instant)
-        case .at(let only):
-            calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 > instant ? $0 : nil }
-        }
-    }
-
-    func previous(
-        before instant: Instant,
-        by clock: WallClock,
-        under calendar: CalendarRule
-    ) -> Instant? {
-        switch self {
-        case .fields(let pattern):
-            calendar.wallTimes(of: pattern).previous(before: instant, by: clock)
-        case .every(let grid): calendar.filter(grid, in: clock.zone).last(before: instant)
-        case .at(let only):
-            calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 < instant ? $0 : nil }
-        }
-    }
-
-    func count(
-        in instants: Range<Instant>,
-        by clock: WallClock,
-        under calendar: CalendarRule
-    ) -> Int {
-        switch self {
-        case .fields(let pattern):
-            calendar.wallTimes(of: pattern).count(in: instants, by: clock)
-        case .every(let grid): calendar.filter(grid, in: clock.zone).count(in: instants)
-        case .at(let only):
-            calendar.adjustedTime(of: only, in: clock.zone).map(instants.contains) == true ? 1 : 0
-        }
-    }
-
-    /// Whether `calendar` leaves no day to fire on.
-    func hasNoAllowedDay(by clock: WallClock, under calendar: CalendarRule) -> Bool {
-        switch self {
-        case .fields(let pattern):
-            calendar.wallTimes(of: pattern).dates.first(atOrAfter: DayBounds.first) == nil
-        case .every, .at:
-            next(after: Instant(unixSeconds: -1), by: clock, under: calendar) == nil
-        }
-    }
-}
-
 extension CalendarRule {
+    func next(after instant: Instant, of schedule: Schedule) -> Instant? {
+        switch schedule.timing {
+        case .fields(let pattern): wallTimes(of: pattern).next(after: instant, by: schedule.clock)
+        case .every(let grid): filter(grid, of: schedule).first(after: instant)
+        case .at(let only): adjust(only, of: schedule).flatMap { $0 > instant ? $0 : nil }
+        }
+    }
+
+    func previous(before end: Instant, of schedule: Schedule) -> Instant? {
+        switch schedule.timing {
+        case .fields(let pattern): wallTimes(of: pattern).previous(before: end, by: schedule.clock)
+        case .every(let grid): filter(grid, of: schedule).last(before: end)
+        case .at(let only): adjust(only, of: schedule).flatMap { $0 < end ? $0 : nil }
+        }
+    }
+
+    func count(in instants: Range<Instant>, of schedule: Schedule) -> Int {
+        switch schedule.timing {
+        case .fields(let pattern): wallTimes(of: pattern).count(in: instants, by: schedule.clock)
+        case .every(let grid): filter(grid, of: schedule).count(in: instants)
+        case .at(let only): adjust(only, of: schedule).map(instants.contains) == true ? 1 : 0
+        }
+    }
+
+    /// Whether the calendar leaves `schedule` no day to fire on.
+    func allowsNoDay(of schedule: Schedule) -> Bool {
+        switch schedule.timing {
+        case .fields(let pattern):
+            wallTimes(of: pattern).dates.first(atOrAfter: DayBounds.first) == nil
+        case .every, .at: next(after: Instant(unixSeconds: -1), of: schedule) == nil
+        }
+    }
+
     func wallTimes(of pattern: FieldPattern) -> WallTimes<FilteredDates> {
         let dates = FilteredDates(pattern: pattern.dates, allowed: allowed, shift: shift)
         return WallTimes(times: pattern.times, dates: dates)
     }
 
-    fileprivate func filter(_ grid: Grid, in zone: TimeZoneRules) -> FilteredGrid {
-        FilteredGrid(grid: grid, allowed: allowed, zone: zone)
+    private func filter(_ grid: Grid, of schedule: Schedule) -> FilteredGrid {
+        FilteredGrid(grid: grid, allowed: allowed, zone: schedule.clock.zone)
     }
 
     /// Applies the calendar to one fire time, which is kept, moved to another day, or dropped.
-    fileprivate func adjustedTime(of instant: Instant, in zone: TimeZoneRules) -> Instant? {
+    private func adjust(_ instant: Instant, of schedule: Schedule) -> Instant? {
+        let zone = schedule.clock.zone
         let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
         let day = wall.floorDivided(by: 86_400)
         if allowed.contains(day) { return instant }
-        let other: Int64? =
-            switch shift {
-            case .next: allowed.first(atOrAfter: day)
-            case .previous: allowed.last(atOrBefore: day)
-            case nil: nil
-            }
+        guard let shift else { return nil }
+        let other = shift == .next ? allowed.first(atOrAfter: day) : allowed.last(atOrBefore: day)
         return other.map { Instant(unixSeconds: zone.second(ofWall: wall + ($0 - day) * 86_400)) }
     }
 }

@@ -105,10 +105,10 @@ struct FieldReader {
         default:
             if field == .dayOfMonth, accept(letter: "W") {
                 try endSpecial()
-                selection.nearest |= 1 << UInt32(start)
+                selection.special.nearest |= 1 << UInt32(start)
             } else if field == .dayOfWeek, accept(letter: "L") {
                 try endSpecial()
-                selection.lastWeek |= 1 << UInt8(low)
+                selection.special.lastWeek |= 1 << UInt8(low)
             } else {
                 try expectEnd()
             }
@@ -188,18 +188,22 @@ struct FieldReader {
         let isNearest = accept(letter: "W")
         try endSpecial()
         let bit: UInt32 = 1 << UInt32(31 - days)
-        if isNearest { selection.nearestFromLast |= bit } else { selection.fromLast |= bit }
+        if isNearest {
+            selection.special.nearestFromLast |= bit
+        } else {
+            selection.special.fromLast |= bit
+        }
     }
 
     /// Parses the rest of `d#k` or `d#L` after the `#`.
     private mutating func readOccurrence(of day: Int) throws(ScheduleError) {
         if accept(letter: "L") {
             try endSpecial()
-            selection.lastWeek |= 1 << UInt8(day)
+            selection.special.lastWeek |= 1 << UInt8(day)
         } else {
             let occurrence = try readNumber(within: 1...5)
             try endSpecial()
-            selection.weeks |= 1 << UInt64(7 * (occurrence - 1) + day)
+            selection.special.weeks |= 1 << UInt64(7 * (occurrence - 1) + day)
         }
     }
 

@@ -5,13 +5,8 @@ struct FieldSelection {
     /// One bit per value; for the year, see ``years``.
     var values: UInt64 = 0
     var years = YearSet()
-    /// Masks for `nW` (nearest weekday), `L-n` (from month's end) and `L-nW`; see ``SpecialDates``.
-    var nearest: UInt32 = 0
-    var fromLast: UInt32 = 0
-    var nearestFromLast: UInt32 = 0
-    /// Masks for `d#k` and `dL`, the month's k-th and last weekday d; see ``SpecialDates``.
-    var weeks: UInt64 = 0
-    var lastWeek: UInt8 = 0
+    /// The field's items with `L`, `W` or `#`.
+    var special = SpecialDates()
     /// The whole text is `*` or `?`.
     var isPlain = false
     /// The text is `?` or begins with `*`.
@@ -72,27 +67,19 @@ struct PatternBuilder {
     }
 
     /// The selected weekdays, as seven bits for each of a month's five weeks.
-    private var weeks: UInt64 { weekdays.weeks | weekdays.values * SpecialDates.everyLane }
+    private var weeks: UInt64 { weekdays.special.weeks | weekdays.values * SpecialDates.everyLane }
 
     /// The weekdays that are selected in every week.
     private var everyWeek: UInt8 {
         (0..<5).reduce(0x7F) { $0 & UInt8(truncatingIfNeeded: weeks >> UInt64(7 * $1)) }
     }
 
-    private var special: SpecialDates? {
-        let weeks = weeks & ~(UInt64(everyWeek) * SpecialDates.everyLane)
-        let counted = dates.nearest | dates.fromLast | dates.nearestFromLast
-        guard years != .all || counted != 0 || weeks != 0 || weekdays.lastWeek != 0 else {
-            return nil
-        }
-        return SpecialDates(
-            years: years,
-            nearest: dates.nearest,
-            fromLast: dates.fromLast,
-            nearestFromLast: dates.nearestFromLast,
-            weeks: weeks,
-            lastWeek: weekdays.lastWeek
-        )
+    private var special: Shared<SpecialDates>? {
+        var special = dates.special
+        special.years = years
+        special.weeks = weeks & ~(UInt64(everyWeek) * SpecialDates.everyLane)
+        special.lastWeek = weekdays.special.lastWeek
+        return special == SpecialDates() ? nil : Shared(special)
     }
 
     func warnings(of pattern: FieldPattern) -> WarningSet {

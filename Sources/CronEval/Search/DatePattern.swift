@@ -3,7 +3,7 @@
 /// The day, month and year fields.
 struct DatePattern: Equatable, Sendable {
     /// The rarely used date features, if any.
-    let special: SpecialDates?
+    let special: Shared<SpecialDates>?
     /// One bit per month, at 1 to 12.
     let months: UInt32
     let days: DayPattern
@@ -14,15 +14,15 @@ struct DatePattern: Equatable, Sendable {
 
     /// - Precondition: `months` and the years of `special` select something.
     @inline(__always)
-    init(months: UInt32, days: DayPattern, special: SpecialDates? = nil) {
+    init(months: UInt32, days: DayPattern, special: Shared<SpecialDates>? = nil) {
         self.special = special
         self.months = months
         self.days = days
-        let keepsAll = special.map { $0.years == .all && $0.cycle == nil } ?? true
+        let keepsAll = special.map { $0.value.years == .all && $0.value.cycle == nil } ?? true
         isEveryDay = months == Self.allMonths && days.isEveryDay && keepsAll
     }
 
-    var years: YearSet { special?.years ?? .all }
+    var years: YearSet { special?.value.years ?? .all }
 
     /// Whether no date at all is selected.
     ///
@@ -43,14 +43,14 @@ struct DatePattern: Equatable, Sendable {
     @inline(__always)
     var selectsSomeDayOfEveryMonth: Bool {
         let byDate = days.days & 0x1FFF_FFFE != 0 && (!days.needsBoth || days.selectsEveryWeekday)
-        let weekdays = UInt64(days.weekdays) | (special?.weeks ?? 0) & 0xFFF_FFFF
+        let weekdays = UInt64(days.weekdays) | (special?.value.weeks ?? 0) & 0xFFF_FFFF
         let byWeekday = weekdays != 0 && (!days.needsBoth || days.selectsEveryDate)
         return byDate || byWeekday
     }
 
     /// Whether some selected month is too short for every selected date.
     var skipsMonths: Bool {
-        let special = special ?? .none
+        let special = special?.value ?? SpecialDates()
         guard days.needsBoth, special.fromLast | special.nearestFromLast == 0 else { return false }
         let first = (days.days | special.nearest).trailingZeroBitCount
         return first > 28
@@ -67,7 +67,7 @@ struct DatePattern: Equatable, Sendable {
 
     private func contains(_ year: Int) -> Bool {
         guard let special else { return (YearSet.first...YearSet.last).contains(year) }
-        return special.years.contains(year)
+        return special.value.years.contains(year)
     }
 
     func month(after month: CivilMonth) -> CivilMonth? {

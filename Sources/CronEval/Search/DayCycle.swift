@@ -37,14 +37,14 @@ struct DayCycle: Equatable, Sendable {
 }
 
 extension FieldPattern {
-    var cycle: DayCycle? { dates.special?.cycle }
+    var cycle: DayCycle? { dates.special?.value.cycle }
 
     /// Returns the pattern with `cycle` applied, starting at the first selected day on or after
     /// `day`.
     func repeating(_ cycle: DayCycle, from day: Int64) -> Self {
         func selected(under cycle: DayCycle?) -> DatePattern {
-            let special = (dates.special ?? SpecialDates.none).with(cycle)
-            return DatePattern(months: dates.months, days: dates.days, special: special)
+            let special = modified(dates.special?.value ?? SpecialDates()) { $0.cycle = cycle }
+            return DatePattern(months: dates.months, days: dates.days, special: Shared(special))
         }
         var cycle = cycle
         cycle.origin = selected(under: nil).first(atOrAfter: day) ?? day

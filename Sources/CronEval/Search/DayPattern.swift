@@ -22,7 +22,7 @@ struct DayPattern: Equatable, Sendable {
     var selectsEveryWeekday: Bool { weekdays == Self.allWeekdays }
 
     /// The days of `month` that the fields and `special` select, one bit per day, at 1 to 31.
-    func mask(in month: CivilMonth, with special: SpecialDates? = nil) -> UInt32 {
+    func mask(in month: CivilMonth, with special: Shared<SpecialDates>? = nil) -> UInt32 {
         let first = month.firstWeekday
         let existing = UInt32(truncatingIfNeeded: 2 << UInt64(month.length)) &- 2
         var byDate = days
@@ -30,10 +30,10 @@ struct DayPattern: Equatable, Sendable {
         let turned = (UInt64(weekdays) << 7 | UInt64(weekdays)) >> UInt64(first) & 0x7F
         var byWeekday = UInt32(truncatingIfNeeded: turned * SpecialDates.everyLane << 1)
         if let special {
-            byDate |= special.dates(first: first, length: month.length)
-            byWeekday |= special.weekdays(first: first, length: month.length)
+            byDate |= special.value.dates(first: first, length: month.length)
+            byWeekday |= special.value.weekdays(first: first, length: month.length)
         }
         let selected = (needsBoth ? byDate & byWeekday : byDate | byWeekday) & existing
-        return special?.cycle?.keeping(selected, in: month) ?? selected
+        return special?.value.cycle?.keeping(selected, in: month) ?? selected
     }
 }

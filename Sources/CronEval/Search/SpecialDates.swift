@@ -2,57 +2,24 @@
 
 /// Years, days counted from a month's end, nearest weekdays, and weekdays of a certain week.
 ///
-/// Held by reference, so that the many schedules without it are a quarter as large.
-final class SpecialDates: Sendable {
-    let years: YearSet
+/// Patterns hold it by reference, so that the many schedules without it are a quarter as large.
+struct SpecialDates: Equatable, Sendable {
+    var years = YearSet.all
     /// Days whose nearest weekday is meant (`15W`), at 1 to 31.
-    let nearest: UInt32
+    var nearest: UInt32 = 0
     /// Days counted from the last (`L`, `L-3`), placed as if the month had 31 days.
-    let fromLast: UInt32
+    var fromLast: UInt32 = 0
     /// Days counted from the last whose nearest weekday is meant (`LW`, `L-3W`), placed likewise.
-    let nearestFromLast: UInt32
+    var nearestFromLast: UInt32 = 0
     /// Five groups (lanes) of seven bits: the weekdays selected on days 1–7, 8–14 and so on.
-    let weeks: UInt64
+    var weeks: UInt64 = 0
     /// The weekdays whose last occurrence is selected (`5L`).
-    let lastWeek: UInt8
-    let cycle: DayCycle?
-
-    /// The neutral value: all years, and no special dates.
-    static let none = SpecialDates()
+    var lastWeek: UInt8 = 0
+    var cycle: DayCycle?
 
     /// The multiplier that copies seven bits into all five lanes.
     static var everyLane: UInt64 { 1 | 1 << 7 | 1 << 14 | 1 << 21 | 1 << 28 }
     private static var allWeeks: UInt64 { 0x7F * everyLane }
-
-    init(
-        years: YearSet = .all,
-        nearest: UInt32 = 0,
-        fromLast: UInt32 = 0,
-        nearestFromLast: UInt32 = 0,
-        weeks: UInt64 = 0,
-        lastWeek: UInt8 = 0,
-        cycle: DayCycle? = nil
-    ) {
-        self.years = years
-        self.nearest = nearest
-        self.fromLast = fromLast
-        self.nearestFromLast = nearestFromLast
-        self.weeks = weeks
-        self.lastWeek = lastWeek
-        self.cycle = cycle
-    }
-
-    func with(_ cycle: DayCycle?) -> SpecialDates {
-        SpecialDates(
-            years: years,
-            nearest: nearest,
-            fromLast: fromLast,
-            nearestFromLast: nearestFromLast,
-            weeks: weeks,
-            lastWeek: lastWeek,
-            cycle: cycle
-        )
-    }
 
     /// The selected dates, at bits 1 to 31, of a month of `length` days beginning on weekday
     /// `first`.
@@ -93,14 +60,5 @@ final class SpecialDates: Sendable {
             }
         }
         return mask
-    }
-}
-
-extension SpecialDates: Equatable {
-    static func == (lhs: SpecialDates, rhs: SpecialDates) -> Bool {
-        lhs === rhs
-            || lhs.years == rhs.years && lhs.nearest == rhs.nearest
-                && lhs.fromLast == rhs.fromLast && lhs.nearestFromLast == rhs.nearestFromLast
-                && lhs.weeks == rhs.weeks && lhs.lastWeek == rhs.lastWeek && lhs.cycle == rhs.cycle
     }
 }

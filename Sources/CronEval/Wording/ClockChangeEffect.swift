@@ -83,7 +83,7 @@ extension Schedule {
         } else {
             return nil
         }
-        let allowed = restriction?.calendar?.wallTimes(of: pattern)
+        let allowed = restriction?.value.calendar?.wallTimes(of: pattern)
         let first =
             if let allowed { allowed.first(atOrAfter: walls.lowerBound) } else {
                 pattern.wallTimes.first(atOrAfter: walls.lowerBound)

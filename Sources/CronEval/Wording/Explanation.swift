@@ -37,7 +37,7 @@ extension Schedule {
         if case .fields = timing { text = Phrases.fill(phrases.inZone, text, zoneName) }
         guard let restriction else { return text }
         text = addingBounds(to: text, by: phrases)
-        if let calendar = restriction.calendar {
+        if let calendar = restriction.value.calendar {
             let phrase =
                 switch calendar.shift {
                 case nil: phrases.allowedDays

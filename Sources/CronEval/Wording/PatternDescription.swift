@@ -78,7 +78,7 @@ struct PatternDescription {
     }
 
     private var days: DayPattern { pattern.dates.days }
-    private var special: SpecialDates { pattern.dates.special ?? .none }
+    private var special: SpecialDates { pattern.dates.special?.value ?? SpecialDates() }
 
     /// The description of the selected days, or `nil` if every day is selected.
     private var dayText: String? {

@@ -5,7 +5,7 @@ package import Vocabulary
 extension Schedule {
     /// The schedule's ``warnings`` and other likely mistakes, without duplicates.
     package var notes: [Reason] {
-        let bounds = restriction?.bounds ?? ScheduleBounds()
+        let bounds = restriction?.value.bounds ?? ScheduleBounds()
         let likelyMistakes = (alternatives.isEmpty ? [self] : alternatives).flatMap {
             $0.likelyMistakes(within: bounds)
         }

@@ -18,7 +18,7 @@ extension Schedule {
     }
 
     func addingBounds(to summary: String, by phrases: Phrases) -> String {
-        let bounds = restriction?.bounds
+        let bounds = restriction?.value.bounds
         let text = bounds?.first.map { Phrases.fill(phrases.fromDay, summary, "\($0)") } ?? summary
         return bounds?.last.map { Phrases.fill(phrases.throughDay, text, "\($0)") } ?? text
     }
