@@ -36,10 +36,8 @@ extension [Schedule] {
         }
         var total = ranked.first?.count ?? 0
         for index in ranked.indices.dropFirst() {
-            var last = range.lowerBound - .milliseconds(1)
-            while let fire = ranked[index].schedule.next(after: last), fire < range.upperBound {
-                if !ranked[..<index].contains(where: { $0.schedule.fires(at: fire) }) { total += 1 }
-                last = fire
+            total += ranked[index].schedule.fires(in: range).count { fire in
+                !ranked[..<index].contains { $0.schedule.fires(at: fire) }
             }
         }
         return total

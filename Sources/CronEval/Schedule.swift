@@ -109,7 +109,7 @@ extension Schedule {
             warnings = plain.warnings
         } else {
             var reader = try ScheduleReader(text: text, seed: seed, anchor: anchor)
-            let prefix = try reader.readZonePrefix()
+            let prefix = reader.readZonePrefix()
             zoneName = prefix?.name ?? zone
             let rules = try zones.required(zoneName, at: prefix?.range)
             timing = try reader.readBody(in: rules)

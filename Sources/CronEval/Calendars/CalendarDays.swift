@@ -61,16 +61,15 @@ package struct MonthDay: Hashable, Comparable, Sendable {
     package let month: Int
     package let day: Int
 
-    /// Returns `nil` unless the date exists in a leap year.
-    package init?(month: Int, day: Int) {
-        guard CivilDate(year: 2000, month: month, day: day) != nil else { return nil }
-        self.month = month
-        self.day = day
+    init(_ date: CivilDate) {
+        month = date.month
+        day = date.day
     }
 
+    /// Parses `12-25`; the date must exist in a leap year.
     fileprivate init?(text: Substring) {
         guard let date = CivilDate(text: "2000-" + text) else { return nil }
-        self.init(month: date.month, day: date.day)
+        self.init(date)
     }
 
     /// The date in `year`, with a nonexistent 29 February moved to 1 March.

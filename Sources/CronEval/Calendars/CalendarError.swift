@@ -5,34 +5,27 @@ package struct CalendarError: Error, Hashable, Sendable {
     /// The error message, which quotes the input and suggests a correction.
     package let message: String
 
-    private init(_ message: String) {
-        self.message = message
+    private init(_ text: String, _ problem: String) {
+        message = "\"\(text.quotable)\" \(problem)"
     }
 
     static func invalidDays(_ text: String) -> Self {
-        Self(
-            """
-            "\(text.quotable)" is not a date or date range between 1970 and 2199. Write \
-            2026-02-17, 2026-02-15..2026-02-23, or for every year 12-25 or 12-24..01-02
-            """
-        )
+        let forms = "2026-02-17, 2026-02-15..2026-02-23, or for every year 12-25 or 12-24..01-02"
+        return Self(text, "is not a date or date range between 1970 and 2199. Write \(forms)")
     }
 
     static func backwardDays(_ text: String) -> Self {
-        Self("\"\(text.quotable)\" runs backward. Write the earlier date first")
+        Self(text, "runs backward. Write the earlier date first")
     }
 
     static func invalidPeriod(_ text: String) -> Self {
-        Self(
-            """
-            "\(text.quotable)" is not a period. Write 2026-12-20T18:00..2027-01-03T06:00 for each \
-            job's local time, or end both times with Z or an offset such as +08:00
-            """
-        )
+        let local = "2026-12-20T18:00..2027-01-03T06:00 for each job's local time"
+        let absolute = "end both times with Z or an offset such as +08:00"
+        return Self(text, "is not a period. Write \(local), or \(absolute)")
     }
 
     static func backwardPeriod(_ text: String) -> Self {
-        Self("\"\(text.quotable)\" ends before it begins. Write the earlier time first")
+        Self(text, "ends before it begins. Write the earlier time first")
     }
 }
 

@@ -1,8 +1,9 @@
 // Blackout periods in calendars.
 
 /// A time range, either in each job's local time or absolute with a UTC offset.
-package struct CalendarPeriod: Hashable, Sendable {
-    private let text: String
+package struct CalendarPeriod: Hashable, Sendable, CustomStringConvertible {
+    /// The original text.
+    package let description: String
     private let from: Moment
     private let until: Moment
 
@@ -12,11 +13,11 @@ package struct CalendarPeriod: Hashable, Sendable {
     package init(parsing text: String) throws(CalendarError) {
         let ends = text.split(separator: "..", omittingEmptySubsequences: false)
         // With one local and one absolute time, their order would depend on the zone.
-        guard ends.count == 2, let from = Moment(ends[0]), let until = Moment(ends[1]),
+        guard ends.count == 2, let from = Moment(ends[0].utf8), let until = Moment(ends[1].utf8),
             from.isWallClock == until.isWallClock
         else { throw .invalidPeriod(text) }
         guard from.seconds(in: .utc) < until.seconds(in: .utc) else { throw .backwardPeriod(text) }
-        self.text = text
+        description = text
         self.from = from
         self.until = until
     }
@@ -26,11 +27,6 @@ package struct CalendarPeriod: Hashable, Sendable {
         let start = from.seconds(in: zone)
         return start..<max(start, until.seconds(in: zone))
     }
-}
-
-extension CalendarPeriod: CustomStringConvertible {
-    /// The original text.
-    package var description: String { text }
 }
 
 /// Periods in which nothing fires, in UTC seconds.
@@ -46,16 +42,7 @@ struct ExcludedPeriods: Equatable, Sendable {
 
     /// Adds ranges of UTC seconds, merging overlaps.
     mutating func add(_ more: [Range<Int64>]) {
-        let sorted = (exchange(&ranges, with: []) + more).filter { !$0.isEmpty }
-            .sorted { $0.lowerBound < $1.lowerBound }
-        for range in sorted {
-            if let last = ranges.last, range.lowerBound <= last.upperBound {
-                ranges[ranges.count - 1] =
-                    last.lowerBound..<max(last.upperBound, range.upperBound)
-            } else {
-                ranges.append(range)
-            }
-        }
+        ranges = Array(RangeSet((ranges + more).filter { !$0.isEmpty }).ranges)
     }
 
     /// The period that holds the UTC second `time`.

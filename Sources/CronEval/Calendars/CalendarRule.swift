@@ -20,9 +20,7 @@ package struct CalendarRule: Equatable, Sendable {
         except: [DayCalendar] = [],
         shift: CalendarShift? = nil
     ) {
-        var allowed = only?.days ?? .all
-        for calendar in except { allowed.subtract(calendar.days) }
-        self.allowed = allowed
+        allowed = except.reduce(into: only?.days ?? .all) { $0.subtract($1.days) }
         self.shift = shift
         blackouts = except.flatMap(\.periods)
     }

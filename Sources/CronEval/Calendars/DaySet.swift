@@ -19,11 +19,7 @@ package struct DaySet: Equatable, Sendable {
         masks = Array(repeating: 0, count: Self.monthCount)
     }
 
-    package static let all: Self = {
-        var set = Self()
-        set.insert(firstDay...DayBounds.last)
-        return set
-    }()
+    package static let all = Self(weekdays: DayPattern.allWeekdays)
 
     /// The days that fall on one of `weekdays`: bits 0 for Sunday to 6 for Saturday.
     package init(weekdays: UInt8) {

@@ -42,26 +42,23 @@ enum ICalendarDuration {
         guard rest.popFirst().map({ $0 & 0xDF }) == UInt8(ascii: "P"), !rest.isEmpty else {
             return nil
         }
-        var units: [(name: UInt8, seconds: Int64)] = [
-            (UInt8(ascii: "W"), 7 * 86_400), (UInt8(ascii: "D"), 86_400),
-        ]
+        var units = Array(zip("WD".utf8, [7 * 86_400, 86_400]))
         var seconds: Int64 = 0
         var isTime = false
         while let first = rest.first {
             if first & 0xDF == UInt8(ascii: "T"), !isTime, rest.count > 1 {
                 isTime = true
-                units = [
-                    (UInt8(ascii: "H"), 3_600), (UInt8(ascii: "M"), 60), (UInt8(ascii: "S"), 1),
-                ]
+                units = Array(zip("HMS".utf8, [3_600, 60, 1]))
                 rest.removeFirst()
                 continue
             }
             let digits = rest.prefix { $0.isDigit }
             guard (1...9).contains(digits.count), let number = digits.decimal,
                 digits.endIndex < rest.endIndex,
-                let unit = units.firstIndex(where: { $0.name == rest[digits.endIndex] & 0xDF })
+                let unit = units.firstIndex(where: { name, _ in name == rest[digits.endIndex] & 0xDF
+                    })
             else { return nil }
-            seconds += Int64(number) * units[unit].seconds
+            seconds += Int64(number * units[unit].1)
             units.removeFirst(unit + 1)
             rest = rest[(digits.endIndex + 1)...]
         }

@@ -233,16 +233,8 @@ struct ICalendarExpansion {
     }
 
     private static func joined(_ starts: Set<Int64>, length: Int64) -> [ClosedRange<CivilDate>] {
-        var ranges: [ClosedRange<Int64>] = []
-        for start in starts.sorted() where count(from: start, length: length) > 0 {
-            let range = (start...start + length - 1).clamped(to: bounds)
-            if let last = ranges.last, range.lowerBound <= last.upperBound + 1 {
-                ranges[ranges.count - 1] = last.lowerBound...range.upperBound
-            } else {
-                ranges.append(range)
-            }
-        }
-        return ranges.map {
+        let spans = starts.filter { count(from: $0, length: length) > 0 }.map { $0..<$0 + length }
+        return RangeSet(spans).ranges.map { ClosedRange($0).clamped(to: bounds) }.map {
             CivilDate(daysSinceEpoch: $0.lowerBound)...CivilDate(daysSinceEpoch: $0.upperBound)
         }
     }

@@ -74,23 +74,17 @@ struct ICalendarRule: Equatable, Sendable {
     /// A range that spans the end of February ends on a different date in leap years.
     func daysOfEveryYear(from start: Int64, length: Int64) -> CalendarDays? {
         let first = CivilDate(daysSinceEpoch: start)
-        guard length < 365, let from = MonthDay(month: first.month, day: first.day) else {
-            return nil
-        }
+        guard length < 365 else { return nil }
         // Any explicit parts of the rule must only restate the event's own date.
         var named = Self(frequency: .yearly, weekStart: weekStart)
         named.months = 1 << UInt32(first.month)
         named.monthDays.insert(first.day)
         guard completed(by: first) == named else { return nil }
-        let ends = [2027, 2028].compactMap { year -> MonthDay? in
-            guard let day = CivilDate(year: year, month: first.month, day: first.day) else {
-                return nil
-            }
-            let last = CivilDate(daysSinceEpoch: day.daysSinceEpoch + length - 1)
-            return MonthDay(month: last.month, day: last.day)
-        }
+        let ends = [2027, 2028]
+            .compactMap { CivilDate(year: $0, month: first.month, day: first.day) }
+            .map { MonthDay(CivilDate(daysSinceEpoch: $0.daysSinceEpoch + length - 1)) }
         guard let through = ends.first, ends.allSatisfy({ $0 == through }) else { return nil }
-        return .yearly(from: from, through: through)
+        return .yearly(from: MonthDay(first), through: through)
     }
 
     /// The rule with omitted parts filled in from the event's first day: RFC 5545, section 3.3.10.

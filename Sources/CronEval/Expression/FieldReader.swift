@@ -34,13 +34,9 @@ struct FieldReader {
                 return selection
             }
         }
-        if first == UInt8(ascii: "+"), field == .dayOfWeek {
-            selection.hasPlus = true
-            position += 1
-        }
+        selection.hasPlus = field == .dayOfWeek && accept("+")
         while true {
-            var close = position
-            while close < end, bytes[close] != UInt8(ascii: ",") { close += 1 }
+            let close = bytes[position..<end].firstIndex(of: UInt8(ascii: ",")) ?? end
             item = position..<close
             try readItem()
             guard close < end else { return selection }
@@ -49,27 +45,17 @@ struct FieldReader {
     }
 
     private mutating func readItem() throws(ScheduleError) {
-        guard let first = next else { throw missingValue }
+        guard next != nil else { throw missingValue }
         if let index = bytes[item].firstIndex(of: UInt8(ascii: "?")) {
             let reason = reasons.cronQuestionMarkMisplaced(field.isDay ? nil : field.displayName)
             throw error(.unsupportedHere, at: index..<index + 1, reason)
         }
-        switch first {
-        case UInt8(ascii: "*"):
-            position += 1
-            let step = try readStep() ?? 1
-            try expectEnd()
-            select(from: field.cycle.lowerBound, through: field.cycle.upperBound, by: step)
-        case UInt8(ascii: "H"):
-            position += 1
-            try readHash()
-        case UInt8(ascii: "L") where field == .dayOfMonth,
-            UInt8(ascii: "l") where field == .dayOfMonth:
-            position += 1
-            try readFromLast()
-        default:
-            try readValues()
-        }
+        if accept("H") { return try readHash() }
+        if field == .dayOfMonth, accept(letter: "L") { return try readFromLast() }
+        guard accept("*") else { return try readValues() }
+        let step = try readStep() ?? 1
+        try expectEnd()
+        select(from: field.cycle.lowerBound, through: field.cycle.upperBound, by: step)
     }
 
     /// `a`, `a/n`, `a-b`, `a-b/n`, `nW`, `d#k`, `dL`.
@@ -81,14 +67,11 @@ struct FieldReader {
         let start = try readValue()
         // In the day of week a leading 7 is 0.
         let low = field == .dayOfWeek ? start % 7 : start
-        switch next {
-        case nil:
+        if next == nil {
             select(from: low, through: low)
-        case UInt8(ascii: "/"):
-            let step = try readStep() ?? 1
+        } else if let step = try readStep() {
             select(from: low, through: field.cycle.upperBound, by: step)
-        case UInt8(ascii: "-"):
-            position += 1
+        } else if accept("-") {
             let close = try readValue()
             try refuseSpecial()
             let step = try readStep() ?? 1
@@ -99,19 +82,13 @@ struct FieldReader {
             }
             let turn = low <= close ? 0 : field.cycle.count
             select(from: low, through: close + turn, by: step)
-        case UInt8(ascii: "#") where field == .dayOfWeek:
-            position += 1
+        } else if field == .dayOfMonth, accept(letter: "W") {
+            selection.special.nearest |= 1 << UInt32(start)
+            try endSpecial()
+        } else if field == .dayOfWeek {
             try readOccurrence(of: low)
-        default:
-            if field == .dayOfMonth, accept(letter: "W") {
-                try endSpecial()
-                selection.special.nearest |= 1 << UInt32(start)
-            } else if field == .dayOfWeek, accept(letter: "L") {
-                try endSpecial()
-                selection.special.lastWeek |= 1 << UInt8(low)
-            } else {
-                try expectEnd()
-            }
+        } else {
+            throw unexpectedCharacter
         }
     }
 
@@ -126,40 +103,31 @@ struct FieldReader {
 
     private mutating func readName() throws(ScheduleError) -> Int {
         guard field.hasNames, bytes[position].isLetter else { throw unexpectedCharacter }
-        var close = position
-        while close < item.upperBound, bytes[close].isLetter { close += 1 }
+        let word = bytes[position..<item.upperBound].prefix(while: \.isLetter).indices
         // FRIL is the last Friday.
-        let isLast = field == .dayOfWeek && close - position == 4 && bytes[close - 1] & 0xDF == 0x4C
-        if isLast { close -= 1 }
-        let letters = bytes[position..<close]
-        guard letters.count == 3,
+        let isLast = field == .dayOfWeek && word.count == 4 && bytes[position + 3] & 0xDF == 0x4C
+        guard word.count == 3 || isLast,
             let value = field.value(
-                named: letters[position],
-                letters[position + 1],
-                letters[position + 2]
+                named: bytes[position],
+                bytes[position + 1],
+                bytes[position + 2]
             )
-        else {
-            throw unknownName(at: position..<(isLast ? close + 1 : close))
-        }
-        position = close
+        else { throw unknownName(at: word) }
+        position += 3
         return value
     }
 
     /// Parses a number of at most ten digits within `bounds`.
     private mutating func readNumber(within bounds: ClosedRange<Int>) throws(ScheduleError) -> Int {
-        let start = position
-        var value = 0
-        while let digit = next, digit.isDigit {
-            if position - start < 10 { value = value * 10 + Int(digit - 0x30) }
-            position += 1
-        }
-        guard position > start else {
+        let digits = bytes[position..<item.upperBound].prefix(while: \.isDigit)
+        position = digits.endIndex
+        guard !digits.isEmpty else {
             guard next == nil else { throw unexpectedCharacter }
             let reason = reasons.cronNumberMissing(text(bounds))
             throw error(.emptyElement, at: position..<position, reason)
         }
-        guard position - start <= 10, bounds.contains(value) else {
-            throw outOfRange(at: start..<position, bounds: bounds)
+        guard digits.count <= 10, let value = digits.decimal, bounds.contains(value) else {
+            throw outOfRange(at: digits.indices, bounds: bounds)
         }
         return value
     }
@@ -180,11 +148,7 @@ struct FieldReader {
 
     /// Parses the rest of `L`, `L-n`, `LW` or `L-nW` after the `L`.
     private mutating func readFromLast() throws(ScheduleError) {
-        var days = 0
-        if next == UInt8(ascii: "-") {
-            position += 1
-            days = try readNumber(within: 1...30)
-        }
+        let days = try accept("-") ? readNumber(within: 1...30) : 0
         let isNearest = accept(letter: "W")
         try endSpecial()
         let bit: UInt32 = 1 << UInt32(31 - days)
@@ -195,33 +159,25 @@ struct FieldReader {
         }
     }
 
-    /// Parses the rest of `d#k` or `d#L` after the `#`.
+    /// Parses the rest of `d#k`, `d#L` or `dL` after the weekday `d`.
     private mutating func readOccurrence(of day: Int) throws(ScheduleError) {
+        let isNumbered = accept("#")
         if accept(letter: "L") {
-            try endSpecial()
             selection.special.lastWeek |= 1 << UInt8(day)
         } else {
+            guard isNumbered else { throw unexpectedCharacter }
             let occurrence = try readNumber(within: 1...5)
-            try endSpecial()
             selection.special.weeks |= 1 << UInt64(7 * (occurrence - 1) + day)
         }
+        try endSpecial()
     }
 
     /// Parses the rest of an item after its `H`, which picks a value by hashing `seed`.
     private mutating func readHash() throws(ScheduleError) {
-        let start = position - 1
         guard field != .year else {
-            throw error(
-                .unsupportedHere,
-                at: start..<position,
-                reasons.cronHashInYear(field.bounds)
-            )
+            throw error(.unsupportedHere, at: item.prefix(1), reasons.cronHashInYear(field.bounds))
         }
-        var bounds = field.hashRange
-        if next == UInt8(ascii: "(") {
-            position += 1
-            bounds = try readHashBounds()
-        }
+        let bounds = try accept("(") ? readHashBounds() : field.hashRange
         try refuseSpecial()
         let excess = selection.hasExcessiveStep
         let stepStart = position + 1
@@ -234,21 +190,13 @@ struct FieldReader {
             throw error(.invalidStep, at: stepStart..<item.upperBound, reason)
         }
         guard let seed else {
-            throw error(
-                .hashSeedRequired,
-                at: start..<item.upperBound,
-                reasons.cronHashWithoutJob()
-            )
+            throw error(.hashSeedRequired, at: item, reasons.cronHashWithoutJob())
         }
         let hash = Spread.hash(seed: seed, field: field)
         let modulus = UInt64(step ?? bounds.count)
         selection.moduli.append(modulus)
         let low = bounds.lowerBound + Int(hash % modulus)
-        if let step {
-            select(from: low, through: bounds.upperBound, by: step)
-        } else {
-            select(from: low, through: low)
-        }
+        select(from: low, through: step == nil ? low : bounds.upperBound, by: step ?? 1)
     }
 
     /// Parses the `n-n)` that follows `H(`.
@@ -269,16 +217,20 @@ struct FieldReader {
         position < item.upperBound ? bytes[position] : nil
     }
 
-    private mutating func accept(letter: Unicode.Scalar) -> Bool {
-        guard let byte = next, byte & 0xDF == UInt8(ascii: letter) else { return false }
+    /// Moves past `character` if it is next.
+    private mutating func accept(_ character: Unicode.Scalar) -> Bool {
+        guard next == UInt8(ascii: character) else { return false }
         position += 1
         return true
     }
 
+    /// Moves past `letter`, in either case, if it is next.
+    private mutating func accept(letter: Unicode.Scalar) -> Bool {
+        accept(letter) || accept(Unicode.Scalar(UInt8(ascii: letter) | 0x20))
+    }
+
     private mutating func expect(_ character: Unicode.Scalar) throws(ScheduleError) {
-        guard let byte = next else { throw missingValue }
-        guard byte == UInt8(ascii: character) else { throw unexpectedCharacter }
-        position += 1
+        guard accept(character) else { throw next == nil ? missingValue : unexpectedCharacter }
     }
 
     private func expectEnd() throws(ScheduleError) {

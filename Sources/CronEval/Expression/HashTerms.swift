@@ -22,11 +22,11 @@ package struct HashTerms: Equatable, Sendable {
     package init?(of text: String) throws(ScheduleError) {
         let terms = try Schedule.alternatives(in: text).map { text throws(ScheduleError) in
             var reader = try ScheduleReader(text: text, seed: "", anchor: .epoch)
-            _ = try reader.readZonePrefix()
+            _ = reader.readZonePrefix()
             return try reader.readHashTerms()
         }.flatMap(\.self)
         guard !terms.isEmpty else { return nil }
-        self.terms = terms.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+        self.terms = terms.withoutDuplicates
         count = self.terms.reduce(1) { (count: UInt64?, term) in
             let product = count?.multipliedReportingOverflow(by: term.modulus)
             return product?.overflow == false ? product?.partialValue : nil

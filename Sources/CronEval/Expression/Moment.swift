@@ -10,23 +10,14 @@ enum Moment: Hashable, Sendable {
     case wall(Int64)
 
     /// Reads `1893456000` or `2030-01-01T09:00[:00][Z|+08:00]`; `nil` for anything else.
-    init?(_ text: some StringProtocol) {
-        self.init(Array(text.utf8)[...])
-    }
-
-    init?(_ bytes: ArraySlice<UInt8>) {
-        var scanner = MomentScanner(rest: bytes)
+    init?(_ bytes: some Sequence<UInt8>) {
+        var scanner = MomentScanner(rest: ArraySlice(bytes))
         guard let moment = scanner.scan() else { return nil }
         self = moment
     }
 
     /// Whether the moment depends on the time zone.
-    var isWallClock: Bool {
-        switch self {
-        case .absolute: false
-        case .wall: true
-        }
-    }
+    var isWallClock: Bool { if case .wall = self { true } else { false } }
 
     /// The moment in UTC seconds, using the first occurrence of a wall-clock time in `zone`.
     func seconds(in zone: TimeZoneRules) -> Int64 {

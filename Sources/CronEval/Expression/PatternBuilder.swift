@@ -22,8 +22,8 @@ struct FieldSelection {
 struct PatternBuilder {
     private var seconds: UInt64 = 1
     private var minutes: UInt64 = 0
-    private var hours: UInt64 = 0
-    private var months: UInt64 = 0
+    private var hours: UInt32 = 0
+    private var months: UInt32 = 0
     private var years = YearSet.all
     private var dates = FieldSelection()
     private var weekdays = FieldSelection()
@@ -34,9 +34,9 @@ struct PatternBuilder {
         switch field {
         case .second: seconds = selection.values
         case .minute: minutes = selection.values
-        case .hour: hours = selection.values
+        case .hour: hours = UInt32(truncatingIfNeeded: selection.values)
         case .dayOfMonth: dates = selection
-        case .month: months = selection.values
+        case .month: months = UInt32(truncatingIfNeeded: selection.values)
         case .dayOfWeek: weekdays = selection
         case .year: years = selection.isPlain ? .all : selection.years
         }
@@ -48,13 +48,9 @@ struct PatternBuilder {
 
     var pattern: FieldPattern {
         FieldPattern(
-            times: TimePattern(
-                seconds: seconds,
-                minutes: minutes,
-                hours: UInt32(truncatingIfNeeded: hours)
-            ),
+            times: TimePattern(seconds: seconds, minutes: minutes, hours: hours),
             dates: DatePattern(
-                months: UInt32(truncatingIfNeeded: months),
+                months: months,
                 days: DayPattern(
                     days: UInt32(truncatingIfNeeded: dates.values),
                     weekdays: everyWeek,

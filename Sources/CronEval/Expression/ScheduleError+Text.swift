@@ -16,8 +16,7 @@ extension ScheduleError {
     static func unexpectedCharacter(in text: String, at place: Int) -> Self {
         let index = text.utf8.index(text.startIndex, offsetBy: place)
         let scalar = text.unicodeScalars[index]
-        let digits = String(scalar.value, radix: 16, uppercase: true)
-        let code = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+        let code = "U+" + scalar.value.padded(to: 4, radix: 16)
         let range = place..<place + scalar.utf8.count
         return Self(.invalidCharacter, at: range, errors.scheduleNotAscii(code))
     }

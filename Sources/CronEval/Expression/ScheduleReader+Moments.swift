@@ -43,7 +43,7 @@ extension ScheduleReader {
 
     /// Reads seconds since 1970, or a date and time with or without an offset, up to the end.
     mutating func readInstant(in zone: TimeZoneRules) throws(ScheduleError) -> Instant {
-        let word = nextWord()
+        let word = readWord()
         guard !word.isEmpty else {
             throw .invalidTime(at: word, reasons.momentMissing(reasons.momentForms()))
         }
@@ -57,8 +57,6 @@ extension ScheduleReader {
         guard (0..<limit).contains(seconds) else {
             throw .invalidTime(at: word, reasons.momentOutOfBounds(string(word).quotable))
         }
-        position = word.upperBound
-        skipBlanks()
         guard position == end else {
             throw .invalidTime(at: position..<end, reasons.momentNotLast(reasons.momentForms()))
         }

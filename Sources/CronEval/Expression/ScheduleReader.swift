@@ -31,12 +31,10 @@ struct ScheduleReader {
     }
 
     /// Reads `CRON_TZ=name` or `TZ=name`, if the text begins with it.
-    mutating func readZonePrefix() throws(ScheduleError) -> (name: String, range: Range<Int>)? {
+    mutating func readZonePrefix() -> (name: String, range: Range<Int>)? {
         for prefix in ["CRON_TZ=", "TZ="] where bytes[position...].starts(with: prefix.utf8) {
             position += prefix.utf8.count
-            let range = nextWord()
-            position = range.upperBound
-            skipBlanks()
+            let range = readWord()
             return (string(range), range)
         }
         return nil
@@ -46,10 +44,8 @@ struct ScheduleReader {
     mutating func readBody(in zone: TimeZoneRules) throws(ScheduleError) -> Timing {
         guard position < end else { throw .empty(at: position) }
         guard bytes[position] == UInt8(ascii: "@") else { return try .fields(readFields()) }
-        let word = nextWord()
+        let word = readWord()
         let name = string(word)
-        position = word.upperBound
-        skipBlanks()
         switch name {
         case IntervalKeyword.elapsed.rawValue: return try .every(readGrid())
         case "@at": return try .at(readInstant(in: zone))
@@ -68,16 +64,12 @@ struct ScheduleReader {
     private mutating func readFields() throws(ScheduleError) -> FieldPattern {
         var words: [Range<Int>] = []
         words.reserveCapacity(7)
-        var count = 0
         let start = position
-        while position < end {
-            let word = nextWord()
-            if count >= 5, bytes[word].elementsEqual(IntervalKeyword.cycle.rawValue.utf8) { break }
-            if count < 7 { words.append(word) }
-            count += 1
-            position = word.upperBound
-            skipBlanks()
+        let cycleKeyword = IntervalKeyword.cycle.rawValue.utf8
+        while position < end, words.count < 5 || !bytes[nextWord()].elementsEqual(cycleKeyword) {
+            words.append(readWord())
         }
+        let count = words.count
         guard (5...7).contains(count) else {
             throw ScheduleError(.fieldCount, at: start..<end, reasons.cronFieldCount(count))
         }
@@ -116,6 +108,14 @@ struct ScheduleReader {
 
     mutating func skipBlanks() {
         while position < end, bytes[position].isBlank { position += 1 }
+    }
+
+    /// Moves past the next word and the blanks after it, and returns the word.
+    mutating func readWord() -> Range<Int> {
+        let word = nextWord()
+        position = word.upperBound
+        skipBlanks()
+        return word
     }
 
     /// The bytes up to the next blank; empty at the end.

@@ -20,9 +20,7 @@ extension FilteredDates: DateSource {
         case .next:
             guard let open = allowed.first(atOrAfter: day) else { return nil }
             let run = allowed.last(atOrBefore: open - 1).map { $0 + 1 } ?? DayBounds.first
-            return pattern.first(atOrAfter: run).flatMap { selected in
-                allowed.first(atOrAfter: max(selected, open))
-            }
+            return pattern.first(atOrAfter: run).flatMap { allowed.first(atOrAfter: max($0, open)) }
         case .previous:
             guard let open = allowed.first(atOrAfter: day) else { return nil }
             return pattern.first(atOrAfter: open).flatMap { allowed.last(atOrBefore: $0) }
@@ -42,9 +40,7 @@ extension FilteredDates: DateSource {
         case .previous:
             guard let open = allowed.last(atOrBefore: day) else { return nil }
             let run = allowed.first(atOrAfter: open + 1).map { $0 - 1 } ?? DayBounds.last
-            return pattern.last(atOrBefore: run).flatMap { selected in
-                allowed.last(atOrBefore: min(selected, open))
-            }
+            return pattern.last(atOrBefore: run).flatMap { allowed.last(atOrBefore: min($0, open)) }
         }
     }
 

@@ -44,32 +44,26 @@ struct FilteredGrid: Equatable, Sendable {
 
     /// The first second from `second` on whose date is allowed.
     private func firstAllowed(atOrAfter second: Int64) -> Int64? {
-        var index = zone.segmentIndex(at: second)
         var second = second
-        while index < zone.segments.count {
-            let segment = zone.segments[index]
+        for segment in zone.segments[zone.segmentIndex(at: second)...] {
             let day = (second + segment.offset).floorDivided(by: 86_400)
             guard let open = allowed.first(atOrAfter: day) else { return nil }
             let firstAllowed = max(second, open * 86_400 - segment.offset)
             if firstAllowed < segment.end { return firstAllowed }
             second = segment.end
-            index += 1
         }
         return nil
     }
 
     /// The last second up to `second` whose date is allowed.
     private func lastAllowed(atOrBefore second: Int64) -> Int64? {
-        var index = zone.segmentIndex(at: second)
         var second = second
-        while index >= 0 {
-            let segment = zone.segments[index]
+        for segment in zone.segments[...zone.segmentIndex(at: second)].reversed() {
             let day = (second + segment.offset).floorDivided(by: 86_400)
             guard let open = allowed.last(atOrBefore: day) else { return nil }
             let lastAllowed = min(second, (open + 1) * 86_400 - 1 - segment.offset)
             if lastAllowed >= segment.start { return lastAllowed }
             second = segment.start - 1
-            index -= 1
         }
         return nil
     }

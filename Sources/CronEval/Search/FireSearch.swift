@@ -22,7 +22,7 @@ extension WallTimes {
         var segment = segments[index]
         var echo: Int64?
         if clock.catchesUp(segment), time - segment.start < 60 {
-            echo = firstEcho(atOrAfter: time, in: segment, last: segments[index - 1])
+            echo = firstEcho(atOrAfter: time, in: segment)
         }
         var low = max(time, clock.start(of: segment)) + segment.offset
         var match = first(atOrAfter: low) ?? Self.none
@@ -32,11 +32,10 @@ extension WallTimes {
             if let echo { return echo }
             index += 1
             guard index < segments.count else { return nil }
-            let previous = segment
             segment = segments[index]
             // Up to here nothing matched since `low`, so only a match in the gap has an echo.
             if clock.catchesUp(segment), match < segment.start + segment.offset {
-                echo = firstEcho(atOrAfter: segment.start, in: segment, last: previous)
+                echo = firstEcho(atOrAfter: segment.start, in: segment)
             }
             let resumed = clock.start(of: segment) + segment.offset
             if resumed < low || resumed > match {
@@ -66,8 +65,8 @@ extension WallTimes {
             guard segment.end > 0, index > 0 else { return nil }
             let previous = segments[index - 1]
             if clock.catchesUp(segment), isDirect || match >= segment.start + previous.offset {
-                let echo = lastEcho(atOrBefore: time, in: segment, last: previous)
-                if let latest = echo.map({ max($0, isDirect ? direct : $0) }) {
+                if let echo = lastEcho(atOrBefore: time, in: segment) {
+                    let latest = isDirect ? max(echo, direct) : echo
                     return latest >= 0 ? latest : nil
                 }
             }
@@ -97,41 +96,27 @@ extension WallTimes {
             if low < high {
                 count += self.count(in: low + segment.offset..<high + segment.offset)
             }
-            if clock.catchesUp(segment) {
-                count += echoCount(in: seconds, of: segment, last: segments[index - 1])
-            }
+            if clock.catchesUp(segment) { count += echoCount(in: seconds, of: segment) }
         }
         return count
     }
 
-    private func firstEcho(
-        atOrAfter time: Int64,
-        in segment: TimeZoneRules.Segment,
-        last previous: TimeZoneRules.Segment
-    ) -> Int64? {
-        let echoes = echoes(of: segment, last: previous) & (.max << UInt64(time - segment.start))
+    private func firstEcho(atOrAfter time: Int64, in segment: TimeZoneRules.Segment) -> Int64? {
+        let echoes = echoes(of: segment) & (.max << UInt64(time - segment.start))
         guard echoes != 0 else { return nil }
         return segment.start + Int64(echoes.trailingZeroBitCount)
     }
 
-    private func lastEcho(
-        atOrBefore time: Int64,
-        in segment: TimeZoneRules.Segment,
-        last previous: TimeZoneRules.Segment
-    ) -> Int64? {
+    private func lastEcho(atOrBefore time: Int64, in segment: TimeZoneRules.Segment) -> Int64? {
         let span = UInt64(min(time - segment.start, 59))
-        let echoes = echoes(of: segment, last: previous) & (.max >> (63 - span))
+        let echoes = echoes(of: segment) & (.max >> (63 - span))
         guard echoes != 0 else { return nil }
         return segment.start + Int64(63 - echoes.leadingZeroBitCount)
     }
 
     /// The number of echoes in `seconds` that do not coincide with a regular match.
-    private func echoCount(
-        in seconds: Range<Int64>,
-        of segment: TimeZoneRules.Segment,
-        last previous: TimeZoneRules.Segment
-    ) -> Int {
-        var echoes = echoes(of: segment, last: previous)
+    private func echoCount(in seconds: Range<Int64>, of segment: TimeZoneRules.Segment) -> Int {
+        var echoes = echoes(of: segment)
         var count = 0
         while echoes != 0 {
             let time = segment.start + Int64(echoes.trailingZeroBitCount)
@@ -143,12 +128,9 @@ extension WallTimes {
     }
 
     /// A bit mask of the seconds after the gap at the segment's start in which skipped times fire.
-    private func echoes(
-        of segment: TimeZoneRules.Segment,
-        last previous: TimeZoneRules.Segment
-    ) -> UInt64 {
+    private func echoes(of segment: TimeZoneRules.Segment) -> UInt64 {
         let resumed = segment.start + segment.offset
-        var wall = segment.start + previous.offset
+        var wall = resumed - segment.shift
         var echoes: UInt64 = 0
         // One full minute inside the gap already yields every possible echo.
         while let match = first(atOrAfter: wall), match < resumed,

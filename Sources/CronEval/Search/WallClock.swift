@@ -33,17 +33,11 @@ struct WallClock: Equatable, Sendable {
 
     /// The UTC second from which the segment's wall times can fire.
     func start(of segment: TimeZoneRules.Segment) -> Int64 {
-        switch overlap {
-        case .first: segment.newSince
-        case .last, .both: segment.start
-        }
+        overlap == .first ? segment.newSince : segment.start
     }
 
     /// The UTC second from which the segment's wall times can no longer fire.
     func end(of segment: TimeZoneRules.Segment) -> Int64 {
-        switch overlap {
-        case .last: segment.lastUntil
-        case .first, .both: segment.end
-        }
+        overlap == .last ? segment.lastUntil : segment.end
     }
 }

@@ -4,44 +4,31 @@ internal import Vocabulary
 
 /// A clock change that skips or repeats some of a schedule's wall times.
 struct ClockChangeEffect {
-    enum Outcome: Equatable {
-        /// The skipped time fires in the first minute after the gap.
-        case caughtUp
-        case skipped
-        case repeated(ClockChangePolicy.Overlap)
-    }
-
     let zoneName: String
-    /// The wall times immediately before and after the change.
-    let wallBefore: Int64
-    let wallAfter: Int64
+    let clock: WallClock
+    /// The period of constant offset that the change begins.
+    let segment: TimeZoneRules.Segment
     /// The first of the schedule's wall times that is skipped or repeated, and how many are.
     let first: Int64
     let count: Int
-    let outcome: Outcome
-
-    private var caughtUpAt: Int64 {
-        wallAfter + TimeZoneRules.residue(of: first, since: wallAfter)
-    }
 
     func sentence(in phrases: Phrases) -> String {
-        let isForward = wallAfter > wallBefore
-        let change = Phrases.fill(
-            isForward ? phrases.forward : phrases.back,
-            WallText.date(wallBefore),
-            zoneName,
-            WallText.time(wallBefore),
-            WallText.time(wallAfter)
-        )
+        let wallAfter = segment.start + segment.offset
+        let wallBefore = wallAfter - segment.shift
+        let (from, to) = (WallText.time(wallBefore), WallText.time(wallAfter))
+        let direction = segment.beginsWithGap ? phrases.forward : phrases.back
+        let change = direction.filled(WallText.date(wallBefore), zoneName, from, to)
         let time = WallText.time(first)
-        let times = count == 1 ? time : Phrases.fill(phrases.andMore, time, "\(count - 1)")
-        return switch outcome {
-        case .caughtUp:
-            Phrases.fill(phrases.skippedAndCaughtUp, change, times, WallText.time(caughtUpAt))
-        case .skipped: Phrases.fill(phrases.skipped, change, times)
-        case .repeated(.first): Phrases.fill(phrases.repeatedFirst, change, times)
-        case .repeated(.last): Phrases.fill(phrases.repeatedLast, change, times)
-        case .repeated(.both): Phrases.fill(phrases.repeatedBoth, change, times)
+        let times = count == 1 ? time : phrases.andMore.filled(time, "\(count - 1)")
+        if clock.catchesUp(segment) {
+            let caughtUp = wallAfter + TimeZoneRules.residue(of: first, since: wallAfter)
+            return phrases.skippedAndCaughtUp.filled(change, times, WallText.time(caughtUp))
+        }
+        if segment.beginsWithGap { return phrases.skipped.filled(change, times) }
+        return switch clock.overlap {
+        case .first: phrases.repeatedFirst.filled(change, times)
+        case .last: phrases.repeatedLast.filled(change, times)
+        case .both: phrases.repeatedBoth.filled(change, times)
         }
     }
 }
@@ -58,44 +45,24 @@ extension Schedule {
         guard case .fields(let pattern) = timing else { return [] }
         if pattern.times.hours == 0xFF_FFFF, clock.followsChanges { return [] }
         let seconds = instants.lowerBound.unixSeconds..<instants.upperBound.unixSeconds
-        let segments = clock.zone.segments
-        return segments.indices.dropFirst().filter { seconds.contains(segments[$0].start) }
-            .compactMap { index in
-                effect(of: segments[index], after: segments[index - 1], on: pattern)
-            }
-    }
-
-    private func effect(
-        of segment: TimeZoneRules.Segment,
-        after previous: TimeZoneRules.Segment,
-        on pattern: FieldPattern
-    ) -> ClockChangeEffect? {
-        let wallBefore = segment.start + previous.offset
-        let wallAfter = segment.start + segment.offset
-        let outcome: ClockChangeEffect.Outcome
-        let walls: Range<Int64>
-        if segment.beginsWithGap {
-            walls = wallBefore..<wallAfter
-            outcome = clock.catchesUp(segment) ? .caughtUp : .skipped
-        } else if segment.newSince > segment.start {
-            walls = wallAfter..<wallBefore
-            outcome = .repeated(clock.overlap)
-        } else {
-            return nil
+        return clock.zone.segments.filter { seconds.contains($0.start) }.compactMap { segment in
+            guard segment.beginsWithGap || segment.newSince > segment.start else { return nil }
+            let wallAfter = segment.start + segment.offset
+            let wallBefore = wallAfter - segment.shift
+            let walls = min(wallBefore, wallAfter)..<max(wallBefore, wallAfter)
+            let allowed = restriction?.value.calendar?.wallTimes(of: pattern)
+            let first =
+                if let allowed { allowed.first(atOrAfter: walls.lowerBound) } else {
+                    pattern.wallTimes.first(atOrAfter: walls.lowerBound)
+                }
+            guard let first, first < walls.upperBound else { return nil }
+            return ClockChangeEffect(
+                zoneName: zoneName,
+                clock: clock,
+                segment: segment,
+                first: first,
+                count: allowed?.count(in: walls) ?? pattern.wallTimes.count(in: walls)
+            )
         }
-        let allowed = restriction?.value.calendar?.wallTimes(of: pattern)
-        let first =
-            if let allowed { allowed.first(atOrAfter: walls.lowerBound) } else {
-                pattern.wallTimes.first(atOrAfter: walls.lowerBound)
-            }
-        guard let first, first < walls.upperBound else { return nil }
-        return ClockChangeEffect(
-            zoneName: zoneName,
-            wallBefore: wallBefore,
-            wallAfter: wallAfter,
-            first: first,
-            count: allowed?.count(in: walls) ?? pattern.wallTimes.count(in: walls),
-            outcome: outcome
-        )
     }
 }

@@ -16,11 +16,8 @@ extension Schedule {
     /// - Complexity: About as much as a few dozen searches; it is meant for display.
     package func explanation(at now: Instant, in language: Language = .english) -> Explanation {
         let phrases = language.phrases
-        return Explanation(
-            sentence: sentence(in: phrases),
-            notes: notes.map(\.text)
-                + comingClockChanges(at: now).map { $0.sentence(in: phrases) }
-        )
+        let changes = comingClockChanges(at: now).map { $0.sentence(in: phrases) }
+        return Explanation(sentence: sentence(in: phrases), notes: notes.map(\.text) + changes)
     }
 
     /// Whether the explanation would have notes, which is cheaper to check than building it.
@@ -34,7 +31,7 @@ extension Schedule {
 
     private func sentence(in phrases: Phrases) -> String {
         var text = summary(by: phrases)
-        if case .fields = timing { text = Phrases.fill(phrases.inZone, text, zoneName) }
+        if case .fields = timing { text = phrases.inZone.filled(text, zoneName) }
         guard let restriction else { return text }
         text = addingBounds(to: text, by: phrases)
         if let calendar = restriction.value.calendar {
@@ -44,13 +41,9 @@ extension Schedule {
                 case .next: phrases.movedToNext
                 case .previous: phrases.movedToPrevious
                 }
-            text = Phrases.fill(phrase, text)
+            text = phrase.filled(text)
         }
         guard delay != .zero else { return text }
-        return Phrases.fill(
-            phrases.delayed,
-            text,
-            phrases.duration(milliseconds: delay.milliseconds)
-        )
+        return phrases.delayed.filled(text, phrases.duration(milliseconds: delay.milliseconds))
     }
 }

@@ -9,13 +9,13 @@ struct PatternDescription {
         let clock = clockTimes
         var parts = [clock ?? timeOfDay]
         if let days = dayText {
-            parts.append(Phrases.fill(phrases.on, days))
+            parts.append(phrases.on.filled(days))
         } else if clock != nil, pattern.cycle?.unit != .days {
             parts.append(phrases.everyDay)
         }
         if let cycle = pattern.cycle { parts.append(text(of: cycle)) }
-        if !monthsAreNamed, !months.isEmpty { parts.append(Phrases.fill(phrases.within, months)) }
-        if pattern.dates.years != .all { parts.append(Phrases.fill(phrases.within, years)) }
+        if !monthsAreNamed, let months { parts.append(phrases.within.filled(months)) }
+        if pattern.dates.years != .all { parts.append(phrases.within.filled(years)) }
         return phrases.sentence(parts)
     }
 
@@ -26,7 +26,7 @@ struct PatternDescription {
             case .weeks: phrases.week
             case .months: phrases.month
             }
-        return Phrases.fill(phrases.every, phrases.count(cycle.count, unit))
+        return phrases.every.filled(phrases.count(cycle.count, unit))
     }
 
     private var seconds: [Int] { Self.setBits(pattern.times.seconds) }
@@ -39,21 +39,17 @@ struct PatternDescription {
         let times = hours.flatMap { hour in
             minutes.map { WallText.time(hour: hour, minute: $0, second: seconds[0]) }
         }
-        return Phrases.fill(phrases.at, phrases.list(times))
+        return phrases.at.filled(phrases.list(times))
     }
 
     private var timeOfDay: String {
         if seconds == [0] { return minutesOfHours }
-        var parts = [
-            every(seconds, of: 60, phrases.second)
-                ?? Phrases.fill(phrases.at, numbered(seconds, phrases.second))
-        ]
+        let interval = every(seconds, of: 60, phrases.second)
+        var parts = [interval ?? phrases.at.filled(numbered(seconds, phrases.second))]
         if minutes.count < 60 {
-            parts.append(Phrases.fill(phrases.within, numbered(minutes, phrases.minute)))
+            parts.append(phrases.within.filled(numbered(minutes, phrases.minute)))
         }
-        if hours.count < 24 {
-            parts.append(Phrases.fill(phrases.within, numbered(hours, phrases.hour)))
-        }
+        if hours.count < 24 { parts.append(phrases.within.filled(numbered(hours, phrases.hour))) }
         return phrases.sentence(parts)
     }
 
@@ -61,12 +57,10 @@ struct PatternDescription {
         if minutes == [0], let text = every(hours, of: 24, phrases.hour) { return text }
         let some = hours.count == 24 ? nil : numbered(hours, phrases.hour)
         if let text = every(minutes, of: 60, phrases.minute) {
-            return phrases.sentence(
-                [text] + [some].compactMap { $0.map { Phrases.fill(phrases.within, $0) } }
-            )
+            return some.map { phrases.sentence([text, phrases.within.filled($0)]) } ?? text
         }
         let minutes = numbered(minutes, phrases.minute)
-        return Phrases.fill(phrases.minutesOfHours, minutes, some ?? phrases.everyHour)
+        return phrases.minutesOfHours.filled(minutes, some ?? phrases.everyHour)
     }
 
     /// `every 5 minutes`, if the values divide the whole evenly from 0 on.
@@ -74,7 +68,7 @@ struct PatternDescription {
         guard size % values.count == 0, values.count > 1 else { return nil }
         let step = size / values.count
         guard values == Array(stride(from: 0, to: size, by: step)) else { return nil }
-        return Phrases.fill(phrases.every, step == 1 ? unit.one : phrases.count(Int64(step), unit))
+        return phrases.every.filled(step == 1 ? unit.one : phrases.count(Int64(step), unit))
     }
 
     private var days: DayPattern { pattern.dates.days }
@@ -86,14 +80,14 @@ struct PatternDescription {
         if days.needsBoth {
             if days.selectsEveryDate { return weekdays }
             if days.selectsEveryWeekday { return dates }
-            return Phrases.fill(phrases.bothDays, dates, weekdays)
+            return phrases.bothDays.filled(dates, weekdays)
         }
-        return Phrases.fill(phrases.eitherDay, dates, weekdays)
+        return phrases.eitherDay.filled(dates, weekdays)
     }
 
     /// Whether the description of the days already names the months.
     private var monthsAreNamed: Bool {
-        days.needsBoth && days.selectsEveryWeekday && !days.selectsEveryDate && !months.isEmpty
+        days.needsBoth && days.selectsEveryWeekday && !days.selectsEveryDate
     }
 
     /// `day 1 of the month`, `the last day of February`.
@@ -102,53 +96,50 @@ struct PatternDescription {
         let plain = Self.setBits(UInt64(days.days))
         if !plain.isEmpty { parts.append(numbered(plain, phrases.day)) }
         parts += Self.setBits(UInt64(special.nearest)).map {
-            Phrases.fill(phrases.nearestWeekday, numbered([$0], phrases.day))
+            phrases.nearestWeekday.filled(numbered([$0], phrases.day))
         }
         parts += Self.setBits(UInt64(special.fromLast)).reversed().map { fromLast(31 - $0) }
         parts += Self.setBits(UInt64(special.nearestFromLast)).reversed().map {
-            Phrases.fill(phrases.nearestWeekday, fromLast(31 - $0))
+            phrases.nearestWeekday.filled(fromLast(31 - $0))
         }
-        let months = monthsAreNamed ? months : phrases.theMonth
-        return Phrases.fill(phrases.ofMonths, phrases.list(parts), months)
+        let months = (monthsAreNamed ? months : nil) ?? phrases.theMonth
+        return phrases.ofMonths.filled(phrases.list(parts), months)
     }
 
     private func fromLast(_ days: Int) -> String {
         switch days {
         case 0: phrases.lastDay
         case 1: phrases.dayBeforeLast
-        default: Phrases.fill(phrases.daysBeforeLast, phrases.count(Int64(days), phrases.day))
+        default: phrases.daysBeforeLast.filled(phrases.count(Int64(days), phrases.day))
         }
     }
 
     /// `Monday to Friday`, `the first Monday and the last Friday of the month`.
     private var weekdays: String {
-        var parts: [String] = []
-        let always = UInt64(days.weekdays)
+        var parts = runs(Self.setBits(UInt64(days.weekdays))) { phrases.weekdays[$0] }
         let lanes = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
-        parts += runs(Self.setBits(always).map { ($0, phrases.weekdays[$0]) })
         let isPlain = special.weeks == 0 && special.lastWeek == 0
         for (lane, ordinal) in zip(lanes, phrases.ordinals) {
             parts += Self.setBits(lane).map {
-                Phrases.fill(phrases.ordinalWeekday, ordinal, phrases.weekdays[$0])
+                phrases.ordinalWeekday.filled(ordinal, phrases.weekdays[$0])
             }
         }
         parts += Self.setBits(UInt64(special.lastWeek)).map {
-            Phrases.fill(phrases.lastWeekday, phrases.weekdays[$0])
+            phrases.lastWeekday.filled(phrases.weekdays[$0])
         }
         let text = phrases.list(parts)
-        return isPlain ? text : Phrases.fill(phrases.ofMonths, text, phrases.theMonth)
+        return isPlain ? text : phrases.ofMonths.filled(text, phrases.theMonth)
     }
 
-    /// The list of selected months, or empty if every month is selected.
-    private var months: String {
-        let setBits = Self.setBits(UInt64(pattern.dates.months))
-        guard setBits.count < 12 else { return "" }
-        return phrases.list(runs(setBits.map { ($0, phrases.months[$0 - 1]) }))
+    /// The list of selected months, or `nil` if every month is selected.
+    private var months: String? {
+        let months = Self.setBits(UInt64(pattern.dates.months))
+        return months.count < 12 ? phrases.list(runs(months) { phrases.months[$0 - 1] }) : nil
     }
 
     private var years: String {
         let all = (1970...YearSet.last).filter { pattern.dates.years.contains($0) }
-        return phrases.list(runs(all.map { ($0, "\($0)") }))
+        return phrases.list(runs(all))
     }
 
     private static func setBits(_ mask: UInt64) -> [Int] {
@@ -157,30 +148,15 @@ struct PatternDescription {
 
     /// `minute 5`, `minutes 0 to 9 and 30`.
     private func numbered(_ values: [Int], _ unit: Phrases.Unit) -> String {
-        let list = phrases.list(runs(values.map { ($0, "\($0)") }))
-        return Phrases.fill(
-            phrases.numbered,
-            unit.position ?? (values.count == 1 ? unit.one : unit.many),
-            list
-        )
+        let name = unit.position ?? (values.count == 1 ? unit.one : unit.many)
+        return phrases.numbered.filled(name, phrases.list(runs(values)))
     }
 
     /// Collapses three or more consecutive values to `first to last`.
-    private func runs(_ values: [(value: Int, name: String)]) -> [String] {
-        var parts: [String] = []
-        var start = 0
-        while start < values.count {
-            var end = start
-            while end + 1 < values.count, values[end + 1].value == values[end].value + 1 {
-                end += 1
-            }
-            if end - start >= 2 {
-                parts.append(Phrases.fill(phrases.through, values[start].name, values[end].name))
-            } else {
-                parts += values[start...end].map(\.name)
-            }
-            start = end + 1
+    private func runs(_ values: [Int], name: (Int) -> String = { "\($0)" }) -> [String] {
+        RangeSet(values.map { $0..<$0 + 1 }).ranges.flatMap { run -> [String] in
+            guard run.count >= 3 else { return run.map(name) }
+            return [phrases.through.filled(name(run.lowerBound), name(run.upperBound - 1))]
         }
-        return parts
     }
 }

@@ -93,24 +93,9 @@ struct Phrases: Sendable {
         var position: String?
     }
 
-    /// Substitutes `parts` for the placeholders in a template such as `{0} more times`.
-    static func fill(_ template: String, _ parts: String...) -> String {
-        var text = ""
-        var rest = template[...]
-        while let open = rest.firstIndex(of: "{") {
-            text += rest[..<open]
-            let digit = rest.index(after: open)
-            if let position = rest[digit].wholeNumberValue, position < parts.count {
-                text += parts[position]
-            }
-            rest = rest[rest.index(digit, offsetBy: 2)...]
-        }
-        return text + rest
-    }
-
     /// A number with its unit, as in `1 minute` or `5 minutes`.
     func count(_ count: Int64, _ unit: Unit) -> String {
-        Self.fill(counted, "\(count)", count == 1 ? unit.one : unit.many)
+        counted.filled("\(count)", count == 1 ? unit.one : unit.many)
     }
 
     /// Joins `parts`, given smallest unit first, in the language's order.
@@ -121,7 +106,7 @@ struct Phrases: Sendable {
     /// `a`, `a and b`, `a, b and c`.
     func list(_ parts: [String]) -> String {
         guard let end = parts.last, parts.count > 1 else { return parts.first ?? "" }
-        return Self.fill(last, parts.dropLast().joined(separator: separator), end)
+        return last.filled(parts.dropLast().joined(separator: separator), end)
     }
 
     /// A length of time in its units, `1 hour 30 minutes`.
@@ -145,6 +130,23 @@ struct Phrases: Sendable {
         let single = [
             (hour, 3_600_000), (minute, 60_000), (second, 1_000), (millisecond, Int64(1)),
         ].first { $0.1 == milliseconds }
-        return Self.fill(every, single?.0.one ?? duration(milliseconds: milliseconds))
+        return every.filled(single?.0.one ?? duration(milliseconds: milliseconds))
+    }
+}
+
+extension String {
+    /// Substitutes `parts` for the placeholders in a phrase such as `{0} more times`.
+    func filled(_ parts: String...) -> String {
+        var text = ""
+        var rest = self[...]
+        while let open = rest.firstIndex(of: "{") {
+            text += rest[..<open]
+            let digit = rest.index(after: open)
+            if let position = rest[digit].wholeNumberValue, position < parts.count {
+                text += parts[position]
+            }
+            rest = rest[rest.index(digit, offsetBy: 2)...]
+        }
+        return text + rest
     }
 }

@@ -9,8 +9,7 @@ extension Schedule {
         let likelyMistakes = (alternatives.isEmpty ? [self] : alternatives).flatMap {
             $0.likelyMistakes(within: bounds)
         }
-        var seen: Set<Reason> = []
-        return (warnings.map(\.reason) + likelyMistakes).filter { seen.insert($0).inserted }
+        return (warnings.map(\.reason) + likelyMistakes).withoutDuplicates
     }
 
     private func likelyMistakes(within bounds: ScheduleBounds) -> [Reason] {

@@ -14,13 +14,13 @@ extension Schedule {
         let phrases = language.phrases
         let text = addingBounds(to: summary(by: phrases), by: phrases)
         guard let length = cooldown?.milliseconds else { return text }
-        return Phrases.fill(phrases.cooledDown, text, phrases.duration(milliseconds: length))
+        return phrases.cooledDown.filled(text, phrases.duration(milliseconds: length))
     }
 
     func addingBounds(to summary: String, by phrases: Phrases) -> String {
         let bounds = restriction?.value.bounds
-        let text = bounds?.first.map { Phrases.fill(phrases.fromDay, summary, "\($0)") } ?? summary
-        return bounds?.last.map { Phrases.fill(phrases.throughDay, text, "\($0)") } ?? text
+        let text = bounds?.first.map { phrases.fromDay.filled(summary, "\($0)") } ?? summary
+        return bounds?.last.map { phrases.throughDay.filled(text, "\($0)") } ?? text
     }
 
     func summary(by phrases: Phrases) -> String {
@@ -32,9 +32,9 @@ extension Schedule {
         switch timing {
         case .fields(let pattern):
             let summary = PatternDescription(pattern: pattern, phrases: phrases).sentence
-            return neverFires ? Phrases.fill(phrases.never, summary) : summary
+            return neverFires ? phrases.never.filled(summary) : summary
         case .every(let grid): return phrases.every(milliseconds: grid.period)
-        case .at(let instant): return Phrases.fill(phrases.once, "\(instant)")
+        case .at(let instant): return phrases.once.filled("\(instant)")
         }
     }
 }

@@ -107,22 +107,21 @@ struct PosixZoneRule: Sendable {
             return letters.count >= 3
         }
 
-        mutating func number(upTo limit: Int) -> Int? {
+        mutating func number(in range: ClosedRange<Int>) -> Int? {
             let digits = rest.prefix { $0.isDigit }
             guard (1...3).contains(digits.count) else { return nil }
             rest = rest[digits.endIndex...]
-            let value = digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
-            return value <= limit ? value : nil
+            return digits.decimal.flatMap { range.contains($0) ? $0 : nil }
         }
 
         /// `[+-]hh[:mm[:ss]]` in seconds.
         mutating func time(hours: Int) -> Int64? {
             let isNegative = rest.accept("-")
             if !isNegative { _ = rest.accept("+") }
-            guard let hour = number(upTo: hours) else { return nil }
+            guard let hour = number(in: 0...hours) else { return nil }
             var seconds = hour * 3_600
             for unit in [60, 1] where rest.accept(":") {
-                guard let part = number(upTo: 59) else { return nil }
+                guard let part = number(in: 0...59) else { return nil }
                 seconds += part * unit
             }
             return Int64(isNegative ? -seconds : seconds)
@@ -136,14 +135,10 @@ struct PosixZoneRule: Sendable {
         }
 
         private mutating func day() -> Transition.Day? {
-            if rest.accept("J") {
-                guard let day = number(upTo: 365), day >= 1 else { return nil }
-                return .julian(day)
-            }
-            guard rest.accept("M") else { return number(upTo: 365).map { .ordinal($0) } }
-            guard let month = number(upTo: 12), month >= 1, rest.accept("."),
-                let week = number(upTo: 5), week >= 1, rest.accept("."),
-                let weekday = number(upTo: 6)
+            if rest.accept("J") { return number(in: 1...365).map { .julian($0) } }
+            guard rest.accept("M") else { return number(in: 0...365).map { .ordinal($0) } }
+            guard let month = number(in: 1...12), rest.accept("."), let week = number(in: 1...5),
+                rest.accept("."), let weekday = number(in: 0...6)
             else { return nil }
             return .weekday(month: month, week: week, weekday: weekday)
         }

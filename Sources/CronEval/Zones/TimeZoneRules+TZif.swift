@@ -43,21 +43,16 @@ extension TimeZoneRules {
 
 /// A cursor over a file's bytes; every step is checked.
 private struct ZoneFile {
-    struct Counts {
-        var utcFlags = 0
-        var standardFlags = 0
-        var leapSeconds = 0
-        var times = 0
-        var types = 0
-        var characters = 0
-    }
+    /// The counts in a header, in the file's order.
+    enum Count: Int { case utcFlags, standardFlags, leapSeconds, times, types, characters }
 
     let bytes: [UInt8]
     var position = 0
     var changes: [(time: Int64, offset: Int64)] = []
     var initialOffset: Int64 = 0
     var footer: PosixZoneRule?
-    var counts = Counts()
+    /// Where the counts of the last header begin.
+    var countsStart = 0
 
     /// RFC 9636, section 3.2: offsets must be more than -25 and less than 26 hours.
     private static let offsets: ClosedRange<Int64> = -89_999...93_599
@@ -68,20 +63,19 @@ private struct ZoneFile {
             throw position == 0 ? .notTZif : .truncated
         }
         let version = bytes[position + 4]
-        position += 20
-        counts.utcFlags = try Int(readNumber(size: 4, isSigned: false))
-        counts.standardFlags = try Int(readNumber(size: 4, isSigned: false))
-        counts.leapSeconds = try Int(readNumber(size: 4, isSigned: false))
-        counts.times = try Int(readNumber(size: 4, isSigned: false))
-        counts.types = try Int(readNumber(size: 4, isSigned: false))
-        counts.characters = try Int(readNumber(size: 4, isSigned: false))
+        countsStart = position + 20
+        position += 44
         return version
+    }
+
+    private func count(_ count: Count) -> Int {
+        bytes[(countsStart + 4 * count.rawValue)...].prefix(4).reduce(0) { $0 << 8 | Int($1) }
     }
 
     mutating func skipBlock(timeSize: Int) throws(ZoneFileError) {
         let size =
-            counts.times * (timeSize + 1) + counts.types * 6 + counts.characters
-            + counts.leapSeconds * (timeSize + 4) + counts.standardFlags + counts.utcFlags
+            count(.times) * (timeSize + 1) + count(.types) * 6 + count(.characters)
+            + count(.leapSeconds) * (timeSize + 4) + count(.standardFlags) + count(.utcFlags)
         guard size <= bytes.count - position else { throw .truncated }
         position += size
     }
@@ -93,25 +87,18 @@ private struct ZoneFile {
         let start = position
         // This also checks that all the reads below are within the file.
         try skipBlock(timeSize: timeSize)
-        let end = position
-        guard counts.leapSeconds == 0 else { throw .leapSeconds }
-        guard (1...256).contains(counts.types), counts.times < 60_000 else { throw .outOfBounds }
+        guard count(.leapSeconds) == 0 else { throw .leapSeconds }
+        guard (1...256).contains(count(.types)), count(.times) < 60_000 else { throw .outOfBounds }
 
-        position = start + counts.times * (timeSize + 1)
-        var offsets: [Int64] = []
-        for _ in 0..<counts.types {
-            let offset = try readNumber(size: 4, isSigned: true)
-            guard Self.offsets.contains(offset) else { throw .outOfBounds }
-            offsets.append(offset)
-            position += 2
-        }
+        let typesStart = start + count(.times) * (timeSize + 1)
+        let offsets = (0..<count(.types)).map { signedNumber(at: typesStart + 6 * $0, size: 4) }
+        guard offsets.allSatisfy(Self.offsets.contains) else { throw .outOfBounds }
         initialOffset = offsets[0]
 
-        position = start
         var last = TimeZoneRules.farPast
-        for place in 0..<counts.times {
-            let time = try readNumber(size: timeSize, isSigned: true)
-            let type = Int(bytes[start + counts.times * timeSize + place])
+        for place in 0..<count(.times) {
+            let time = signedNumber(at: start + place * timeSize, size: timeSize)
+            let type = Int(bytes[start + count(.times) * timeSize + place])
             guard time > last, time < Self.endOfTime, type < offsets.count else {
                 throw .outOfBounds
             }
@@ -123,7 +110,6 @@ private struct ZoneFile {
                 initialOffset = offsets[type]
             }
         }
-        position = end
     }
 
     mutating func readFooter() throws(ZoneFileError) {
@@ -135,13 +121,8 @@ private struct ZoneFile {
         footer = rule
     }
 
-    private mutating func readNumber(size: Int, isSigned: Bool) throws(ZoneFileError) -> Int64 {
-        guard bytes.count - position >= size else { throw .truncated }
-        var value: UInt64 = 0
-        for byte in bytes[position..<position + size] { value = value << 8 | UInt64(byte) }
-        position += size
-        let spare = UInt64(64 - 8 * size)
-        guard isSigned else { return Int64(bitPattern: value) }
-        return Int64(bitPattern: value << spare) >> Int64(spare)
+    private func signedNumber(at start: Int, size: Int) -> Int64 {
+        let highest = Int64(Int8(bitPattern: bytes[start]))
+        return bytes[start + 1..<start + size].reduce(highest) { $0 << 8 | Int64($1) }
     }
 }
