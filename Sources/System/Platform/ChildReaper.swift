@@ -10,9 +10,7 @@ package enum ChildReaper {
     /// - Throws: ``SystemError`` if the kernel refuses, which is not expected.
     /// - SeeAlso: PR_SET_CHILD_SUBREAPER in prctl(2).
     package static func adoptOrphans() throws(SystemError) {
-        guard clinux_become_subreaper() == 0 else {
-            throw .last(while: "become the subreaper for orphaned processes")
-        }
+        try checked(clinux_become_subreaper(), to: "become the subreaper for orphaned processes")
     }
 
     /// Whether there is anything to reap; far cheaper than a snapshot.

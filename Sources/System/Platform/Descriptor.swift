@@ -7,9 +7,15 @@ internal import Glibc
 enum Descriptor {
     /// Opens `path`; a file that `flags` create is readable only by its owner.
     static func open(_ path: String, _ flags: Int32) throws(SystemError) -> Int32 {
-        let descriptor = unsafe clinux_open(path, flags, 0o600)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
-        return descriptor
+        try checked(unsafe clinux_open(path, flags, 0o600), to: "open \(path)")
+    }
+
+    /// Opens `path` for writing, and creates it if necessary.
+    static func create(_ path: String, _ flags: Int32, mode: UInt32) throws(SystemError) -> Int32 {
+        try checked(
+            unsafe clinux_open(path, O_WRONLY | O_CREAT | flags, mode),
+            to: "create \(path)"
+        )
     }
 
     /// Reads to the end, but at most `limit` bytes; `nil` with `errno` set if that fails.

@@ -21,19 +21,16 @@ package enum DiskSpace {
     package static func bytes(at path: String) -> (free: Int64, total: Int64)? {
         var status = statvfs()
         guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
-        let block = Int64(clamping: status.f_frsize)
-        let total = Int64(clamping: status.f_blocks).multipliedReportingOverflow(by: block)
-        let free = Int64(clamping: status.f_bavail).multipliedReportingOverflow(by: block)
-        return (
-            free.overflow ? .max : free.partialValue, total.overflow ? .max : total.partialValue
-        )
+        func size(_ blocks: UInt) -> Int64 {
+            Int64(clamping: UInt128(blocks) * UInt128(status.f_frsize))
+        }
+        return (size(status.f_bavail), size(status.f_blocks))
     }
 
     /// The size of the write-ahead log that the SQLite database at `path` will later copy into
     /// itself.
     package static func pendingBytes(by path: String) -> Int64 {
-        var status = stat()
-        return unsafe stat(path + "-wal", &status) == 0 ? Int64(status.st_size) : 0
+        FileSystemKind.size(of: path + "-wal") ?? 0
     }
 
     package static func isLow(free: Int64, of total: Int64) -> Bool {

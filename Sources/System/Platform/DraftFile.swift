@@ -20,12 +20,9 @@ package final class DraftFile {
         if unsafe lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
             throw SystemError(code: EINVAL, while: "replace \(path), which is not a regular file")
         }
-        let draft = "\(path).\(String(UInt32.random(in: 0...UInt32.max), radix: 16)).new"
-        let descriptor = unsafe clinux_open(draft, O_WRONLY | O_CREAT | O_EXCL, 0o600)
-        guard descriptor >= 0 else { throw .last(while: "create \(draft)") }
         self.path = path
-        self.draft = draft
-        self.descriptor = descriptor
+        draft = "\(path).\(String(UInt32.random(in: 0...UInt32.max), radix: 16)).new"
+        descriptor = try Descriptor.create(draft, O_EXCL, mode: 0o600)
     }
 
     deinit {

@@ -83,10 +83,8 @@ package final class FileLock {
     /// holder.
     package static func isHeld(path: String) throws(SystemError) -> Bool? {
         let descriptor = unsafe clinux_open(path, O_RDWR, 0)
-        guard descriptor >= 0 else {
-            if errno == ENOENT { return nil }
-            throw .last(while: "open \(path)")
-        }
+        if descriptor < 0, errno == ENOENT { return nil }
+        try checked(descriptor, to: "open \(path)")
         defer { close(descriptor) }
         if flock(descriptor, LOCK_SH | LOCK_NB) == 0 { return false }
         guard errno == EWOULDBLOCK else { throw .last(while: "lock \(path)") }

@@ -45,9 +45,12 @@ extension FileStore {
 
     /// The permission bits of the file at `path`, as in `0o600`; `nil` if there is none.
     package static func mode(of path: String) -> UInt32? {
+        status(of: path).map { $0.st_mode & 0o7777 }
+    }
+
+    static func status(of path: String) -> stat? {
         var status = stat()
-        guard unsafe stat(path, &status) == 0 else { return nil }
-        return status.st_mode & 0o7777
+        return unsafe stat(path, &status) == 0 ? status : nil
     }
 
     /// Removes the file at `path`; one that is not there is fine.

@@ -20,10 +20,8 @@ package enum FileStore {
             if bytes.count >= buffer.count, buffer.count < 65_536 {
                 buffer = [UInt8](repeating: 0, count: 65_536)
             }
-            let count = unsafe Glibc.read(descriptor, &buffer, buffer.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw .last(while: "read \(path)") }
-            if count == 0 { return bytes }
+            let count = uninterrupted { unsafe Glibc.read(descriptor, &buffer, buffer.count) }
+            if try checked(count, to: "read \(path)") == 0 { return bytes }
             guard bytes.count + count <= limit else {
                 throw SystemError(code: EFBIG, while: "read \(path)")
             }
@@ -56,8 +54,7 @@ package enum FileStore {
         let descriptor = try Descriptor.open(path, O_RDONLY)
         defer { close(descriptor) }
         var buffer = [UInt8](repeating: 0, count: limit)
-        let count = unsafe Glibc.read(descriptor, &buffer, limit)
-        guard count >= 0 else { throw .last(while: "read \(path)") }
+        let count = try checked(unsafe Glibc.read(descriptor, &buffer, limit), to: "read \(path)")
         return Array(buffer[..<count])
     }
 
@@ -67,31 +64,11 @@ package enum FileStore {
     package static func replace(
         _ path: String,
         with bytes: [UInt8],
-        mode: UInt32 = 0o600
-    ) throws(SystemError) {
-        try exchange(path, with: bytes, mode: mode, isSynced: true)
-    }
-
-    /// Like ``replace(_:with:mode:)`` without waiting for the disk.
-    ///
-    /// The old or the new state survives a crash of the process; a power cut may leave neither.
-    package static func rewrite(
-        _ path: String,
-        with bytes: [UInt8],
-        mode: UInt32 = 0o600
-    ) throws(SystemError) {
-        try exchange(path, with: bytes, mode: mode, isSynced: false)
-    }
-
-    private static func exchange(
-        _ path: String,
-        with bytes: [UInt8],
-        mode: UInt32,
-        isSynced: Bool
+        mode: UInt32 = 0o600,
+        isSynced: Bool = true
     ) throws(SystemError) {
         let draft = "\(path).\(getpid()).new"
-        let descriptor = unsafe clinux_open(draft, O_WRONLY | O_CREAT | O_TRUNC, mode)
-        guard descriptor >= 0 else { throw .last(while: "create \(draft)") }
+        let descriptor = try Descriptor.create(draft, O_TRUNC, mode: mode)
         do throws(SystemError) {
             defer { close(descriptor) }
             guard Descriptor.write(bytes, to: descriptor) else {
@@ -103,6 +80,17 @@ package enum FileStore {
             throw error
         }
         guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
+    }
+
+    /// Like ``replace(_:with:mode:isSynced:)`` without waiting for the disk.
+    ///
+    /// The old or the new state survives a crash of the process; a power cut may leave neither.
+    package static func rewrite(
+        _ path: String,
+        with bytes: [UInt8],
+        mode: UInt32 = 0o600
+    ) throws(SystemError) {
+        try replace(path, with: bytes, mode: mode, isSynced: false)
     }
 
     /// Creates the folder at `path`, and those above it.

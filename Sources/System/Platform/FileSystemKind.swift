@@ -17,16 +17,13 @@ package enum FileSystemKind {
     /// The name of the shared file system that `path` lies on; `nil` if it is a local one.
     package static func sharedName(of path: String) throws(SystemError) -> String? {
         var status = statfs()
-        guard unsafe statfs(path, &status) == 0 else {
-            throw .last(while: "determine the file system of \(path)")
-        }
+        try checked(unsafe statfs(path, &status), to: "determine the file system of \(path)")
         return shared[UInt32(truncatingIfNeeded: status.f_type)]
     }
 
     /// The size of the file at `path` in bytes, or `nil` if there is none.
     package static func size(of path: String) -> Int64? {
-        var status = stat()
-        return unsafe stat(path, &status) == 0 ? Int64(status.st_size) : nil
+        FileStore.status(of: path).map { Int64($0.st_size) }
     }
 
     /// Removes the file at `path`, if there is one.

@@ -23,9 +23,7 @@ extension HostUser {
 
     /// The owner of the file at `path`, with numeric ids only; `nil` if the file does not exist.
     package static func owner(of path: String) -> Self? {
-        var status = stat()
-        guard unsafe stat(path, &status) == 0 else { return nil }
-        return Self(userID: status.st_uid, groupID: status.st_gid)
+        FileStore.status(of: path).map { Self(userID: $0.st_uid, groupID: $0.st_gid) }
     }
 
     /// Creates a user from numeric ids alone, which is enough for file access.

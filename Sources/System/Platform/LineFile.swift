@@ -27,10 +27,8 @@ package final class LineFile {
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while line.last != 0x0A, line.count < limit {
             let wanted = min(buffer.count, limit - line.count)
-            let count = unsafe pread(descriptor, &buffer, wanted, offset)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw .last(while: "read \(path)") }
-            if count == 0 { break }
+            let count = uninterrupted { unsafe pread(descriptor, &buffer, wanted, offset) }
+            if try checked(count, to: "read \(path)") == 0 { break }
             let end = buffer.firstIndex(of: 0x0A, in: 0..<count).map { $0 + 1 } ?? count
             line += buffer[..<end]
             offset += end

@@ -49,9 +49,7 @@ package final class LineJournal {
     package func shrink(to isNeeded: (Substring) -> Bool) throws(SystemError) {
         let text = try lines().filter(isNeeded).joined(separator: "\n")
         let draft = path + ".new"
-        let flags = O_WRONLY | O_CREAT | O_TRUNC | O_APPEND
-        let next = unsafe clinux_open(draft, flags, 0o600)
-        guard next >= 0 else { throw .last(while: "create \(draft)") }
+        let next = try Descriptor.create(draft, O_TRUNC | O_APPEND, mode: 0o600)
         let sizeBefore = size
         do throws(SystemError) {
             size = 0
@@ -75,8 +73,7 @@ package final class LineJournal {
         var rest = Array(text.utf8)
         // A write that fills the disk is short and sets no errno; only the next one says why.
         while !rest.isEmpty {
-            let count = unsafe Glibc.write(descriptor, rest, rest.count)
-            if count < 0, errno == EINTR { continue }
+            let count = uninterrupted { unsafe Glibc.write(descriptor, rest, rest.count) }
             guard count > 0 else { throw .last(while: "write \(path)") }
             size += count
             rest.removeFirst(count)

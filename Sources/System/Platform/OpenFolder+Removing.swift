@@ -22,19 +22,16 @@ extension OpenFolder {
     /// - Throws: ``SystemError`` for the first entry that cannot be removed; the rest is still
     ///   removed. If another user owns `name`, nothing is touched.
     package func remove(_ name: String, of owner: HostUser) throws(SystemError) {
+        let shown = "\(path)/\(name)"
         var status = stat()
-        guard unsafe fstatat(descriptor, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
-            if errno == ENOENT { return }
-            throw .last(while: "stat \(path)/\(name)")
-        }
+        let code = unsafe fstatat(descriptor, name, &status, AT_SYMLINK_NOFOLLOW)
+        if code < 0, errno == ENOENT { return }
+        try checked(code, to: "stat \(shown)")
         guard status.st_uid == owner.userID else {
-            throw SystemError(
-                code: EPERM,
-                while: "remove \(path)/\(name), which belongs to another user"
-            )
+            throw SystemError(code: EPERM, while: "remove \(shown), which belongs to another user")
         }
         try owner.withFileRights { () throws(SystemError) in
-            try removeTree(Name(name.utf8CString), shownAs: "\(path)/\(name)")
+            try removeTree(Name(name.utf8CString), shownAs: shown)
         }
     }
 

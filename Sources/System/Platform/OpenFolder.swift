@@ -20,8 +20,7 @@ package final class OpenFolder {
 
     init(_ name: Name, in parent: Int32, shownAs path: String) throws(SystemError) {
         let opened = unsafe clinux_open_at(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW, 0)
-        guard opened >= 0 else { throw .last(while: "open \(path)") }
-        descriptor = opened
+        descriptor = try checked(opened, to: "open \(path)")
         self.path = path
     }
 
@@ -48,9 +47,7 @@ package final class OpenFolder {
 
     /// Creates a subfolder that only its owner can enter; `name` must not exist yet.
     package func makeFolder(_ name: String) throws(SystemError) -> OpenFolder {
-        guard unsafe mkdirat(descriptor, name, 0o700) == 0 else {
-            throw .last(while: "create folder \(path)/\(name)")
-        }
+        try checked(unsafe mkdirat(descriptor, name, 0o700), to: "create folder \(path)/\(name)")
         return try folder(name)
     }
 
@@ -62,15 +59,13 @@ package final class OpenFolder {
         mode: UInt32
     ) throws(SystemError) {
         if let first = folders.first {
-            let next =
-                if let found = ifSuccessful({ try folder(first) }) { found } else {
-                    try makeFolder(first)
-                }
+            let found = ifSuccessful { try folder(first) }
+            let next = if let found { found } else { try makeFolder(first) }
             return try next.write(bytes, to: name, below: folders.dropFirst(), mode: mode)
         }
         let shown = "\(path)/\(name)"
         let file = unsafe clinux_open_at(descriptor, name, O_WRONLY | O_CREAT | O_EXCL, mode)
-        guard file >= 0 else { throw .last(while: "create \(shown)") }
+        try checked(file, to: "create \(shown)")
         defer { close(file) }
         guard fchmod(file, mode) == 0 else { throw .last(while: "set the mode of \(shown)") }
         guard Descriptor.write(bytes, to: file) else { throw .last(while: "write \(shown)") }

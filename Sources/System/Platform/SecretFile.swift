@@ -80,7 +80,8 @@ package enum SecretFile {
 
     /// The secret that a file with these `bytes` holds.
     package static func text(in bytes: ArraySlice<UInt8>) throws(ReadError) -> String {
-        let value = Self.value(in: bytes)
+        var value = bytes.trimmingPrefix([0xEF, 0xBB, 0xBF])
+        if value.last == 0x0A { value.removeLast(value.dropLast().last == 0x0D ? 2 : 1) }
         guard value.count <= byteLimit else { throw .tooLong }
         guard !value.starts(with: [0xFF, 0xFE]), !value.starts(with: [0xFE, 0xFF]) else {
             throw .utf16
@@ -91,23 +92,10 @@ package enum SecretFile {
         return text
     }
 
-    private static func value(in bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        var value = bytes
-        if value.starts(with: [0xEF, 0xBB, 0xBF]) { value.removeFirst(3) }
-        if value.last == 0x0A {
-            value.removeLast()
-            if value.last == 0x0D { value.removeLast() }
-        }
-        return value
-    }
-
     private static func linkTarget(_ path: String) throws(ReadError) -> String {
-        var bytes = [CChar](repeating: 0, count: Int(PATH_MAX))
+        var bytes = [UInt8](repeating: 0, count: Int(PATH_MAX))
         let count = unsafe readlink(path, &bytes, bytes.count)
         guard count > 0 else { throw .unreadable(.last(while: "read the link \(path)")) }
-        return String(
-            decoding: bytes.prefix(count).map(UInt8.init(bitPattern:)),
-            as: UTF8.self
-        )
+        return String(decoding: bytes.prefix(count), as: UTF8.self)
     }
 }

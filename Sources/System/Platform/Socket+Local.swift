@@ -14,8 +14,7 @@ extension Socket {
         called name: String
     ) throws(SystemError) -> Socket {
         let descriptor = unsafe clinux_local_listener(folder, name)
-        guard descriptor >= 0 else { throw .last(while: "listen at \(folder)/\(name)") }
-        return Socket(descriptor)
+        return Socket(try checked(descriptor, to: "listen at \(folder)/\(name)"))
     }
 
     /// Connects to ``listener(in:called:)``, at once or not at all.
@@ -24,8 +23,7 @@ extension Socket {
         in folder: String
     ) throws(SystemError) -> Socket {
         let descriptor = unsafe clinux_local_connection(folder, name)
-        guard descriptor >= 0 else { throw .last(while: "connect to \(folder)/\(name)") }
-        return Socket(descriptor)
+        return Socket(try checked(descriptor, to: "connect to \(folder)/\(name)"))
     }
 
     /// Creates a connected pair: a non-blocking socket for this process, a blocking one for a
@@ -33,9 +31,7 @@ extension Socket {
     package static func pair() throws(SystemError) -> (own: Socket, childs: Socket) {
         var ends: [Int32] = [-1, -1]
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-        guard unsafe socketpair(AF_UNIX, type, 0, &ends) == 0 else {
-            throw .last(while: "create a socket pair")
-        }
+        try checked(unsafe socketpair(AF_UNIX, type, 0, &ends), to: "create a socket pair")
         _ = clinux_set_nonblocking(ends[0])
         return (Socket(ends[0]), Socket(ends[1]))
     }

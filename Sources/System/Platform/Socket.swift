@@ -38,9 +38,7 @@ package final class Socket: Sendable {
         let socket = try make(SOCK_STREAM, for: address)
         socket.set(SOL_SOCKET, SO_REUSEADDR, 1)
         try socket.bind(to: address)
-        guard listen(socket.descriptor, 128) == 0 else {
-            throw .last(while: "listen at \(address)")
-        }
+        try checked(listen(socket.descriptor, 128), to: "listen at \(address)")
         return socket
     }
 
@@ -48,20 +46,14 @@ package final class Socket: Sendable {
     package static func connecting(to address: SocketAddress) throws(SystemError) -> Socket {
         let socket = try make(SOCK_STREAM, for: address)
         socket.set(Int32(IPPROTO_TCP), TCP_NODELAY, 1)
-        let code = unsafe address.withSockaddr { form, length in
-            unsafe connect(socket.descriptor, form, length)
-        }
+        let code = unsafe address.withSockaddr { unsafe connect(socket.descriptor, $0, $1) }
         guard code == 0 || errno == EINPROGRESS else { throw .last(while: "connect to \(address)") }
         return socket
     }
 
-    package var localAddress: SocketAddress? {
-        unsafe address { unsafe getsockname($0, $1, $2) }
-    }
+    package var localAddress: SocketAddress? { unsafe address(getsockname) }
 
-    package var remoteAddress: SocketAddress? {
-        unsafe address { unsafe getpeername($0, $1, $2) }
-    }
+    package var remoteAddress: SocketAddress? { unsafe address(getpeername) }
 
     private func address(
         _ read: (Int32, UnsafeMutablePointer<sockaddr>, UnsafeMutablePointer<socklen_t>) -> Int32
@@ -117,30 +109,18 @@ package final class Socket: Sendable {
         _ type: __socket_type,
         for address: SocketAddress
     ) throws(SystemError) -> Socket {
-        let family = unsafe address.withSockaddr { form, _ in unsafe Int32(form.pointee.sa_family)
-        }
         let flags = type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue
-        let descriptor = Glibc.socket(family, Int32(flags), 0)
-        guard descriptor >= 0 else { throw .last(while: "create a socket for \(address)") }
-        return Socket(descriptor)
+        let descriptor = Glibc.socket(address.family, Int32(flags), 0)
+        return Socket(try checked(descriptor, to: "create a socket for \(address)"))
     }
 
     private func bind(to address: SocketAddress) throws(SystemError) {
-        let code = unsafe address.withSockaddr { form, length in
-            unsafe Glibc.bind(descriptor, form, length)
-        }
-        guard code == 0 else { throw .last(while: "bind to \(address)") }
+        let code = unsafe address.withSockaddr { unsafe Glibc.bind(descriptor, $0, $1) }
+        try checked(code, to: "bind to \(address)")
     }
 
     private func set(_ level: Int32, _ option: Int32, _ value: Int32) {
-        var value = value
-        _ = unsafe setsockopt(
-            descriptor,
-            level,
-            option,
-            &value,
-            socklen_t(MemoryLayout<Int32>.size)
-        )
+        unsafe setsockopt(descriptor, level, option, [value], socklen_t(MemoryLayout<Int32>.size))
     }
 }
 
@@ -150,8 +130,7 @@ package final class WriteWatch: Sendable {
 
     /// - SeeAlso: epoll(7), "an epoll file descriptor is itself poll-able".
     package init(of socket: Socket) throws(SystemError) {
-        descriptor = epoll_create1(Int32(EPOLL_CLOEXEC))
-        guard descriptor >= 0 else { throw .last(while: "create an epoll set") }
+        descriptor = try checked(epoll_create1(Int32(EPOLL_CLOEXEC)), to: "create an epoll set")
         // The object is fully initialized, so `deinit` closes the descriptor even if this throws.
         let code = clinux_epoll_set(descriptor, EPOLL_CTL_ADD, socket.descriptor, EPOLLOUT.rawValue)
         guard code == 0 else { throw .last(while: "watch a socket") }

@@ -13,16 +13,13 @@ package struct SocketAddress: Hashable, Sendable {
     private let isIPv4: Bool
     package let port: UInt16
 
-    private init(host: ArraySlice<UInt8>, port: UInt16) {
-        func number(_ bytes: ArraySlice<UInt8>) -> UInt64 {
-            bytes.reduce(0) { $0 << 8 | UInt64($1) }
-        }
-        self.init(
-            high: host.count == 4 ? 0 : number(host.prefix(8)),
-            low: number(host.suffix(host.count == 4 ? 4 : 8)),
-            isIPv4: host.count == 4,
-            port: port
-        )
+    var family: Int32 { isIPv4 ? AF_INET : AF_INET6 }
+
+    /// Creates an address from 4 or 16 bytes in network byte order.
+    private init(host: [UInt8], port: UInt16) {
+        let high: UInt64 = host.dropLast(8).reduce(0) { $0 << 8 | UInt64($1) }
+        let low: UInt64 = host.suffix(8).reduce(0) { $0 << 8 | UInt64($1) }
+        self.init(high: high, low: low, isIPv4: host.count == 4, port: port)
     }
 
     private init(high: UInt64, low: UInt64, isIPv4: Bool, port: UInt16) {
@@ -108,10 +105,7 @@ package struct SocketAddress: Hashable, Sendable {
         var form = sockaddr_in6()
         form.sin6_family = sa_family_t(AF_INET6)
         form.sin6_port = port.bigEndian
-        unsafe withUnsafeMutableBytes(of: &form.sin6_addr) { bytes in
-            unsafe bytes.storeBytes(of: high.bigEndian, as: UInt64.self)
-            unsafe bytes.storeBytes(of: low.bigEndian, toByteOffset: 8, as: UInt64.self)
-        }
+        form.sin6_addr = unsafe unsafeBitCast((high.bigEndian, low.bigEndian), to: in6_addr.self)
         return call(with: form)
     }
 
@@ -121,22 +115,12 @@ package struct SocketAddress: Hashable, Sendable {
         switch unsafe Int32(raw.loadUnaligned(as: sa_family_t.self)) {
         case AF_INET:
             let form = unsafe raw.loadUnaligned(as: sockaddr_in.self)
-            self.init(
-                high: 0,
-                low: UInt64(UInt32(bigEndian: form.sin_addr.s_addr)),
-                isIPv4: true,
-                port: UInt16(bigEndian: form.sin_port)
-            )
+            let host = UInt64(UInt32(bigEndian: form.sin_addr.s_addr))
+            self.init(high: 0, low: host, isIPv4: true, port: UInt16(bigEndian: form.sin_port))
         case AF_INET6:
             let form = unsafe raw.loadUnaligned(as: sockaddr_in6.self)
-            let (high, low) = unsafe withUnsafeBytes(of: form.sin6_addr) { bytes in
-                (
-                    UInt64(bigEndian: unsafe bytes.loadUnaligned(as: UInt64.self)),
-                    UInt64(
-                        bigEndian: unsafe bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self)
-                    )
-                )
-            }
+            let halves = unsafe unsafeBitCast(form.sin6_addr, to: (UInt64, UInt64).self)
+            let (high, low) = (UInt64(bigEndian: halves.0), UInt64(bigEndian: halves.1))
             self.init(high: high, low: low, isIPv4: false, port: UInt16(bigEndian: form.sin6_port))
         default: return nil
         }
@@ -144,20 +128,11 @@ package struct SocketAddress: Hashable, Sendable {
 }
 
 extension SocketAddress: CustomStringConvertible {
-    /// The address's 4 or 16 bytes in network byte order.
-    private var bytes: [UInt8] {
-        let all = [high, low].flatMap { half in
-            (0..<8).map { UInt8(truncatingIfNeeded: half >> UInt64(56 - 8 * $0)) }
-        }
-        return isIPv4 ? Array(all.suffix(4)) : all
-    }
-
     package var description: String {
-        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        let family = isIPv4 ? AF_INET : AF_INET6
-        let host = bytes
-        unsafe inet_ntop(family, host, &text, socklen_t(text.count))
-        let name = String(decoding: text.prefix { $0 != 0 }.map(UInt8.init), as: UTF8.self)
+        var text = [UInt8](repeating: 0, count: Int(INET6_ADDRSTRLEN))
+        let host = isIPv4 ? [low << 32] : [high, low]
+        unsafe inet_ntop(family, host.map(\.bigEndian), &text, socklen_t(text.count))
+        let name = String(decoding: text.prefix { $0 != 0 }, as: UTF8.self)
         return isIPv4 ? "\(name):\(port)" : "[\(name)]:\(port)"
     }
 
@@ -167,7 +142,7 @@ extension SocketAddress: CustomStringConvertible {
         for (family, length) in [(AF_INET, 4), (AF_INET6, 16)] {
             var bytes = [UInt8](repeating: 0, count: length)
             if unsafe inet_pton(family, name, &bytes) == 1 {
-                self.init(host: bytes[...], port: port)
+                self.init(host: bytes, port: port)
                 return
             }
         }

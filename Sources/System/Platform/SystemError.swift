@@ -19,6 +19,24 @@ package struct SystemError: Error, Equatable, Sendable {
     }
 }
 
+/// Returns the result of a system call, or throws its `errno` if the result is negative.
+@discardableResult
+func checked<Result: SignedInteger>(
+    _ result: Result,
+    to operation: @autoclosure () -> String
+) throws(SystemError) -> Result {
+    guard result >= 0 else { throw .last(while: operation()) }
+    return result
+}
+
+/// Repeats a system call for as long as a signal interrupts it.
+func uninterrupted<Result: SignedInteger>(_ call: () -> Result) -> Result {
+    while true {
+        let result = call()
+        if result >= 0 || errno != EINTR { return result }
+    }
+}
+
 extension SystemError: CustomStringConvertible {
     package var description: String {
         unsafe "cannot \(operation): \(String(cString: strerror(code))) (errno \(code))"

@@ -34,12 +34,8 @@ package enum Terminal {
     /// At most `limit` bytes of standard input, as soon as there are any; empty at its end.
     package static func read(limit: Int) throws(SystemError) -> [UInt8] {
         var buffer = [UInt8](repeating: 0, count: limit)
-        while true {
-            let count = unsafe Glibc.read(STDIN_FILENO, &buffer, buffer.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw .last(while: "read standard input") }
-            return Array(buffer[..<count])
-        }
+        let count = uninterrupted { unsafe Glibc.read(STDIN_FILENO, &buffer, buffer.count) }
+        return Array(buffer.prefix(try checked(count, to: "read standard input")))
     }
 
     /// Reads a line from the terminal without echo, plus anything pasted after it.
@@ -47,9 +43,7 @@ package enum Terminal {
     /// The rest is read so that it does not reach the shell.
     package static func readHidden() throws(SystemError) -> [UInt8] {
         var original = termios()
-        guard unsafe tcgetattr(STDIN_FILENO, &original) == 0 else {
-            throw .last(while: "turn off the terminal's echo")
-        }
+        try checked(unsafe tcgetattr(STDIN_FILENO, &original), to: "turn off the terminal's echo")
         var hidden = original
         hidden.c_lflag &= ~tcflag_t(ECHO)
         // After a suspension the shell would hand the terminal back with its echo on.
@@ -122,9 +116,7 @@ package enum Terminal {
         let code = unsafe posix_spawn(&child, "/bin/sh", nil, nil, argv, environ)
         guard code == 0 else { throw SystemError(code: code, while: "start \(line)") }
         var status: Int32 = 0
-        while unsafe waitpid(child, &status, 0) < 0 {
-            guard errno == EINTR else { throw .last(while: "wait for \(line)") }
-        }
+        try checked(uninterrupted { unsafe waitpid(child, &status, 0) }, to: "wait for \(line)")
         return clinux_has_exited(status) != 0
             ? clinux_exit_code(status) : 128 + clinux_signal(status)
     }

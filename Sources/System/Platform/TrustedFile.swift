@@ -39,10 +39,8 @@ package struct TrustedFile: Equatable, Sendable {
         // A pipe or terminal swapped in meanwhile must not block us or become our controlling
         // terminal.
         let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY, 0)
-        guard descriptor >= 0 else {
-            if errno == ENOENT { return nil }
-            throw .last(while: "open \(path)")
-        }
+        if descriptor < 0, errno == ENOENT { return nil }
+        try checked(descriptor, to: "open \(path)")
         defer { close(descriptor) }
         guard unsafe fstat(descriptor, &status) == 0 else { throw .last(while: "stat \(path)") }
         guard status.st_mode & S_IFMT == S_IFREG else { throw irregular }
