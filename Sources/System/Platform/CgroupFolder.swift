@@ -25,24 +25,18 @@ package struct CgroupFolder: Equatable, Sendable {
     /// An unreadable cgroup, as when descriptors run out, counts as populated because nothing
     /// proves otherwise. A missing one counts as empty, since only an empty cgroup can be removed.
     package var isPopulated: Bool {
-        if let count = Self.number(of: "populated", in: path + "/cgroup.events") {
-            return count != 0
-        }
+        if let count = number(of: "populated", in: "cgroup.events") { return count != 0 }
         return unsafe access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR)
     }
 
     /// The number of the cgroup's processes that the OOM killer has killed.
-    package var memoryKills: Int {
-        Self.number(of: "oom_kill", in: path + "/memory.events") ?? 0
-    }
+    package var memoryKills: Int { number(of: "oom_kill", in: "memory.events") ?? 0 }
 
     /// Sends KILL to all processes at once, including those being forked.
     package func kill() {
         // `cgroup.kill` needs Linux 5.14. Otherwise signal each process; the caller repeats until
         // none is left.
-        guard ifSuccessful({ try Self.write("1", to: path + "/cgroup.kill") }) == nil else {
-            return
-        }
+        guard ifSuccessful({ try set("cgroup.kill", to: "1") }) == nil else { return }
         ProcessTree.signal(.kill, members)
     }
 
@@ -52,7 +46,7 @@ package struct CgroupFolder: Equatable, Sendable {
     /// Moves a process into the cgroup; it is not an error if the process has exited.
     package func adopt(_ processID: Int32) throws(SystemError) {
         do throws(SystemError) {
-            try Self.write("\(processID)", to: path + "/cgroup.procs")
+            try set("cgroup.procs", to: "\(processID)")
         } catch {
             guard error.code == ESRCH else { throw error }
         }
@@ -84,20 +78,20 @@ package struct CgroupFolder: Equatable, Sendable {
     }
 
     /// The number after `key` in a file of lines such as `populated 1`.
-    static func number(of key: String, in path: String) -> Int? {
-        for line in FileStore.kernelText(path, limit: 65_536).split(separator: "\n") {
+    private func number(of key: String, in file: String) -> Int? {
+        for line in FileStore.kernelText("\(path)/\(file)", limit: 65_536).split(separator: "\n") {
             let fields = line.split(separator: " ")
             if fields.count == 2, fields[0] == key { return Int(fields[1]) }
         }
         return nil
     }
 
-    /// Writes to an existing file.
-    static func write(_ text: String, to path: String) throws(SystemError) {
+    /// Writes to one of the cgroup's control files.
+    func set(_ file: String, to text: String) throws(SystemError) {
+        let path = "\(path)/\(file)"
         let descriptor = try Descriptor.open(path, O_WRONLY)
         defer { close(descriptor) }
-        let bytes = Array(text.utf8)
-        guard unsafe Glibc.write(descriptor, bytes, bytes.count) == bytes.count else {
+        guard unsafe write(descriptor, text, text.utf8.count) == text.utf8.count else {
             throw .last(while: "write \(text) to \(path)")
         }
     }

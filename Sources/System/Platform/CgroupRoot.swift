@@ -46,8 +46,8 @@ package struct CgroupRoot: Equatable, Sendable {
         home = occupancy == .alone ? try Self.vacate(own) : own
         path = own == "/" ? "/" + name : "\(own)/\(name)"
         try Self.prepare(path, below: own)
-        let bytes = FileStore.kernelFile(path + "/cgroup.subtree_control", limit: 4_096) ?? []
-        let enabled = String(decoding: bytes, as: UTF8.self).split { $0.isWhitespace }
+        let enabled = FileStore.kernelText(path + "/cgroup.subtree_control", limit: 4_096)
+            .split(whereSeparator: \.isWhitespace)
         hasMemory = enabled.contains("memory")
         hasProcesses = enabled.contains("pids")
         let probe = try makeFolder(named: "trial-\(getpid())")
@@ -59,17 +59,15 @@ package struct CgroupRoot: Equatable, Sendable {
     private static func vacate(_ own: String) throws(SystemError) -> String {
         let home = own + "/runner"
         try FileStore.makeFolder(home, mode: 0o755)
-        try CgroupFolder.write("\(getpid())", to: home + "/cgroup.procs")
+        try CgroupFolder(path: home).set("cgroup.procs", to: "\(getpid())")
         if try FileStore.read(own + "/cgroup.procs").isEmpty { enableControllers(below: own) }
         return home
     }
 
     private static func enableControllers(below folder: String) {
-        for controller in ["memory", "pids"] {
-            bestEffort {
-                try CgroupFolder.write("+" + controller, to: folder + "/cgroup.subtree_control")
-            }
-        }
+        let group = CgroupFolder(path: folder)
+        bestEffort { try group.set("cgroup.subtree_control", to: "+memory") }
+        bestEffort { try group.set("cgroup.subtree_control", to: "+pids") }
     }
 
     /// Whether processes left behind by runs are still running in this process's cgroup.
@@ -88,7 +86,7 @@ package struct CgroupRoot: Equatable, Sendable {
         let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0
         if !isRoot, FileStore.kernelText(path + "/cgroup.type").hasPrefix("domain invalid") {
             // The subtree is threaded: releases up to 0.1.0 caused that, and it outlives them.
-            bestEffort { try CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control") }
+            bestEffort { try CgroupFolder(path: own).set("cgroup.subtree_control", to: "-pids") }
         }
         for folder in isRoot ? [own, path] : [path] { enableControllers(below: folder) }
     }
@@ -145,14 +143,14 @@ package struct CgroupRoot: Equatable, Sendable {
         }
         do throws(SystemError) {
             if hasMemory, let memory = limits.memory {
-                try CgroupFolder.write("\(memory)", to: folder.path + "/memory.max")
+                try folder.set("memory.max", to: "\(memory)")
                 // When memory runs out, kill the whole task, since a partly killed one is useless.
-                try CgroupFolder.write("1", to: folder.path + "/memory.oom.group")
+                try folder.set("memory.oom.group", to: "1")
                 // This file is missing on hosts without swap.
-                bestEffort { try CgroupFolder.write("0", to: folder.path + "/memory.swap.max") }
+                bestEffort { try folder.set("memory.swap.max", to: "0") }
             }
             if hasProcesses, let processes = limits.processes {
-                try CgroupFolder.write("\(processes)", to: folder.path + "/pids.max")
+                try folder.set("pids.max", to: "\(processes)")
             }
         } catch {
             folder.remove()
@@ -168,9 +166,7 @@ package struct CgroupRoot: Equatable, Sendable {
         for _ in 0..<100 {
             let members = folder.processIDs
             guard !members.isEmpty else { break }
-            for member in members {
-                bestEffort { try CgroupFolder.write("\(member)", to: home + "/cgroup.procs") }
-            }
+            for member in members { bestEffort { try CgroupFolder(path: home).adopt(member) } }
         }
         folder.remove()
     }

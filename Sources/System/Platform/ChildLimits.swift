@@ -11,14 +11,9 @@ extension TaskLimits {
     /// times more address space than they use.
     var kernelLimits: [(name: String, limit: clinux_limit)] {
         var limits: [(name: String, limit: clinux_limit)] = []
-        func add(_ name: String, _ resource: Int, _ value: Int?, grace: UInt64 = 0) {
-            guard let value else { return }
-            let limit = clinux_limit(
-                resource: Int32(resource),
-                value: UInt64(clamping: value),
-                grace: grace
-            )
-            limits.append((name, limit))
+        func add(_ name: String, _ resource: Int32, _ value: Int?, grace: UInt64 = 0) {
+            guard let value = value.map(UInt64.init(clamping:)) else { return }
+            limits.append((name, clinux_limit(resource: resource, value: value, grace: grace)))
         }
         // From <asm-generic/resource.h>, which Swift sees as values of an enumeration.
         add("memory", 2, memory)

@@ -38,6 +38,8 @@ package enum EndSignal: Sendable, Hashable {
 
     /// The signal number, as it appears in an exit status.
     package var number: Int32 { self == .kill ? SIGKILL : SIGTERM }
+    /// The signals to send, in order.
+    var numbers: [Int32] { self == .kill ? [SIGKILL] : [SIGTERM, SIGCONT] }
 }
 
 /// A running child and everything it starts.

@@ -80,13 +80,7 @@ extension Socket {
 extension SocketAddress {
     fileprivate var sockaddrStorage: sockaddr_storage {
         var storage = sockaddr_storage()
-        unsafe withSockaddr { form, length in
-            unsafe withUnsafeMutableBytes(of: &storage) {
-                unsafe $0.copyMemory(
-                    from: UnsafeRawBufferPointer(start: form, count: Int(length))
-                )
-            }
-        }
+        unsafe withSockaddr { form, length in _ = unsafe memcpy(&storage, form, Int(length)) }
         return storage
     }
 }

@@ -5,14 +5,11 @@ internal import Glibc
 
 /// Threads of their own for calls into libraries that block.
 package enum DetachedThread {
+    /// What a new thread runs, in an object that C can pass on.
     private final class Work {
-        let name: String
         let body: @Sendable () -> Void
 
-        init(name: String, body: @escaping @Sendable () -> Void) {
-            self.name = name
-            self.body = body
-        }
+        init(_ body: @escaping @Sendable () -> Void) { self.body = body }
     }
 
     /// Runs `body` on a new detached thread.
@@ -22,24 +19,29 @@ package enum DetachedThread {
         _ name: String,
         _ body: @escaping @Sendable () -> Void
     ) throws(SystemError) {
-        let work = unsafe Unmanaged.passRetained(Work(name: name, body: body))
+        let (thread, code) = create {
+            unsafe clinux_name_thread(name)
+            body()
+        }
+        guard code == 0 else { throw SystemError(code: code, while: "start the thread \(name)") }
+        pthread_detach(thread)
+    }
+
+    /// Starts a thread that must be joined or detached; `code` is 0, or else the error number.
+    static func create(_ body: @escaping @Sendable () -> Void) -> (thread: pthread_t, code: Int32) {
+        let work = unsafe Unmanaged.passRetained(Work(body))
         var thread = pthread_t()
         let code = unsafe pthread_create(
             &thread,
             nil,
             { context in
                 guard let context = unsafe context else { return nil }
-                let work = unsafe Unmanaged<Work>.fromOpaque(context).takeRetainedValue()
-                unsafe clinux_name_thread(work.name)
-                work.body()
+                unsafe Unmanaged<Work>.fromOpaque(context).takeRetainedValue().body()
                 return nil
             },
             work.toOpaque()
         )
-        guard code == 0 else {
-            unsafe work.release()
-            throw SystemError(code: code, while: "start the thread \(name)")
-        }
-        pthread_detach(thread)
+        if code != 0 { unsafe work.release() }
+        return (thread, code)
     }
 }

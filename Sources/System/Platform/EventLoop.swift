@@ -70,7 +70,9 @@ package final class EventLoop: SerialExecutor, Sendable {
             precondition(code == 0, "epoll_ctl refused descriptor \(descriptor): errno \(errno)")
         }
         tasks.attach(to: self)
-        start()
+        let (started, code) = DetachedThread.create { self.runUntilStopped() }
+        precondition(code == 0, "pthread_create failed with \(code)")
+        thread.withLock { $0 = (started, false) }
     }
 
     deinit {
@@ -157,24 +159,6 @@ package final class EventLoop: SerialExecutor, Sendable {
         if isNeeded { eventfd_write(wakeup, 1) }
     }
 
-    private func start() {
-        let context = unsafe Unmanaged.passRetained(self)
-        var started = pthread_t()
-        let code = unsafe pthread_create(
-            &started,
-            nil,
-            { context in
-                guard let context = unsafe context else { return nil }
-                unsafe Unmanaged<EventLoop>.fromOpaque(context).takeRetainedValue()
-                    .runUntilStopped()
-                return nil
-            },
-            context.toOpaque()
-        )
-        precondition(code == 0, "pthread_create failed with \(code)")
-        thread.withLock { $0 = (started, false) }
-    }
-
     private func runUntilStopped() {
         thread.withLock { $0 = $0 ?? (pthread_self(), false) }
         defer {
@@ -215,12 +199,9 @@ package final class EventLoop: SerialExecutor, Sendable {
     /// Marks the loop as asleep if it has no work, and returns that with the next timer's due time.
     private func prepareToSleep() -> (isSleeping: Bool, due: MonotonicInstant?) {
         state.withLock { state in
-            let due = state.timers.last?.due
-            guard state.jobs.isEmpty, state.calls.isEmpty, !state.isStopping else {
-                return (false, due)
-            }
-            state.isAsleep = true
-            return (true, due)
+            let isIdle = state.jobs.isEmpty && state.calls.isEmpty && !state.isStopping
+            if isIdle { state.isAsleep = true }
+            return (isIdle, state.timers.last?.due)
         }
     }
 
@@ -232,11 +213,8 @@ package final class EventLoop: SerialExecutor, Sendable {
                 state.timers.removeLast()
                 state.calls.append(next.callback)
             }
-            defer {
-                state.jobs = []
-                state.calls = []
-            }
-            return (state.jobs, state.calls, state.isStopping)
+            let jobs = exchange(&state.jobs, with: [])
+            return (jobs, exchange(&state.calls, with: []), state.isStopping)
         }
     }
 

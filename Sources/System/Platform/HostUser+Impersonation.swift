@@ -28,13 +28,6 @@ extension HostUser {
 
     /// Creates a user from numeric ids alone, which is enough for file access.
     package init(userID: UInt32, groupID: UInt32) {
-        self.init(
-            name: "\(userID)",
-            userID: userID,
-            groupID: groupID,
-            groups: [],
-            home: "",
-            shell: ""
-        )
+        self.init(name: "\(userID)", userID: userID, groupID: groupID)
     }
 }

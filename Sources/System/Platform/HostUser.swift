@@ -9,9 +9,9 @@ package struct HostUser: Equatable, Sendable {
     package let userID: UInt32
     package let groupID: UInt32
     /// All groups, ``groupID`` among them.
-    package let groups: [UInt32]
-    package let home: String
-    package let shell: String
+    package private(set) var groups: [UInt32] = []
+    package private(set) var home = ""
+    package private(set) var shell = ""
 }
 
 extension HostUser {

@@ -19,12 +19,14 @@ package final class LineChannel: Sendable {
         var unread = LineSplitter()
         var unsent: [UInt8] = []
         var sent = 0
-        var isBlocked = false
         var isBatching = false
         var isPaused = false
         var isClosed = false
         var receive: (@Sendable (Event) -> Void)?
+        /// Set while the socket's buffer is full.
         var writeWatch: WriteWatch?
+
+        var isBlocked: Bool { writeWatch != nil }
     }
 
     /// The maximum length of a received line.
@@ -100,12 +102,8 @@ package final class LineChannel: Sendable {
     package func close() {
         flushBatch()
         let (wasOpen, watch) = state.withLock { state in
-            defer {
-                state.isClosed = true
-                state.receive = nil
-                state.writeWatch = nil
-            }
-            return (!state.isClosed, state.writeWatch)
+            state.receive = nil
+            return (!exchange(&state.isClosed, with: true), state.writeWatch.take())
         }
         guard wasOpen else { return }
         loop.unwatch(socket.descriptor)
@@ -159,15 +157,11 @@ package final class LineChannel: Sendable {
                 state.unsent.removeFirst(state.sent)
                 state.sent = 0
             }
-            state.isBlocked = true
             state.writeWatch = watch
         }
         loop.watch(watch.descriptor) {
             self.loop.unwatch(watch.descriptor)
-            self.state.withLock { state in
-                state.isBlocked = false
-                state.writeWatch = nil
-            }
+            self.state.withLock { $0.writeWatch = nil }
             self.write()
         }
     }

@@ -18,10 +18,9 @@ package struct LineSplitter: Sendable {
         while let end = bytes.firstIndex(of: 0x0A, in: start..<bytes.count) {
             rest += bytes[start..<end]
             lines.append(exchange(&rest, with: []))
-            searched += end + 1 - start
             start = end + 1
         }
-        searched += bytes.count - start
+        searched += bytes.count
         rest += bytes[start...]
         return lines
     }

@@ -9,10 +9,9 @@ package enum Machine {
 
     /// The host's name without its domain.
     package static var hostName: String {
-        var buffer = [CChar](repeating: 0, count: 256)
+        var buffer = [UInt8](repeating: 0, count: 256)
         guard unsafe gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
-        let bytes = buffer.prefix { $0 != 0 && $0 != 0x2E }.map { UInt8(bitPattern: $0) }
-        return String(decoding: bytes, as: UTF8.self)
+        return String(decoding: buffer.prefix { $0 != 0 && $0 != 0x2E }, as: UTF8.self)
     }
 
     /// Whether a time service keeps the clock synchronized; `nil` if the query is not permitted.

@@ -11,25 +11,16 @@ internal import Glibc
 /// - Complexity: The first query reads `/proc`, at about 10 µs per process on the machine. Later
 ///   ones are dictionary lookups.
 package final class ProcessSnapshot {
-    private struct Index {
-        var byID: [Int32: ProcessEntry] = [:]
-        var bySession: [Int32: [ProcessEntry]] = [:]
-        var byParent: [Int32: [ProcessEntry]] = [:]
-
-        init(_ entries: [ProcessEntry]) {
-            byID.reserveCapacity(entries.count)
-            for entry in entries {
-                byID[entry.processID] = entry
-                bySession[entry.session, default: []].append(entry)
-                byParent[entry.parent, default: []].append(entry)
-            }
-        }
-    }
-
     private let readEntries: () -> [ProcessEntry]
     private let readMarker: (ProcessEntry) -> ProcessMarker?
     private let reaper: Int32
-    private lazy var index = Index(readEntries())
+    private lazy var entries: [ProcessEntry] = {
+        isTaken = true
+        return readEntries()
+    }()
+    private lazy var byID = Dictionary(entries.map { ($0.processID, $0) }) { $1 }
+    private lazy var bySession = Dictionary(grouping: entries, by: \.session)
+    private lazy var byParent = Dictionary(grouping: entries, by: \.parent)
     private let isStray: ((ProcessEntry) -> Bool)?
     private lazy var strays = Dictionary(grouping: candidates, by: readMarker)
     /// Whether the process table has been read.
@@ -73,16 +64,16 @@ package final class ProcessSnapshot {
         readEntries = entries
     }
 
-    package func entry(_ processID: Int32) -> ProcessEntry? { loadedIndex.byID[processID] }
+    package func entry(_ processID: Int32) -> ProcessEntry? { byID[processID] }
 
     /// Returns the process only if it started at `startTime`, since its pid may have been reused.
     func entry(_ processID: Int32, startTime: UInt64) -> ProcessEntry? {
         entry(processID).flatMap { $0.startTime == startTime ? $0 : nil }
     }
 
-    func session(_ session: Int32) -> [ProcessEntry] { loadedIndex.bySession[session] ?? [] }
+    func session(_ session: Int32) -> [ProcessEntry] { bySession[session] ?? [] }
 
-    package func children(of parent: Int32) -> [ProcessEntry] { loadedIndex.byParent[parent] ?? [] }
+    package func children(of parent: Int32) -> [ProcessEntry] { byParent[parent] ?? [] }
 
     /// Returns `entries` and all their descendants.
     func withDescendants(of entries: [ProcessEntry]) -> [ProcessEntry] {
@@ -119,11 +110,6 @@ package final class ProcessSnapshot {
     }
 
     private var candidates: [ProcessEntry] {
-        isStray.map { loadedIndex.byID.values.filter($0) } ?? children(of: reaper)
-    }
-
-    private var loadedIndex: Index {
-        isTaken = true
-        return index
+        isStray.map { byID.values.filter($0) } ?? children(of: reaper)
     }
 }

@@ -30,9 +30,7 @@ package struct ProcessEntry: Hashable, Sendable {
         self.isZombie = isZombie
         self.startTime = startTime
     }
-}
 
-extension ProcessEntry {
     /// Whether this entry is the current process.
     package var isOwn: Bool { processID == getpid() }
 }

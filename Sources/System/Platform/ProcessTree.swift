@@ -80,12 +80,3 @@ package struct ProcessTree: Equatable, Sendable {
         }
     }
 }
-
-extension EndSignal {
-    var numbers: [Int32] {
-        switch self {
-        case .terminate: [SIGTERM, SIGCONT]
-        case .kill: [SIGKILL]
-        }
-    }
-}

@@ -53,60 +53,45 @@ struct SpawnedChild {
         unsafe plan.ends_with_caller = command.diesWithParentThread ? 1 : 0
         unsafe plan.no_new_privileges = command.isWithoutNewPrivileges ? 1 : 0
         let limits = command.limits.kernelLimits.map(\.limit)
-        let groups = command.identity?.groups ?? []
-        let code = unsafe withCommand(command) { program, arguments, environment, directory in
-            unsafe limits.withUnsafeBufferPointer { limits in
-                unsafe groups.withUnsafeBufferPointer { groups in
-                    unsafe plan.program = UnsafePointer(program)
-                    unsafe plan.arguments = arguments
-                    unsafe plan.environment = environment
-                    unsafe plan.directory = directory.map { unsafe UnsafePointer($0) }
-                    unsafe plan.limits = limits.baseAddress
-                    unsafe plan.limit_count = limits.count
-                    if let identity = command.identity {
-                        unsafe plan.has_identity = 1
-                        unsafe plan.user = identity.userID
-                        unsafe plan.group = identity.groupID
-                        unsafe plan.groups = groups.baseAddress
-                        unsafe plan.group_count = groups.count
-                    }
-                    return unsafe clinux_spawn(&plan, &result)
-                }
-            }
+        let memory = CMemory()
+        defer { withExtendedLifetime(memory) {} }
+        unsafe plan.program = memory.string(command.program)
+        unsafe plan.arguments = memory.strings([command.program] + command.arguments)
+        unsafe plan.environment = memory.strings(command.environment.map { "\($0)=\($1)" })
+        if let directory = command.directory { unsafe plan.directory = memory.string(directory) }
+        unsafe plan.limits = memory.array(limits)
+        unsafe plan.limit_count = limits.count
+        if let identity = command.identity {
+            unsafe plan.has_identity = 1
+            unsafe plan.user = identity.userID
+            unsafe plan.group = identity.groupID
+            unsafe plan.groups = memory.array(identity.groups)
+            unsafe plan.group_count = identity.groups.count
         }
+        let code = unsafe clinux_spawn(&plan, &result)
         guard code == 0 else { throw SpawnError(result, command: command) }
         return result
     }
+}
 
-    private typealias CString = UnsafeMutablePointer<CChar>
+/// Copies of strings and arrays for a C call, which are valid for as long as this object lives.
+@safe private final class CMemory {
+    private var blocks: [UnsafeRawPointer] = unsafe []
 
-    /// Calls `body` with the program, arguments, environment and directory as C strings.
-    private static func withCommand(
-        _ command: ChildCommand,
-        _ body: (CString, UnsafePointer<CString?>, UnsafePointer<CString?>, CString?) -> Int32
-    ) -> Int32 {
-        let variables = command.environment.map { "\($0.key)=\($0.value)" }
-        let directory = unsafe command.directory.flatMap { unsafe strdup($0) }
-        defer { unsafe free(directory) }
-        return unsafe withCStrings([command.program] + command.arguments) { arguments in
-            unsafe withCStrings(variables) { environment in
-                guard let program = unsafe arguments.pointee else { return -1 }
-                return unsafe body(program, arguments, environment, directory)
-            }
-        }
+    deinit { unsafe blocks.forEach { unsafe $0.deallocate() } }
+
+    func array<Element: BitwiseCopyable>(_ elements: [Element]) -> UnsafePointer<Element> {
+        let copy = UnsafeMutablePointer<Element>.allocate(capacity: elements.count)
+        unsafe copy.initialize(from: elements, count: elements.count)
+        unsafe blocks.append(UnsafeRawPointer(copy))
+        return unsafe UnsafePointer(copy)
     }
 
-    /// Calls `body` with a list of C strings that ends with a null pointer.
-    private static func withCStrings(
-        _ strings: [String],
-        _ body: (UnsafePointer<CString?>) -> Int32
-    ) -> Int32 {
-        let pointers: [CString?] = unsafe strings.map { unsafe strdup($0) } + [nil]
-        defer { unsafe pointers.forEach { unsafe free($0) } }
-        return unsafe pointers.withUnsafeBufferPointer { list in
-            guard let first = list.baseAddress else { return -1 }
-            return unsafe body(first)
-        }
+    func string(_ text: String) -> UnsafePointer<CChar> { unsafe array(Array(text.utf8CString)) }
+
+    /// A list of C strings that ends with a null pointer.
+    func strings(_ texts: [String]) -> UnsafePointer<UnsafeMutablePointer<CChar>?> {
+        unsafe array(texts.map { unsafe UnsafeMutablePointer(mutating: string($0)) } + [nil])
     }
 }
 

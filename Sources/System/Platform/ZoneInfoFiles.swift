@@ -21,11 +21,9 @@ package enum ZoneInfoFiles {
     /// Names that could escape the folder are rejected. Legacy names such as `US/Pacific`, which
     /// Debian 13 packages separately, are resolved through the links in `tzdata.zi`.
     package static func bytes(named name: String) -> [UInt8]? {
-        guard !name.isEmpty, name.utf8.count <= 64, !name.hasPrefix("/"),
-            !name.split(separator: "/", omittingEmptySubsequences: false).contains(where: {
-                $0.isEmpty || $0.hasPrefix(".")
-            })
-        else { return nil }
+        let parts = name.split(separator: "/", omittingEmptySubsequences: false)
+        let isSafe = parts.allSatisfy { !$0.isEmpty && !$0.hasPrefix(".") }
+        guard isSafe, name.utf8.count <= 64 else { return nil }
         return file(named: name) ?? target(of: name).flatMap(file(named:))
     }
 

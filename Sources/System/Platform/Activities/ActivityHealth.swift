@@ -51,11 +51,8 @@ package struct ActivityHealth: Sendable {
             return
         }
         failureCounts[activity, default: 0] += 1
-        streaks[activity] = Streak(
-            first: streak(of: activity, at: now)?.first ?? now,
-            last: now,
-            error: error
-        )
+        let first = streak(of: activity, at: now)?.first ?? now
+        streaks[activity] = Streak(first: first, last: now, error: error)
     }
 
     package func failures(at now: MonotonicInstant) -> [Activity: Failure] {
