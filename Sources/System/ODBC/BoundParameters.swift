@@ -14,14 +14,10 @@ final class BoundParameters {
         let texts = values.map { ($0 ?? "").wide }
         unsafe units = .allocate(capacity: max(1, texts.reduce(0) { $0 + $1.count }))
         unsafe lengths = .allocate(capacity: max(1, values.count))
-        var starts: [Int] = []
-        var next = 0
+        _ = unsafe units.initialize(fromContentsOf: texts.joined())
+        var starts = [0]
         for (index, text) in texts.enumerated() {
-            starts.append(next)
-            for unit in text {
-                unsafe units[next] = unit
-                next += 1
-            }
+            starts.append(starts[index] + text.count)
             let bytes = (text.count - 1) * MemoryLayout<SQLWCHAR>.size
             unsafe lengths[index] = values[index] == nil ? SQLLEN(SQL_NULL_DATA) : SQLLEN(bytes)
         }

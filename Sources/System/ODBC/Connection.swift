@@ -28,14 +28,8 @@ package final class Connection {
         let version = unsafe codbc_number(SQL_OV_ODBC3)
         unsafe SQLSetEnvAttr(environment, SQL_ATTR_ODBC_VERSION, version, 0)
         guard let handle = unsafe Self.allocate(.connection, under: environment) else {
-            let details = unsafe Diagnostics(
-                handle: environment,
-                kind: .environment,
-                isNarrow: false,
-                secret: nil
-            )
             defer { unsafe Self.free(environment, .environment) }
-            throw details.error(work)
+            throw unsafe Diagnostics(handle: environment, kind: .environment).error(work)
         }
         unsafe self.environment = environment
         unsafe self.handle = handle
@@ -54,7 +48,7 @@ package final class Connection {
             SQLUSMALLINT(SQL_DRIVER_NOPROMPT)
         )
         isNarrow = unsafe codbc_succeeded(code) != 0 && Self.losesCharacters(handle)
-        guard codbc_succeeded(code) != 0 else { throw diagnostics.error(work) }
+        try check(code, work)
         try setAutocommit(SQL_AUTOCOMMIT_OFF)
     }
 
@@ -72,16 +66,12 @@ package final class Connection {
             SQLINTEGER(back.count),
             &length
         )
-        return codbc_succeeded(code) != 0 && String(wide: back.prefix { $0 != 0 }) != probe
+        return codbc_succeeded(code) != 0 && String(terminated: back) != probe
     }
 
     deinit {
         // Without this, a driver refuses to disconnect while a transaction is open.
-        unsafe SQLEndTran(
-            HandleKind.connection.rawValue,
-            handle,
-            SQLSMALLINT(SQL_ROLLBACK)
-        )
+        _ = endTransaction(SQL_ROLLBACK)
         unsafe SQLDisconnect(handle)
         unsafe Self.free(handle, .connection)
         unsafe Self.free(environment, .environment)
@@ -96,11 +86,11 @@ package final class Connection {
     ///
     /// If it throws an error with ``ODBCError/isConnectionLost``, the outcome is unknown.
     package func commit() throws(ODBCError) {
-        try end(SQL_COMMIT, "committing")
+        try check(endTransaction(SQL_COMMIT), "committing")
     }
 
     package func rollBack() throws(ODBCError) {
-        try end(SQL_ROLLBACK, "rolling back")
+        try check(endTransaction(SQL_ROLLBACK), "rolling back")
     }
 
     /// Whether a rollback also undoes DDL such as `CREATE` and `ALTER`; if not, DDL commits the
@@ -128,30 +118,20 @@ package final class Connection {
     }
 
     private var diagnostics: Diagnostics {
-        unsafe Diagnostics(
-            handle: handle,
-            kind: .connection,
-            isNarrow: isNarrow,
-            secret: secret
-        )
+        unsafe Diagnostics(handle: handle, kind: .connection, connection: self)
     }
 
     private func setAutocommit(_ mode: UInt) throws(ODBCError) {
-        let code = unsafe SQLSetConnectAttrW(
-            handle,
-            SQL_ATTR_AUTOCOMMIT,
-            codbc_number(mode),
-            SQLINTEGER(SQL_IS_UINTEGER)
-        )
-        guard codbc_succeeded(code) != 0 else { throw diagnostics.error("connecting") }
+        let value = unsafe codbc_number(mode)
+        let code = unsafe SQLSetConnectAttrW(handle, SQL_ATTR_AUTOCOMMIT, value, SQL_IS_UINTEGER)
+        try check(code, "connecting")
     }
 
-    private func end(_ how: Int32, _ work: String) throws(ODBCError) {
-        let code = unsafe SQLEndTran(
-            HandleKind.connection.rawValue,
-            handle,
-            SQLSMALLINT(how)
-        )
+    private func endTransaction(_ how: Int32) -> SQLRETURN {
+        unsafe SQLEndTran(HandleKind.connection.rawValue, handle, SQLSMALLINT(how))
+    }
+
+    private func check(_ code: SQLRETURN, _ work: String) throws(ODBCError) {
         guard codbc_succeeded(code) != 0 else { throw diagnostics.error(work) }
     }
 

@@ -32,7 +32,8 @@ package final class Statement {
     private let handle: SQLHSTMT
     private let connection: Connection
     private var parameters: BoundParameters?
-    private var columns: [Column] = []
+    /// The columns of the current result; empty if it is not a result set, as for an update.
+    package private(set) var header: [Column] = []
     private var work = "running a statement"
     /// Ends the statement from another thread.
     package let canceller: Canceller
@@ -62,9 +63,9 @@ package final class Statement {
             unsafe SQLSetStmtAttrW(handle, SQL_ATTR_QUERY_TIMEOUT, codbc_number(seconds), 0)
         }
         if values.isEmpty {
-            try check(runDirectly(sql))
+            try check(unsafe send(sql, narrow: SQLExecDirect, wide: SQLExecDirectW))
         } else {
-            try check(prepare(sql))
+            try check(unsafe send(sql, narrow: SQLPrepare, wide: SQLPrepareW))
             let bound = BoundParameters(values)
             parameters = bound
             for number in values.indices { try check(unsafe bound.bind(number, to: handle)) }
@@ -72,9 +73,6 @@ package final class Statement {
         }
         try describe()
     }
-
-    /// The columns of the current result; empty if it is not a result set, as for an update.
-    package var header: [Column] { columns }
 
     /// The number of rows affected, for the current result; `nil` if the driver does not report it.
     package var changedRows: Int? {
@@ -85,7 +83,7 @@ package final class Statement {
 
     /// Moves to the next row of the current result, and returns whether there is one.
     package func advance() throws(ODBCError) -> Bool {
-        guard !columns.isEmpty else { return false }
+        guard !header.isEmpty else { return false }
         let code = unsafe SQLFetch(handle)
         if code == SQLRETURN(SQL_NO_DATA) { return false }
         try check(code)
@@ -96,8 +94,8 @@ package final class Statement {
     package func cells() throws(ODBCError) -> [Cell] {
         var left = Self.rowLimit
         var cells: [Cell] = []
-        cells.reserveCapacity(columns.count)
-        for (index, column) in columns.enumerated() {
+        cells.reserveCapacity(header.count)
+        for (index, column) in header.enumerated() {
             let limit = min(Self.valueLimit, left)
             let number = SQLUSMALLINT(index + 1)
             if column.isBinary {
@@ -106,11 +104,9 @@ package final class Statement {
                 cells.append(bytes.map { .bytes($0, isTruncated: isTruncated) } ?? .null)
             } else {
                 let (units, isTruncated) = try readChunks(number, of: SQLWCHAR.self, limit)
-                left -= (units?.count ?? 0) * 2
-                left = max(0, left)
-                cells.append(
-                    units.map { .text(String(wide: $0), isTruncated: isTruncated) } ?? .null
-                )
+                left = max(0, left - (units?.count ?? 0) * 2)
+                let text = units.map { String(decoding: $0, as: UTF16.self) }
+                cells.append(text.map { .text($0, isTruncated: isTruncated) } ?? .null)
             }
         }
         return cells
@@ -127,71 +123,45 @@ package final class Statement {
 
     // MARK: Sending
 
-    private func runDirectly(_ sql: String) -> SQLRETURN {
-        if connection.isNarrow {
-            var text = sql.narrow
-            return unsafe SQLExecDirect(handle, &text, SQL_NTS)
-        }
-        var text = sql.wide
-        return unsafe SQLExecDirectW(handle, &text, SQL_NTS)
-    }
+    private typealias Send<Unit> = (SQLHSTMT?, UnsafeMutablePointer<Unit>?, SQLINTEGER) -> SQLRETURN
 
-    private func prepare(_ sql: String) -> SQLRETURN {
+    /// Passes `sql` to the UTF-8 or UTF-16 form of a function, whichever the driver needs.
+    private func send(_ sql: String, narrow: Send<SQLCHAR>, wide: Send<SQLWCHAR>) -> SQLRETURN {
         if connection.isNarrow {
             var text = sql.narrow
-            return unsafe SQLPrepare(handle, &text, SQL_NTS)
+            return unsafe narrow(handle, &text, SQL_NTS)
         }
         var text = sql.wide
-        return unsafe SQLPrepareW(handle, &text, SQL_NTS)
+        return unsafe wide(handle, &text, SQL_NTS)
     }
 
     // MARK: Reading
 
     private func describe() throws(ODBCError) {
-        columns = []
-        var count: SQLSMALLINT = 0
-        try check(unsafe SQLNumResultCols(handle, &count))
-        for number in 0..<max(0, Int(count)) {
-            columns.append(try column(SQLUSMALLINT(number + 1)))
-        }
+        try unsafe connection.isNarrow ? describe(SQLDescribeCol) : describe(SQLDescribeColW)
     }
 
-    private func column(_ number: SQLUSMALLINT) throws(ODBCError) -> Column {
-        var wide = [SQLWCHAR](repeating: 0, count: 256)
-        var narrow = [SQLCHAR](repeating: 0, count: 512)
-        var (length, type, digits, nullable): (Int16, Int16, Int16, Int16) = (0, 0, 0, 0)
-        var size: SQLULEN = 0
-        let code =
-            connection.isNarrow
-            ? unsafe SQLDescribeCol(
-                handle,
-                number,
-                &narrow,
-                SQLSMALLINT(narrow.count),
-                &length,
-                &type,
-                &size,
-                &digits,
-                &nullable
+    private typealias Describe<Unit> = (
+        SQLHSTMT?, UInt16, Out<Unit>, Int16, Out<Int16>, Out<Int16>, Out<SQLULEN>, Out<Int16>,
+        Out<Int16>
+    ) -> SQLRETURN
+
+    /// Reads ``header`` with the UTF-8 or UTF-16 form of `SQLDescribeCol`.
+    private func describe<Unit: FixedWidthInteger>(_ read: Describe<Unit>) throws(ODBCError) {
+        header = []
+        var count: SQLSMALLINT = 0
+        try check(unsafe SQLNumResultCols(handle, &count))
+        let limit = Int16(512 / MemoryLayout<Unit>.size)
+        for number in stride(from: 1, through: UInt16(clamping: count), by: 1) {
+            var name = [Unit](repeating: 0, count: Int(limit))
+            var (length, type, digits, nullable): (Int16, Int16, Int16, Int16) = (0, 0, 0, 0)
+            var size: SQLULEN = 0
+            try check(
+                unsafe read(handle, number, &name, limit, &length, &type, &size, &digits, &nullable)
             )
-            : unsafe SQLDescribeColW(
-                handle,
-                number,
-                &wide,
-                SQLSMALLINT(wide.count),
-                &length,
-                &type,
-                &size,
-                &digits,
-                &nullable
-            )
-        try check(code)
-        let name =
-            connection.isNarrow
-            ? String(terminated: narrow)
-            : String(wide: wide.prefix { $0 != 0 })
-        let isBinary = [SQL_BINARY, SQL_VARBINARY, SQL_LONGVARBINARY].contains(Int32(type))
-        return Column(name: name, isBinary: isBinary)
+            let isBinary = [SQL_BINARY, SQL_VARBINARY, SQL_LONGVARBINARY].contains(Int32(type))
+            header.append(Column(name: String(terminated: name), isBinary: isBinary))
+        }
     }
 
     /// Reads up to `limit` units of one value in chunks, with `nil` for NULL.
@@ -229,12 +199,7 @@ package final class Statement {
 
     private func check(_ code: SQLRETURN) throws(ODBCError) {
         guard codbc_succeeded(code) == 0, code != SQLRETURN(SQL_NO_DATA) else { return }
-        let diagnostics = unsafe Diagnostics(
-            handle: handle,
-            kind: .statement,
-            isNarrow: connection.isNarrow,
-            secret: connection.secret
-        )
-        throw diagnostics.error(work, wasCancelled: canceller.wasCancelled)
+        throw unsafe Diagnostics(handle: handle, kind: .statement, connection: connection)
+            .error(work, wasCancelled: canceller.wasCancelled)
     }
 }

@@ -2,6 +2,9 @@
 
 internal import CODBC
 
+/// An output parameter of an ODBC function.
+typealias Out<Value> = UnsafeMutablePointer<Value>?
+
 extension String {
     /// The string as NUL-terminated UTF-16.
     var wide: [SQLWCHAR] { Array(utf16) + [0] }
@@ -9,13 +12,13 @@ extension String {
     /// The text in UTF-8, for drivers that take bytes.
     var narrow: [SQLCHAR] { Array(utf8) + [0] }
 
-    /// Decodes UTF-8 up to the first NUL.
-    init(terminated bytes: [SQLCHAR]) {
-        self.init(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-    }
-
-    init(wide units: some Sequence<SQLWCHAR>) {
-        self.init(decoding: Array(units), as: UTF16.self)
+    /// Decodes UTF-8 or UTF-16, according to the width of `Unit`, up to the first NUL.
+    init<Unit: FixedWidthInteger>(terminated units: [Unit]) {
+        let text = units.prefix { $0 != 0 }
+        self =
+            Unit.bitWidth == 8
+            ? String(decoding: text.map { UInt8($0) }, as: UTF8.self)
+            : String(decoding: text.map { UInt16($0) }, as: UTF16.self)
     }
 
     /// The first 60 characters of a statement on one line, to identify it in messages.

@@ -32,13 +32,27 @@ extension Connection {
         guard unsafe PQpipelineSync(open) == 1 else { throw closeWithError(last) }
         var failure: PostgresError?
         for one in expected {
-            let result = unsafe try nextResult(one.work, until: deadline)
-            try unsafe collectResult(result, of: one, &results, &failure)
+            guard let result = unsafe try nextResult(one.work, until: deadline) else {
+                throw closeWithError(one.work)
+            }
+            switch unsafe PQresultStatus(result) {
+            case PGRES_COMMAND_OK where one.prepares != nil:
+                unsafe PQclear(result)
+            case PGRES_COMMAND_OK, PGRES_TUPLES_OK, PGRES_EMPTY_QUERY:
+                unsafe results.append(Rows(result))
+            case let status:
+                defer { unsafe PQclear(result) }
+                if let sql = one.prepares { prepared[sql] = nil }
+                guard status != PGRES_PIPELINE_ABORTED else { break }
+                let refused = try unsafe serverError(result, one.work)
+                failure = failure ?? refused
+            }
             // Nil ends the results of one statement.
-            while let more = unsafe try nextResultIfAny(one.work, until: deadline) {
+            while let more = unsafe try nextResult(one.work, until: deadline) {
                 unsafe PQclear(more)
             }
         }
+        // libpq accepts a missing result, and gives it the status of a fatal error.
         let sync = unsafe try nextResult(last, until: deadline)
         let status = unsafe PQresultStatus(sync)
         unsafe PQclear(sync)
@@ -56,7 +70,7 @@ extension Connection {
             throw closeWithError(work)
         }
         var failure: PostgresError?
-        while let result = unsafe try nextResultIfAny(work, until: deadline) {
+        while let result = unsafe try nextResult(work, until: deadline) {
             defer { unsafe PQclear(result) }
             if unsafe PQresultStatus(result) == PGRES_FATAL_ERROR {
                 failure = try unsafe serverError(result, work)
@@ -115,18 +129,8 @@ extension Connection {
 
     // MARK: Receiving
 
-    private func nextResult(
-        _ work: Work,
-        until deadline: Deadline
-    ) throws(PostgresError) -> OpaquePointer {
-        guard let result = unsafe try nextResultIfAny(work, until: deadline) else {
-            throw closeWithError(work)
-        }
-        return unsafe result
-    }
-
     /// The next result, or nil where libpq says that there is none for now.
-    private func nextResultIfAny(
+    private func nextResult(
         _ work: Work,
         until deadline: Deadline
     ) throws(PostgresError) -> OpaquePointer? {
@@ -135,49 +139,24 @@ extension Connection {
         return unsafe PQgetResult(open)
     }
 
-    private func collectResult(
-        _ result: OpaquePointer,
-        of one: Expected,
-        _ results: inout [Rows],
-        _ failure: inout PostgresError?
-    ) throws(PostgresError) {
-        switch unsafe PQresultStatus(result) {
-        case PGRES_COMMAND_OK where one.prepares != nil:
-            unsafe PQclear(result)
-        case PGRES_COMMAND_OK, PGRES_TUPLES_OK, PGRES_EMPTY_QUERY:
-            unsafe results.append(Rows(result))
-        case PGRES_PIPELINE_ABORTED:
-            unsafe PQclear(result)
-            if let sql = one.prepares { prepared[sql] = nil }
-        default:
-            defer { unsafe PQclear(result) }
-            if let sql = one.prepares { prepared[sql] = nil }
-            let refused = try unsafe serverError(result, one.work)
-            failure = failure ?? refused
-        }
-    }
-
     /// Returns the server's error, or throws it if it also ended the connection.
     private func serverError(
         _ result: OpaquePointer,
         _ work: Work
     ) throws(PostgresError) -> PostgresError {
-        let code = unsafe field(cpostgres_code_field(), of: result)
+        let report = unsafe Notice(result)
         let open = unsafe try open(for: work)
-        guard !code.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else {
+        guard !report.code.text.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else {
             throw closeWithError(work)
         }
         let detail = unsafe field(cpostgres_detail_field(), of: result)
-        let severity = unsafe field(cpostgres_severity_field(), of: result)
-        let isEnd = severity == "FATAL" || severity == "PANIC"
-        let message = unsafe field(cpostgres_message_field(), of: result)
         let error = PostgresError(
-            kind: isEnd ? .lost : .refused,
-            code: SQLState(code),
-            message: detail.isEmpty ? message : "\(message). \(detail)",
+            kind: report.isFatal ? .lost : .refused,
+            code: report.code,
+            message: detail.isEmpty ? report.message : "\(report.message). \(detail)",
             work: work
         )
-        guard isEnd else { return error }
+        guard report.isFatal else { return error }
         close()
         throw error
     }
@@ -210,9 +189,7 @@ private struct Values {
                 return unsafe base + start
             }
             let formats = [Int32](repeating: 1, count: starts.count)
-            return unsafe pointers.withUnsafeBufferPointer {
-                unsafe body($0.baseAddress, lengths, formats)
-            }
+            return unsafe body(pointers, lengths, formats)
         }
     }
 }

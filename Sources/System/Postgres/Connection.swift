@@ -18,7 +18,7 @@ package final class Connection {
     private static let minAttemptTime = Duration.milliseconds(500)
 
     private var handle: OpaquePointer?
-    private let buffer: NoticeBuffer
+    private let buffer = NoticeBuffer()
     /// The connected host, for messages.
     package let endpoint: String
     /// The names of the server's prepared statements, keyed by their SQL.
@@ -42,7 +42,6 @@ package final class Connection {
         within hostTimeout: Duration,
         until deadline: Deadline
     ) throws(PostgresError) {
-        let buffer = NoticeBuffer()
         var failures: [PostgresError] = []
         let hostTimeout = address.hostTimeout ?? hostTimeout
         var candidates = address.hosts[...]
@@ -56,9 +55,7 @@ package final class Connection {
             let share = now.duration(to: deadline) / (candidates.count + 1)
             let limit = min(deadline, now + min(hostTimeout, max(share, Self.minAttemptTime)))
             do throws(PostgresError) {
-                let opened = unsafe try Self.open(host, of: address, buffer, until: limit)
-                unsafe handle = opened
-                self.buffer = buffer
+                unsafe handle = try Self.open(host, of: address, buffer, until: limit)
                 endpoint = host.description
                 _ = buffer.removeAll()
                 return
@@ -186,11 +183,10 @@ extension Connection {
         settings["port"] = host.port
         // We enforce timeouts ourselves: see ``init(to:within:until:)``.
         settings["connect_timeout"] = nil
-        let started = unsafe withCStrings(Array(settings.keys)) { keywords in
-            unsafe withCStrings(Array(settings.values)) { values in
-                unsafe PQconnectStartParams(keywords, values, 0)
-            }
-        }
+        let keywords = unsafe settings.keys.map { unsafe UnsafePointer<CChar>(strdup($0)) } + [nil]
+        let values = unsafe settings.values.map { unsafe UnsafePointer<CChar>(strdup($0)) } + [nil]
+        defer { unsafe (keywords + values).forEach { unsafe free(.init(mutating: $0)) } }
+        let started = unsafe PQconnectStartParams(keywords, values, 0)
         let work = Work.connecting(host)
         guard let opened = unsafe started else {
             throw PostgresError(kind: .lost, message: "out of memory", work: work)
@@ -263,25 +259,5 @@ extension Connection {
             message: failures.map(\.message).joined(separator: "; "),
             work: work
         )
-    }
-
-    /// Calls `body` with a C array of C strings that ends in nil.
-    private static func withCStrings<Result>(
-        _ texts: [String],
-        _ body: (UnsafePointer<UnsafePointer<CChar>?>?) -> Result
-    ) -> Result {
-        var bytes: [CChar] = []
-        var starts: [Int] = []
-        for text in texts {
-            starts.append(bytes.count)
-            bytes += text.utf8CString
-        }
-        return unsafe bytes.withUnsafeBufferPointer { buffer in
-            var pointers = unsafe starts.map { start in
-                unsafe buffer.baseAddress.map { base in unsafe base + start }
-            }
-            unsafe pointers.append(nil)
-            return unsafe pointers.withUnsafeBufferPointer { unsafe body($0.baseAddress) }
-        }
     }
 }

@@ -20,29 +20,16 @@ extension ServerAddress.Host {
         var hosts: [Self] = []
         var next = unsafe found
         while let entry = unsafe next {
-            var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-            let code = unsafe getnameinfo(
-                entry.pointee.ai_addr,
-                entry.pointee.ai_addrlen,
-                &text,
-                socklen_t(text.count),
-                nil,
-                0,
-                NI_NUMERICHOST
-            )
-            if code == 0 {
-                var host = self
-                host.address = String(
-                    decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)),
-                    as: UTF8.self
-                )
+            var text = [UInt8](repeating: 0, count: Int(NI_MAXHOST))
+            let (address, size) = unsafe (entry.pointee.ai_addr, entry.pointee.ai_addrlen)
+            let capacity = socklen_t(text.count)
+            if unsafe getnameinfo(address, size, &text, capacity, nil, 0, NI_NUMERICHOST) == 0 {
+                let number = String(decoding: text.prefix { $0 != 0 }, as: UTF8.self)
+                let host = Self(name: name, address: number, port: port)
                 if !hosts.contains(host) { hosts.append(host) }
             }
             unsafe next = entry.pointee.ai_next
         }
-        guard hosts.isEmpty else { return hosts }
-        var host = self
-        host.isLookedUp = true
-        return [host]
+        return hosts.isEmpty ? [Self(name: name, port: port, isLookedUp: true)] : hosts
     }
 }

@@ -11,6 +11,14 @@ package struct Notice: Equatable, Sendable {
     /// The server function that raised the notice, which does not depend on the locale.
     package let source: String
 
+    /// Reads the fields of a notice or an error from its `PGresult`.
+    init(_ result: OpaquePointer) {
+        severity = unsafe field(cpostgres_severity_field(), of: result)
+        code = unsafe SQLState(field(cpostgres_code_field(), of: result))
+        message = unsafe field(cpostgres_message_field(), of: result)
+        source = unsafe field(cpostgres_source_function_field(), of: result)
+    }
+
     var isFatal: Bool { severity == "FATAL" || severity == "PANIC" }
 }
 
@@ -19,10 +27,7 @@ final class NoticeBuffer {
     private static let limit = 100
     private(set) var notices: [Notice] = []
 
-    func removeAll() -> [Notice] {
-        defer { notices = [] }
-        return notices
-    }
+    func removeAll() -> [Notice] { exchange(&notices, with: []) }
 
     fileprivate func receive(_ notice: Notice) {
         // Drop the oldest, since the newest are the most useful.
@@ -37,14 +42,8 @@ final class NoticeBuffer {
             connection,
             { context, result in
                 guard let context = unsafe context, let result = unsafe result else { return }
-                let notice = unsafe Notice(
-                    severity: field(cpostgres_severity_field(), of: result),
-                    code: SQLState(field(cpostgres_code_field(), of: result)),
-                    message: field(cpostgres_message_field(), of: result),
-                    source: field(cpostgres_source_function_field(), of: result)
-                )
                 unsafe Unmanaged<NoticeBuffer>.fromOpaque(context).takeUnretainedValue()
-                    .receive(notice)
+                    .receive(Notice(result))
             },
             context
         )

@@ -145,11 +145,7 @@ extension [UInt8] {
         }
     }
 
-    private mutating func append(bigEndian number: UInt32) {
-        unsafe Swift.withUnsafeBytes(of: number.bigEndian) { unsafe append(contentsOf: $0) }
-    }
-
-    private mutating func append(bigEndian number: UInt64) {
+    private mutating func append(bigEndian number: some FixedWidthInteger & BitwiseCopyable) {
         unsafe Swift.withUnsafeBytes(of: number.bigEndian) { unsafe append(contentsOf: $0) }
     }
 }

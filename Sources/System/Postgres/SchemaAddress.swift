@@ -91,10 +91,7 @@ package struct SchemaAddress: Sendable {
     }
 
     private static func isValid(_ schema: String) -> Bool {
-        let letters = Set("abcdefghijklmnopqrstuvwxyz_".utf8)
-        let digits = Set("0123456789".utf8)
-        return schema.utf8.first.map { letters.contains($0) } == true && schema.utf8.count <= 40
+        schema.wholeMatch(of: /[a-z_][a-z0-9_]{0,39}/.matchingSemantics(.unicodeScalar)) != nil
             && !schema.hasPrefix("pg_")
-            && schema.utf8.allSatisfy { letters.contains($0) || digits.contains($0) }
     }
 }

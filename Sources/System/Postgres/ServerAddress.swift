@@ -34,13 +34,8 @@ package struct ServerAddress: Equatable, Sendable {
         let count = max(1, names.count, addresses.count)
         let isConsistent = [names, addresses].allSatisfy { $0.isEmpty || $0.count == count }
         guard isConsistent, ports.count <= 1 || ports.count == count else {
-            throw PostgresError(
-                kind: .misconfigured,
-                message: """
-                    \(count) hosts and \(ports.count) ports are listed. Write a port for each host
-                    """,
-                work: "reading the connection string"
-            )
+            let problem = "\(count) hosts and \(ports.count) ports are listed"
+            throw Self.invalid("\(problem). Write a port for each host")
         }
         hosts = (0..<count).map { index in
             Host(
@@ -58,6 +53,10 @@ package struct ServerAddress: Equatable, Sendable {
     /// The per-host `connect_timeout`; `nil` if it is unset or 0, which libpq treats as unlimited.
     var hostTimeout: Duration? {
         settings["connect_timeout"].flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds($0) : nil }
+    }
+
+    private static func invalid(_ message: String) -> PostgresError {
+        PostgresError(kind: .misconfigured, message: message, work: "reading the connection string")
     }
 
     private static func list(_ text: String?) -> [String?] {
@@ -78,11 +77,7 @@ package struct ServerAddress: Equatable, Sendable {
             // not.
             let message = unsafe errorText.map { unsafe String(cString: $0) } ?? "out of memory"
             let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
-            throw PostgresError(
-                kind: .misconfigured,
-                message: isSafe ? message.onOneLine : "invalid syntax",
-                work: "reading the connection string"
-            )
+            throw invalid(isSafe ? message.onOneLine : "invalid syntax")
         }
         var given: [String: String] = [:]
         while let keyword = unsafe option.pointee.keyword {

@@ -73,7 +73,7 @@ package final class Connection {
         defer { statement.reset() }
         try statement.bind(values)
         var results: [Result] = []
-        while try statement.step() { results.append(row(Row(statement))) }
+        while try statement.step() { results.append(row(statement.row)) }
         return results
     }
 
@@ -83,7 +83,7 @@ package final class Connection {
         row: (borrowing Row) -> Result
     ) throws(SQLiteError) -> Result? {
         let statement = try prepare(sql)
-        if try statement.step() { return row(Row(statement)) }
+        if try statement.step() { return row(statement.row) }
         statement.reset()
         return nil
     }

@@ -48,7 +48,7 @@ package final class Statement {
     ) throws(SQLiteError) -> Result? {
         defer { reset() }
         try bind(values)
-        return try step() ? row(Row(self)) : nil
+        return try step() ? row(Row(statement: self)) : nil
     }
 
     private func bind(_ values: (inout Binder) -> Void) throws(SQLiteError) {
@@ -64,39 +64,38 @@ package final class Statement {
 
     /// Binds `value` to the parameter at `index`, which counts from 1.
     package func bind(_ value: SQLValue, at index: Int32) throws(SQLiteError) {
-        let code =
-            switch value {
-            case .null: unsafe sqlite3_bind_null(handle, index)
-            case .integer(let number): unsafe sqlite3_bind_int64(handle, index, number)
-            case .text(let text):
-                // Passed as an argument, a short text would be copied to the heap first.
-                unsafe text.withCString { unsafe bind(text: $0, text.utf8.count, to: index) }
-            case .blob(let bytes):
-                // A nil pointer would bind NULL, so bind an empty blob explicitly.
-                if bytes.isEmpty {
-                    unsafe sqlite3_bind_zeroblob(handle, index, 0)
-                } else {
-                    unsafe bind(blob: bytes, bytes.count, to: index)
-                }
-            }
+        let code = bindCode(value, at: index)
         guard code == SQLITE_OK else { throw failure(code) }
     }
 
+    /// Binds `value`, and returns SQLite's result code.
+    fileprivate func bindCode(_ value: SQLValue, at index: Int32) -> Int32 {
+        switch value {
+        case .null: unsafe sqlite3_bind_null(handle, index)
+        case .integer(let number): unsafe sqlite3_bind_int64(handle, index, number)
+        case .text(let text):
+            // Passed as an argument, a short text would be copied to the heap first.
+            unsafe text.withCString { unsafe bind(text: $0, text.utf8.count, to: index) }
+        case .blob(let bytes):
+            // A nil pointer would bind NULL, so bind an empty blob explicitly.
+            if bytes.isEmpty {
+                unsafe sqlite3_bind_zeroblob(handle, index, 0)
+            } else {
+                unsafe bind(blob: bytes, bytes.count, to: index)
+            }
+        }
+    }
+
     /// Binds `bytes` as known-valid UTF-8 or as a blob, without building an ``SQLValue``.
-    fileprivate func bind(
-        _ bytes: ArraySlice<UInt8>,
-        asText isText: Bool,
-        at index: Int32
-    ) throws(SQLiteError) {
-        guard !bytes.isEmpty else { return try bind(isText ? .text("") : .blob([]), at: index) }
-        let code = unsafe bytes.withUnsafeBytes { buffer in
+    fileprivate func bindCode(_ bytes: ArraySlice<UInt8>, isText: Bool, at index: Int32) -> Int32 {
+        guard !bytes.isEmpty else { return bindCode(isText ? .text("") : .blob([]), at: index) }
+        return unsafe bytes.withUnsafeBytes { buffer in
             guard isText else {
                 return unsafe bind(blob: buffer.baseAddress, buffer.count, to: index)
             }
             let start = unsafe buffer.bindMemory(to: CChar.self).baseAddress
             return unsafe bind(text: start, buffer.count, to: index)
         }
-        guard code == SQLITE_OK else { throw failure(code) }
     }
 
     private func bind(text: UnsafePointer<CChar>?, _ count: Int, to index: Int32) -> Int32 {
@@ -117,9 +116,9 @@ package final class Statement {
     }
 
     /// The current row, valid until the next ``step()``.
-    package var row: Row { Row(self) }
+    package var row: Row { Row(statement: self) }
 
-    private func failure(_ code: Int32) -> SQLiteError {
+    fileprivate func failure(_ code: Int32) -> SQLiteError {
         unsafe SQLiteError(
             code: code,
             on: sqlite3_db_handle(handle),
@@ -148,31 +147,22 @@ package struct Binder: ~Copyable {
     package mutating func put(blob bytes: ArraySlice<UInt8>) { put(bytes, asText: false) }
 
     private mutating func put(_ bytes: ArraySlice<UInt8>, asText isText: Bool) {
-        do throws(SQLiteError) {
-            try statement.bind(bytes, asText: isText, at: next)
-        } catch {
-            failure = failure ?? error
-        }
-        next += 1
+        advance(after: statement.bindCode(bytes, isText: isText, at: next))
     }
 
     package mutating func put(_ value: SQLValue) {
-        do throws(SQLiteError) {
-            try statement.bind(value, at: next)
-        } catch {
-            failure = failure ?? error
-        }
+        advance(after: statement.bindCode(value, at: next))
+    }
+
+    private mutating func advance(after code: Int32) {
+        if code != SQLITE_OK, failure == nil { failure = statement.failure(code) }
         next += 1
     }
 }
 
 /// A statement's current row; columns count from 0.
 package struct Row: ~Copyable {
-    private let statement: Statement
-
-    init(_ statement: Statement) {
-        self.statement = statement
-    }
+    fileprivate let statement: Statement
 
     package func isNull(_ index: Int32) -> Bool {
         unsafe sqlite3_column_type(statement.handle, index) == SQLITE_NULL
