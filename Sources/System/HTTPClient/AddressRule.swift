@@ -47,15 +47,11 @@ package struct AddressRule: Equatable, Sendable {
                 verb = parsed
                 words.removeFirst()
             }
-            guard let verb else {
-                throw ValidationError(
-                    description: "\"\(part)\" must be preceded by deny or allow"
-                )
-            }
-            guard !words.isEmpty else {
-                throw ValidationError(
-                    description: "\(verb.rawValue) must be followed by a network"
-                )
+            guard let verb, !words.isEmpty else {
+                let problem =
+                    verb.map { "\($0.rawValue) must be followed by a network" }
+                    ?? "\"\(part)\" must be preceded by deny or allow"
+                throw ValidationError(description: problem)
             }
             for word in words {
                 entries += try Self.networks(word).map { Entry(verb: verb, network: $0) }
@@ -136,13 +132,9 @@ struct Network: Equatable, Sendable {
             return nil
         }
         bytes = address
-        guard halves.count == 2 else {
-            length = address.count * 8
-            return
-        }
-        guard let length = Int(halves[1]), (0...address.count * 8).contains(length) else {
-            return nil
-        }
+        let bits = address.count * 8
+        let length = halves.count == 2 ? Int(halves[1]) : bits
+        guard let length, (0...bits).contains(length) else { return nil }
         self.length = length
     }
 

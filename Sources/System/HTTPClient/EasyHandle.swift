@@ -1,4 +1,4 @@
-// A thin, owning wrapper over one `CURL *`: every option of a transfer is set here.
+// A thin, owning wrapper over one `CURL *`, which sets a transfer's options from its request.
 
 internal import CCurl
 internal import Glibc
@@ -43,10 +43,7 @@ struct EasyHandle: ~Copyable {
             headers
         )
         setIdentity(call.identity)
-        switch call.proxy {
-        case .environment: break
-        case .none: set(CURLOPT_NOPROXY, "*")
-        }
+        if call.proxy == .none { set(CURLOPT_NOPROXY, "*") }
         if let mail = call.mail { setMail(mail, text: call.body) } else { setMethod(call) }
     }
 
@@ -122,37 +119,6 @@ struct EasyHandle: ~Copyable {
             // Leave POST implicit, so that curl can switch to GET when a redirect requires it.
             if call.method != "POST" { set(CURLOPT_CUSTOMREQUEST, call.method) }
         }
-    }
-
-    /// Sets where the headers and the body go; `context` must outlive the transfer.
-    func receive(
-        headers: @escaping curl_write_callback,
-        body: @escaping curl_write_callback,
-        context: UnsafeMutableRawPointer
-    ) {
-        unsafe ccurl_set_receiver(
-            pointer,
-            CURLOPT_HEADERFUNCTION,
-            headers,
-            CURLOPT_HEADERDATA,
-            context
-        )
-        unsafe ccurl_set_receiver(pointer, CURLOPT_WRITEFUNCTION, body, CURLOPT_WRITEDATA, context)
-    }
-
-    /// Sets the callbacks that approve opening a socket, and sending a request on an open one;
-    /// `context` must outlive the transfer.
-    func guardAddresses(
-        socket: @escaping curl_opensocket_callback,
-        request: @escaping curl_prereq_callback,
-        context: UnsafeMutableRawPointer
-    ) {
-        unsafe ccurl_set_guard(pointer, socket, request, context)
-    }
-
-    /// Resumes a paused transfer; its callbacks may run during this call.
-    func resume() {
-        unsafe curl_easy_pause(pointer, CURLPAUSE_CONT)
     }
 
     var status: Int { unsafe ccurl_status(pointer) }

@@ -54,18 +54,16 @@ package final class HTTPClient: Sendable {
         let number = loop.nextNumber()
         let outcome = await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: CheckedContinuation<_, Never>) in
-                loop.start(
-                    number,
-                    TransferOrder(call: call, url: url, receive: receive) { outcome in
-                        continuation.resume(returning: outcome)
-                    }
-                )
+                let order = TransferOrder(call: call, url: url, receive: receive) {
+                    continuation.resume(returning: $0)
+                }
+                loop.send(.start(number, order))
                 // If the task was already cancelled, its handler ran before there was a transfer to
                 // cancel.
-                if Task.isCancelled { loop.cancel(number) }
+                if Task.isCancelled { loop.send(.cancel(number)) }
             }
         } onCancel: {
-            loop.cancel(number)
+            loop.send(.cancel(number))
         }
         return try outcome.get()
     }

@@ -27,32 +27,35 @@ final class Transfer {
         self.number = number
         self.order = order
         easy = EasyHandle(order.call)
-        unsafe easy.receive(
-            headers: { data, size, count, context in
-                unsafe Transfer.receive(data, size * count, context) { unsafe $0.handleHeader($1) }
-            },
-            body: { data, size, count, context in
-                if unsafe Transfer.at(context)?.isPaused == true { return ccurl_pause() }
-                return unsafe Transfer.receive(data, size * count, context) {
-                    unsafe $0.handleBody($1)
-                }
-            },
-            context: Unmanaged.passUnretained(self).toOpaque()
+        // The handle is freed with this object, so its callbacks cannot outlive `context`.
+        let context = unsafe Unmanaged.passUnretained(self).toOpaque()
+        let header: curl_write_callback = { data, size, count, context in
+            unsafe Transfer.receive(data, size * count, context) { unsafe $0.handleHeader($1) }
+        }
+        let body: curl_write_callback = { data, size, count, context in
+            if unsafe Transfer.at(context)?.isPaused == true { return ccurl_pause() }
+            return unsafe Transfer.receive(data, size * count, context) { unsafe $0.handleBody($1) }
+        }
+        unsafe ccurl_set_receiver(
+            handle,
+            CURLOPT_HEADERFUNCTION,
+            header,
+            CURLOPT_HEADERDATA,
+            context
         )
+        unsafe ccurl_set_receiver(handle, CURLOPT_WRITEFUNCTION, body, CURLOPT_WRITEDATA, context)
         guard order.call.addresses != nil else { return }
-        unsafe easy.guardAddresses(
-            socket: { context, _, address in
-                guard let address = unsafe address else { return CURL_SOCKET_BAD }
-                return unsafe Transfer.at(context)?.openSocket(to: address) ?? CURL_SOCKET_BAD
-            },
-            request: { context, address, _, _, _ in
-                guard let address = unsafe address else { return CURL_PREREQFUNC_ABORT }
-                let text = unsafe String(cString: address)
-                let isAllowed = unsafe Transfer.at(context)?.allows(text) ?? false
-                return isAllowed ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
-            },
-            context: Unmanaged.passUnretained(self).toOpaque()
-        )
+        let openSocket: curl_opensocket_callback = { context, _, address in
+            guard let address = unsafe address else { return CURL_SOCKET_BAD }
+            return unsafe Transfer.at(context)?.openSocket(to: address) ?? CURL_SOCKET_BAD
+        }
+        let approveRequest: curl_prereq_callback = { context, address, _, _, _ in
+            guard let address = unsafe address else { return CURL_PREREQFUNC_ABORT }
+            let text = unsafe String(cString: address)
+            let isAllowed = unsafe Transfer.at(context)?.allows(text) ?? false
+            return isAllowed ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
+        }
+        unsafe ccurl_set_guard(handle, openSocket, approveRequest, context)
     }
 
     private static func at(_ context: UnsafeMutableRawPointer?) -> Transfer? {
@@ -85,9 +88,9 @@ final class Transfer {
         return true
     }
 
-    /// Resumes receiving the body after its `flowControl` has opened.
+    /// Resumes the body after its `flowControl` has opened; callbacks may run during this call.
     func resume() {
-        easy.resume()
+        unsafe curl_easy_pause(handle, CURLPAUSE_CONT)
     }
 
     var handle: UnsafeMutableRawPointer { unsafe easy.pointer }
@@ -173,7 +176,7 @@ final class Transfer {
         return true
     }
 
-    /// Reports curl's result; every transfer ends with one call of either this or ``cancel()``.
+    /// Reports curl's result; every transfer ends with one call of either this or ``fail(_:)``.
     func finish(_ code: CURLcode) {
         if code != CURLE_OK, order.call.mail?.startTLS == .whereOffered,
             mailProgress.mayBlameTLS(lastStatus: easy.status)
@@ -188,11 +191,7 @@ final class Transfer {
         )
     }
 
-    func cancel() {
-        fail(.cancelled)
-    }
-
-    private func fail(_ kind: HTTPClientError.Kind) {
+    func fail(_ kind: HTTPClientError.Kind) {
         order.finish(.failure(HTTPClientError(kind, url: order.url.redacted)))
     }
 

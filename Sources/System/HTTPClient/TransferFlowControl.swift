@@ -22,10 +22,7 @@ package final class TransferFlowControl: Sendable {
     }
 
     package func open() {
-        let reopen = state.withLock { state in
-            defer { state.isClosed = false }
-            return state.isClosed ? state.reopen : nil
-        }
+        let reopen = state.withLock { exchange(&$0.isClosed, with: false) ? $0.reopen : nil }
         reopen?()
     }
 

@@ -11,15 +11,15 @@ internal import Synchronization
 final class TransferLoop: Sendable {
     typealias Number = UInt64
 
-    private enum Command {
+    enum Command {
         case start(Number, TransferOrder)
+        /// Ends a transfer as cancelled; does nothing if it is over.
         case cancel(Number)
         case resume(Number)
     }
 
     private struct State {
         var commands: [Command] = []
-        var lastNumber: Number = 0
         var isStopping = false
     }
 
@@ -27,6 +27,7 @@ final class TransferLoop: Sendable {
     private static let isCurlReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
     private let state = Mutex(State())
+    private let lastNumber = Atomic<Number>(0)
     private let multi: MultiHandle
 
     init() {
@@ -48,21 +49,7 @@ final class TransferLoop: Sendable {
     }
 
     /// Numbers a transfer before it starts, so that it can be cancelled from the first moment.
-    func nextNumber() -> Number {
-        state.withLock { state in
-            state.lastNumber += 1
-            return state.lastNumber
-        }
-    }
-
-    func start(_ number: Number, _ order: TransferOrder) {
-        send(.start(number, order))
-    }
-
-    /// Ends a transfer as cancelled; does nothing if it is over.
-    func cancel(_ number: Number) {
-        send(.cancel(number))
-    }
+    func nextNumber() -> Number { lastNumber.add(1, ordering: .relaxed).newValue }
 
     /// Stops the thread; no transfer may be in progress.
     func stop() {
@@ -72,7 +59,7 @@ final class TransferLoop: Sendable {
         }
     }
 
-    private func send(_ command: Command) {
+    func send(_ command: Command) {
         state.withLock { state in
             state.commands.append(command)
             if state.commands.count == 1 { multi.wake() }
@@ -84,8 +71,7 @@ final class TransferLoop: Sendable {
         var keys: [Number: Transfer.Key] = [:]
         while true {
             let (commands, isStopping) = state.withLock { state in
-                defer { state.commands = [] }
-                return (state.commands, state.isStopping)
+                (exchange(&state.commands, with: []), state.isStopping)
             }
             if isStopping, commands.isEmpty { break }
             for command in commands {
@@ -101,7 +87,7 @@ final class TransferLoop: Sendable {
                         let transfer = running.removeValue(forKey: key)
                     else { continue }
                     multi.remove(transfer)
-                    transfer.cancel()
+                    transfer.fail(.cancelled)
                 case .resume(let number):
                     keys[number].flatMap { running[$0] }?.resume()
                 }

@@ -8,13 +8,8 @@ final class DisconnectWatcher: Sendable {
     typealias Number = UInt64
     typealias Callback = @Sendable () -> Void
 
-    private struct Watched {
-        let descriptor: Int32
-        let callback: Callback
-    }
-
     private struct State {
-        var watched: [Number: Watched] = [:]
+        var watched: [Number: (descriptor: Int32, callback: Callback)] = [:]
         var lastNumber: Number = 0
         var isStopping = false
         var thread: pthread_t?
@@ -44,7 +39,7 @@ final class DisconnectWatcher: Sendable {
     func watch(_ descriptor: Int32, _ callback: @escaping Callback) -> Number {
         let number = state.withLock { state in
             state.lastNumber += 1
-            state.watched[state.lastNumber] = Watched(descriptor: descriptor, callback: callback)
+            state.watched[state.lastNumber] = (descriptor, callback)
             if state.thread == nil, !state.isStopping { state.thread = start() }
             return state.lastNumber
         }

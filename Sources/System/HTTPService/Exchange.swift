@@ -17,6 +17,12 @@ final class Exchange: Sendable {
         case feeding(Feed, watch: DisconnectWatcher.Number)
         /// The exchange has ended, and later events are ignored.
         case over
+
+        /// Cancels the streamed body, if there is one, since nobody will read it.
+        func cancelStream() {
+            if case .feeding(let feed, _) = self { feed.close(.readerGone) }
+            if case .responded(let response) = self { response.body.cancel() }
+        }
     }
 
     private struct State {
@@ -66,44 +72,29 @@ final class Exchange: Sendable {
             switch state.phase {
             case .reading where state.body.count + bytes.count <= limit:
                 unsafe state.body.append(contentsOf: bytes)
-                return .YES
             case .reading:
                 state.phase = .discarding(state.body.count + bytes.count)
                 state.body = []
-                return .YES
             case .discarding(let dropped) where dropped / Self.discardFactor <= limit:
                 state.phase = .discarding(dropped + bytes.count)
-                return .YES
-            case .sending: return .YES
+            case .sending: break
             case .discarding, .handling, .responded, .feeding, .over: return .NO
             }
+            return .YES
         }
     }
 
     /// Starts the handler once the request is complete, or sends the response once there is one.
     func proceed() -> MHD_Result {
-        enum Step {
-            case handle(body: [UInt8])
-            case send(HTTPResponse)
-            case result(MHD_Result)
+        let (phase, body): (Phase, [UInt8]) = state.withLock { state in
+            guard case .reading = state.phase else { return (state.phase, []) }
+            // Suspend under the lock, so that `.handling` always implies a suspended connection.
+            connection.suspend()
+            state.phase = .handling
+            return (.reading, exchange(&state.body, with: []))
         }
-        let step: Step = state.withLock { state in
-            switch state.phase {
-            case .reading:
-                // Suspend under the lock, so that `.handling` always implies a suspended
-                // connection.
-                connection.suspend()
-                state.phase = .handling
-                defer { state.body = [] }
-                return .handle(body: state.body)
-            case .discarding: return .send(.bodyTooLarge(limit: limit))
-            case .responded(let response): return .send(response)
-            case .handling, .sending, .feeding: return .result(.YES)
-            case .over: return .result(.NO)
-            }
-        }
-        switch step {
-        case .handle(let body):
+        switch phase {
+        case .reading:
             service.connections.beganWork(connection.descriptor)
             var request = head
             request.body = body
@@ -112,21 +103,19 @@ final class Exchange: Sendable {
             request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
             Task { [request] in respond(await service.handler(request).compressed(for: request)) }
             return .YES
-        case .send(let response): return send(response)
-        case .result(let result): return result
+        case .discarding: return send(.bodyTooLarge(limit: limit))
+        case .responded(let response): return send(response)
+        case .handling, .sending, .feeding: return .YES
+        case .over: return .NO
         }
     }
 
     /// Cleans up after the response was sent or the connection was lost.
     func complete() {
         service.connections.becameIdle(connection.descriptor)
-        switch state.withLock({ exchange(&$0.phase, with: .over) }) {
-        case .feeding(let feed, let number):
-            service.watcher.unwatch(number)
-            feed.close(.readerGone)
-        case .responded(let response): response.body.cancel()
-        case .reading, .discarding, .handling, .sending, .over: break
-        }
+        let last = state.withLock { exchange(&$0.phase, with: .over) }
+        if case .feeding(_, let number) = last { service.watcher.unwatch(number) }
+        last.cancelStream()
     }
 
     // MARK: Called from anywhere
@@ -167,11 +156,7 @@ final class Exchange: Sendable {
             }
             return last
         }
-        switch last {
-        case .feeding(let feed, _): feed.close(.readerGone)
-        case .responded(let response): response.body.cancel()
-        case .reading, .discarding, .handling, .sending, .over: break
-        }
+        last.cancelStream()
     }
 
     // MARK: Sending
@@ -183,14 +168,12 @@ final class Exchange: Sendable {
         case .bytes(let bytes):
             service.connections.beganWaiting(connection.descriptor)
             state.withLock { $0.phase = .sending }
-            guard let native = NativeResponse(bytes: bytes) else { return .NO }
-            return queue(native, response)
+            return queue(NativeResponse(bytes: bytes), response)
         case .stream(let stream) where head.method == "HEAD":
             // The daemon sends no body, so it would never ask for one.
             state.withLock { $0.phase = .sending }
             stream.cancel()
-            guard let native = NativeResponse(ofUnknownLength: ()) else { return .NO }
-            return queue(native, response)
+            return queue(NativeResponse(ofUnknownLength: ()), response)
         case .stream(let stream):
             let feed = Feed(stream, on: connection)
             let number = service.watcher.watch(connection.descriptor) { [weak feed] in
@@ -198,12 +181,13 @@ final class Exchange: Sendable {
             }
             state.withLock { $0.phase = .feeding(feed, watch: number) }
             if service.isStopping { feed.close(.stopping) }
-            guard let native = NativeResponse(feed: feed) else { return .NO }
-            return queue(native, response)
+            return queue(NativeResponse(feed: feed), response)
         }
     }
 
-    private func queue(_ native: borrowing NativeResponse, _ response: HTTPResponse) -> MHD_Result {
+    private func queue(_ native: consuming NativeResponse?, _ response: HTTPResponse) -> MHD_Result
+    {
+        guard let native else { return .NO }
         // The daemon writes these itself, and duplicates could be parsed differently by two
         // recipients.
         let ours: Set = ["content-length", "transfer-encoding", "connection", "date"]

@@ -7,11 +7,9 @@ internal import Synchronization
 /// While the stream has no data, the connection is suspended. The daemon (libmicrohttpd) does not
 /// poll it, so a `DisconnectWatcher` reports when the client disconnects.
 final class Feed: Sendable {
-    enum ReadResult {
-        case bytes(Int)
-        case ended
-        case broken
-    }
+    /// libmicrohttpd's results for a complete and a broken body; Swift cannot import its macros.
+    static let endOfStream = -1
+    static let endWithError = -2
 
     enum Reason {
         /// The server is stopping: endless streams end cleanly, and all others are cut off.
@@ -40,23 +38,23 @@ final class Feed: Sendable {
 
     /// Copies buffered data into `space`, or suspends the connection until there is some.
     ///
-    /// Runs on the daemon's thread.
-    func read(into space: UnsafeMutableRawBufferPointer) -> ReadResult {
-        let (reading, needsChunk): (ReadResult, Bool) = phase.withLock { phase in
+    /// Runs on the daemon's thread. Returns a byte count, ``endOfStream`` or ``endWithError``.
+    func read(into space: UnsafeMutableRawBufferPointer) -> Int {
+        let (reading, needsChunk): (Int, Bool) = phase.withLock { phase in
             switch phase {
             case .idle:
                 // Suspend under the lock, so that `.waiting` always implies a suspended connection.
                 connection.suspend()
                 phase = .waiting
-                return (.bytes(0), true)
-            case .waiting: return (.bytes(0), false)
+                return (0, true)
+            case .waiting: return (0, false)
             case .holding(let chunk, let sent):
                 let rest = chunk[sent...].prefix(space.count)
                 unsafe space.copyBytes(from: rest)
                 phase = rest.endIndex == chunk.count ? .idle : .holding(chunk, sent: rest.endIndex)
-                return (.bytes(rest.count), false)
-            case .ended: return (.ended, false)
-            case .broken: return (.broken, false)
+                return (rest.count, false)
+            case .ended: return (Self.endOfStream, false)
+            case .broken: return (Self.endWithError, false)
             }
         }
         if needsChunk {

@@ -47,14 +47,7 @@ extension HTTPResponse {
     /// Compresses `bytes`, or returns `nil` if the result would not be shorter.
     private static func gzip(_ bytes: [UInt8]) -> [UInt8]? {
         let compressed = unsafe [UInt8](unsafeUninitializedCapacity: bytes.count) { buffer, count in
-            unsafe bytes.withUnsafeBytes { text in
-                count = unsafe czlib_gzip(
-                    text.baseAddress,
-                    text.count,
-                    buffer.baseAddress,
-                    buffer.count
-                )
-            }
+            count = unsafe czlib_gzip(bytes, bytes.count, buffer.baseAddress, buffer.count)
         }
         return compressed.isEmpty ? nil : compressed
     }

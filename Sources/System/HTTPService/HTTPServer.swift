@@ -67,7 +67,7 @@ package final class HTTPServer: Sendable {
     private let service: Service
 
     init?(listener: Listener, service: Service) {
-        let seconds = UInt32(max(1, service.settings.idleTimeout.wholeMilliseconds / 1_000))
+        let seconds = UInt32(max(1, service.settings.idleTimeout.components.seconds))
         let started = unsafe cmicrohttpd_start(
             listener.descriptor,
             Self.handle,

@@ -30,33 +30,18 @@ package struct HTTPServerSettings: Equatable, Sendable {
     /// Everything wrong with these settings, as sentences.
     package var errors: [String] {
         var errors: [String] = []
-        func require(_ isMet: Bool, _ sentence: String) {
-            if !isMet { errors.append(sentence) }
+        func require<T>(_ name: String, _ value: T, in range: ClosedRange<T>, _ limits: String) {
+            if !range.contains(value) { errors.append("\(name) is outside \(limits)") }
         }
-        require(
-            (0...65_535).contains(port),
-            "port \(port) is outside 0–65535; write one in that range, or 0 for any free one"
-        )
-        require(
-            (0...(1 << 30)).contains(maximumBody),
-            "a body limit of \(maximumBody) bytes is outside 0–1 GiB"
-        )
-        require(
-            ((1 << 10)...(1 << 20)).contains(maximumHeader),
-            "a header limit of \(maximumHeader) bytes is outside 1 KiB–1 MiB"
-        )
-        require(
-            (1...100_000).contains(maximumConnections),
-            "a connection limit of \(maximumConnections) is outside 1–100000"
-        )
-        require(
-            idleTimeout >= .seconds(1) && idleTimeout <= .seconds(86_400),
-            "an idle timeout of \(idleTimeout) is outside 1 s–1 d"
-        )
-        require(
-            stopGrace >= .zero && stopGrace <= .seconds(60),
-            "a shutdown grace period of \(stopGrace) is outside 0–60 s"
-        )
+        let ports = "0–65535; write one in that range, or 0 for any free one"
+        let (body, header, count) = (maximumBody, maximumHeader, maximumConnections)
+        let (idle, grace) = (idleTimeout, stopGrace)
+        require("port \(port)", port, in: 0...65_535, ports)
+        require("a body limit of \(body) bytes", body, in: 0...1 << 30, "0–1 GiB")
+        require("a header limit of \(header) bytes", header, in: 1_024...1 << 20, "1 KiB–1 MiB")
+        require("a connection limit of \(count)", count, in: 1...100_000, "1–100000")
+        require("an idle timeout of \(idle)", idle, in: .seconds(1) ... .seconds(86_400), "1 s–1 d")
+        require("a shutdown grace period of \(grace)", grace, in: .zero ... .seconds(60), "0–60 s")
         return errors
     }
 }

@@ -32,11 +32,11 @@ struct NativeResponse: ~Copyable {
             Self.blockSize,
             { context, _, buffer, capacity in
                 guard let context = unsafe context, let buffer = unsafe buffer else {
-                    return Feed.ReadResult.broken.code
+                    return Feed.endWithError
                 }
                 let feed = unsafe Unmanaged<Feed>.fromOpaque(context).takeUnretainedValue()
                 let space = unsafe UnsafeMutableRawBufferPointer(start: buffer, count: capacity)
-                return unsafe feed.read(into: space).code
+                return unsafe feed.read(into: space)
             },
             Unmanaged.passUnretained(feed).toOpaque(),
             nil
@@ -50,13 +50,8 @@ struct NativeResponse: ~Copyable {
     /// It closes the connection. Otherwise the daemon would still send the final chunk marker,
     /// which the client would take for the next response.
     init?(ofUnknownLength: Void) {
-        let made = unsafe MHD_create_response_from_callback(
-            .max,
-            Self.blockSize,
-            { _, _, _, _ in Feed.ReadResult.ended.code },
-            nil,
-            nil
-        )
+        let end: MHD_ContentReaderCallback = { _, _, _, _ in Feed.endOfStream }
+        let made = unsafe MHD_create_response_from_callback(.max, Self.blockSize, end, nil, nil)
         guard let made = unsafe made, unsafe cmicrohttpd_end_with_connection(made) != 0 else {
             return nil
         }
@@ -70,17 +65,5 @@ struct NativeResponse: ~Copyable {
     /// - Returns: `false` if the header cannot be sent, as with a line end in its value.
     func add(_ name: String, _ value: String) -> Bool {
         unsafe MHD_add_response_header(pointer, name, value) == .YES
-    }
-}
-
-extension Feed.ReadResult {
-    /// The return value for the daemon's callback, as literals because Swift cannot import the
-    /// macros.
-    fileprivate var code: Int {
-        switch self {
-        case .bytes(let count): count
-        case .ended: -1
-        case .broken: -2
-        }
     }
 }

@@ -2,6 +2,7 @@
 
 internal import Dispatch
 internal import Synchronization
+internal import Vocabulary
 
 /// The running requests, and whether new ones are still accepted.
 final class Service: Sendable {
@@ -59,18 +60,11 @@ final class Service: Sendable {
     func close() {
         stopping.store(true, ordering: .releasing)
         for exchange in state.withLock({ Array($0.exchanges.values) }) { exchange.beginShutdown() }
-        _ = inFlight.wait(timeout: .now() + .milliseconds(settings.stopGrace.wholeMilliseconds))
+        _ = inFlight.wait(timeout: .now() + .milliseconds(Int(settings.stopGrace.milliseconds)))
         let rest = state.withLock { state in
             state.isClosed = true
             return Array(state.exchanges.values)
         }
         for exchange in rest { exchange.abandon() }
-    }
-}
-
-extension Duration {
-    /// The duration in milliseconds, rounded down.
-    var wholeMilliseconds: Int {
-        Int(components.seconds) * 1_000 + Int(components.attoseconds / 1_000_000_000_000_000)
     }
 }

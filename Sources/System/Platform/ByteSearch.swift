@@ -26,13 +26,4 @@ extension [UInt8] {
             return nil
         }
     }
-
-    /// How many of the bytes are `byte`.
-    package func count(of byte: UInt8) -> Int {
-        unsafe withUnsafeBytes { bytes in
-            var found = 0
-            for index in 0..<bytes.count where unsafe bytes[index] == byte { found += 1 }
-            return found
-        }
-    }
 }

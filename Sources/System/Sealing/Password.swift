@@ -11,20 +11,10 @@ package enum Password {
     /// Returns a string with the salt, cost parameters and hash, or `nil` if memory runs out.
     package static func hash(_ password: String) -> String? {
         Sodium.prepare()
-        var text = [CChar](repeating: 0, count: crypto_pwhash_argon2id_strbytes())
-        guard
-            unsafe crypto_pwhash_argon2id_str(
-                &text,
-                password,
-                UInt64(password.utf8.count),
-                2,
-                64 << 20
-            ) == 0
-        else { return nil }
-        return String(
-            decoding: text.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) },
-            as: UTF8.self
-        )
+        var text = [UInt8](repeating: 0, count: crypto_pwhash_argon2id_strbytes())
+        let length = UInt64(password.utf8.count)
+        let code = unsafe crypto_pwhash_argon2id_str(&text, password, length, 2, 64 << 20)
+        return code == 0 ? String(decoding: text.prefix { $0 != 0 }, as: UTF8.self) : nil
     }
 
     /// Whether `password` matches `hash`; a `nil` hash takes just as long and returns `false`.
