@@ -60,14 +60,8 @@ public struct Connection: Sendable {
         guard let document = try? JSONDecoder().decode(JSON.self, from: Data(response.body)),
             case .object = document, response.status == 200 || document["detail"] != nil
         else { throw WorkerError("HTTP \(response.status), but not from a Rota node") }
-        guard response.status == 200 else {
-            throw Refusal(
-                status: response.status,
-                description: ["detail", "hint"].compactMap { document[$0]?.text }.joined(
-                    separator: " "
-                )
-            )
-        }
-        return document
+        if response.status == 200 { return document }
+        let texts = ["detail", "hint"].compactMap { document[$0]?.text }
+        throw Refusal(status: response.status, description: texts.joined(separator: " "))
     }
 }

@@ -84,7 +84,7 @@ public struct Handler: Sendable {
         retries: Int? = nil,
         timeout: Duration? = nil
     ) -> Self {
-        let timers = JSON.object(keep.map { ["keep": .text("\($0.milliseconds)ms")] } ?? [:])
+        let timers = JSON.object(keep.map { ["keep": JSON($0)] } ?? [:])
         return declaring(name, ["timers": timers], nil, retries: retries, timeout: timeout)
     }
 
@@ -103,7 +103,7 @@ public struct Handler: Sendable {
                 "payload": try payload.map { try JSON(encoding: $0) } ?? .null,
             ])
             spec["retries"] = retries.map(JSON.integer)
-            spec["timeout"] = timeout.map { .text("\($0.milliseconds)ms") }
+            spec["timeout"] = timeout.map { JSON($0) }
             return .object(["name": .text(job), "spec": .object(spec)])
         }
         return handler

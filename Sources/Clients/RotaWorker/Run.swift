@@ -92,14 +92,9 @@ public final class Run: Sendable {
     ///
     /// A line that begins with `::` is prefixed with a space, so logged data cannot set a result.
     public func log(_ line: String) {
-        var bytes: [UInt8] = []
-        for part in line.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        {
-            bytes += (part.starts(with: "::".utf8) ? " " : "").utf8
-            bytes += part
-            bytes += "\n".utf8
-        }
-        append(String(decoding: bytes.dropLast(), as: UTF8.self))
+        let lines = line.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            .map { ($0.starts(with: "::".utf8) ? " " : "") + String(decoding: $0, as: UTF8.self) }
+        append(lines.joined(separator: "\n"))
     }
 
     private func append(_ line: String) {

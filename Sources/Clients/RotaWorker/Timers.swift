@@ -48,12 +48,7 @@ public struct Timers: Sendable {
         guard delay < Self.dateLikeDelay else {
             throw WorkerError("a delay of \(delay) looks like a date; use set(_:at:)")
         }
-        return try await set(
-            key,
-            ["in": .text("\(delay.milliseconds)ms")],
-            payload,
-            replacing: replacing
-        )
+        return try await set(key, ["in": JSON(delay)], payload, replacing: replacing)
     }
 
     /// Like the overload with a delay, but starts the job at `time`, or now if that has passed.

@@ -100,6 +100,8 @@ enum JSON: Codable, Equatable {
         }
     }
 
+    init(_ duration: Duration) { self = .text("\(duration.milliseconds)ms") }
+
     init(encoding value: some Encodable) throws {
         let encoder = JSONEncoder()
         encoder.dateEncodingStrategy = .iso8601

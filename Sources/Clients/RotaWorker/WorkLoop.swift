@@ -48,12 +48,7 @@ actor WorkLoop {
         unsafe queue.asUnownedSerialExecutor()
     }
 
-    init(
-        _ worker: Worker,
-        _ connection: Connection,
-        grace: Duration,
-        threads: HandlerThreads
-    ) throws {
+    init(_ worker: Worker, _ connection: Connection, grace: Duration, signals: [Int32]) throws {
         if connection.token.isEmpty, let fault = connection.tokenFault { throw WorkerError(fault) }
         guard !connection.token.isEmpty, !connection.urls.isEmpty else {
             throw WorkerError(
@@ -62,7 +57,7 @@ actor WorkLoop {
             )
         }
         (self.worker, self.connection, self.grace) = (worker, connection, grace)
-        self.threads = threads
+        threads = HandlerThreads(unblocking: signals)
         let randomID = UUID().uuidString.prefix(8).lowercased()
         let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(randomID)"
         identity = [

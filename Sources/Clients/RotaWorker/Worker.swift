@@ -48,8 +48,7 @@ public struct Worker: Sendable {
         grace: Duration = .seconds(20),
         stoppingOn signals: [Int32] = [15, 2]
     ) async throws {
-        let threads = HandlerThreads(unblocking: signals)
-        let loop = try WorkLoop(self, connection, grace: grace, threads: threads)
+        let loop = try WorkLoop(self, connection, grace: grace, signals: signals)
         let listener = StopSignals(signals) { loop.leave() }
         defer { listener.end() }
         // Use a separate task, so that the final reports can be sent after cancellation.

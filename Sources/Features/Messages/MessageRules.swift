@@ -81,11 +81,11 @@ package struct MessageRules: Sendable {
         in tenant: String,
         language: MessageLanguage?
     ) -> MessageTemplate? {
-        let spec =
-            if let name = use.string {
-                templates[ObjectKey(tenant: tenant, kind: .template, name: name)]
-            } else { Optional(TemplateSpec(lenient: use)) }
-        return spec.map { MessageTemplate($0, language: language) }
+        let key = use.string.map { ObjectKey(tenant: tenant, kind: .template, name: $0) }
+        guard let key else {
+            return MessageTemplate(TemplateSpec(lenient: use), language: language)
+        }
+        return templates[key].map { MessageTemplate($0, language: language) }
     }
 
     /// Returns the channel with its secrets decrypted, or `nil` if `vault` cannot decrypt them.

@@ -21,12 +21,14 @@ extension AlertMachine {
     ) -> [(Policy, Range<Int>)] {
         guard incident.pendingListeners.isEmpty, !incident.isHeld else { return [] }
         return (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
-            guard !incident.isAudienceFull || incident.progress[policy.name] != nil else {
-                return nil
-            }
-            return policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
-                (policy, $0)
-            }
+            guard !incident.isAudienceFull || incident.progress[policy.name] != nil,
+                let due = policy.levelsDue(
+                    for: incident,
+                    at: incident.closed ?? now,
+                    offset: offset
+                )
+            else { return nil }
+            return (policy, due)
         }
     }
 
@@ -44,11 +46,8 @@ extension AlertMachine {
     /// Whether `incident` is inhibited, because `policy` alerts on its cause or a broader one.
     private func isInhibited(_ incident: Incident, to policy: Policy, at now: Instant) -> Bool {
         let topic = incident.topic
-        if let cause = incident.cause, cause.kind == .storeTrouble,
-            policy.kinds.contains(cause.kind)
-        {
-            if now < storeOutageUntil { return true }
-        }
+        let isOutage = incident.cause?.kind == .storeTrouble && now < storeOutageUntil
+        if isOutage, policy.kinds.contains(.storeTrouble) { return true }
         let broader = topic.kind.broader.map { Incident.Topic($0, topic.subject, in: topic.tenant) }
         return (broader + [incident.cause].compactMap(\.self)).contains { other in
             // A flapping incident stays open long after it has stopped doing harm.
@@ -147,16 +146,11 @@ extension AlertMachine {
             return (rules.policies[notice.topic.tenant] ?? [])
                 .filter { $0.wantsNotice(notice, at: now, offset: offset) }
                 .flatMap { policy in
-                    rules.addresses(policy.levels[0], notice).filter { seen.insert($0).inserted }
-                        .map {
-                            let listener = Incident.Listener(
-                                address: $0,
-                                policy: policy.name,
-                                since: now
-                            )
-                            return message(.notice, of: notice, for: listener, at: now)
-                        }
+                    rules.addresses(policy.levels[0], notice)
+                        .map { Incident.Listener(address: $0, policy: policy.name, since: now) }
                 }
+                .filter { seen.insert($0.address).inserted }
+                .map { message(.notice, of: notice, for: $0, at: now) }
         }
     }
 
@@ -164,9 +158,8 @@ extension AlertMachine {
     package mutating func takeAcknowledgements(_ silences: [Silence], at now: Instant) -> [Message]
     {
         silences.flatMap { silence -> [Message] in
-            guard let incident = silence.incident.flatMap({ incidents[$0] }),
-                incident.closed == nil,
-                !incident.isAcknowledged, silence.covers(incident, at: now),
+            guard let incident = openIncident(silence.incident), !incident.isAcknowledged,
+                silence.covers(incident, at: now),
                 case let listeners = listeners(of: incident, at: .pagerduty), !listeners.isEmpty
             else { return [] }
             change(incident.topic) { $0.isAcknowledged = true }
@@ -180,10 +173,8 @@ extension AlertMachine {
         return open.values.sorted().flatMap { id -> [Message] in
             guard let incident = incidents[id],
                 case let listeners = listeners(of: incident, at: .alertmanager),
-                let first = listeners.first,
-                !(.zero..<refreshInterval).contains(
-                    (refreshed[id] ?? first.since).duration(to: now)
-                )
+                let last = listeners.first.map({ refreshed[id] ?? $0.since }),
+                !(.zero..<refreshInterval).contains(last.duration(to: now))
             else { return [] }
             refreshed[id] = now
             return listeners.map { message(.refresh, of: incident, for: $0, at: now) }
@@ -192,8 +183,7 @@ extension AlertMachine {
 
     /// Handles the first rejection of `alert` by making its policy's next level due immediately.
     package mutating func handleRejected(_ alert: Message) {
-        guard let incident = alert.alert.flatMap({ incidents[$0.incident] }), incident.closed == nil
-        else { return }
+        guard let incident = openIncident(alert.alert?.incident) else { return }
         for (name, progress) in incident.progress
         where alert.source == Self.source(name) && progress.notifiedAt == alert.created {
             change(incident.topic) { $0.progress[name]?.isExpedited = true }
@@ -203,8 +193,7 @@ extension AlertMachine {
     /// Handles a sent but unanswered `alert` by escalating and notifying its recipient again.
     package mutating func handleUnanswered(_ alert: Message, at now: Instant) {
         handleRejected(alert)
-        guard let incident = alert.alert.flatMap({ incidents[$0.incident] }),
-            incident.closed == nil,
+        guard let incident = openIncident(alert.alert?.incident),
             incident.resends < Self.resendLimit,
             let listener = incident.listeners.first(where: { $0.address == alert.address })
         else { return }
@@ -228,6 +217,10 @@ extension AlertMachine {
         }
         incidents[id] = incident
         changed[id] = alert.tenant
+    }
+
+    private func openIncident(_ id: String?) -> Incident? {
+        id.flatMap { incidents[$0] }.flatMap { $0.closed == nil ? $0 : nil }
     }
 
     private func channel(of listener: Incident.Listener, _ incident: Incident) -> Channel? {
@@ -295,23 +288,22 @@ extension AlertMachine {
     }
 
     private func alert(_ purpose: Purpose, of incident: Incident) -> Message.Alert {
-        var alert = Message.Alert(
+        Message.Alert(
             incident: purpose == .notice ? "" : incident.id,
             kind: incident.topic.kind,
             subject: incident.topic.subject,
-            isRecovery: purpose == .end
+            isRecovery: purpose == .end,
+            ending: purpose == .end ? incident.ending : nil,
+            remaining: purpose == .end ? incident.topic.job.flatMap(worstIncidentKind) : nil,
+            isUnstable: incident.isUnstable,
+            isAcknowledgement: purpose == .acknowledgement,
+            isWarning: incident.topic.kind.isWarning,
+            since: incident.since,
+            cluster: origin.cluster,
+            owner: incident[.owner] ?? "",
+            labels: incident.labels,
+            overview: origin.overview(of: incident.topic.tenant) ?? ""
         )
-        alert.ending = purpose == .end ? incident.ending : nil
-        alert.remaining = purpose == .end ? incident.topic.job.flatMap(worstIncidentKind) : nil
-        alert.isUnstable = incident.isUnstable
-        alert.isAcknowledgement = purpose == .acknowledgement
-        alert.isWarning = incident.topic.kind.isWarning
-        alert.since = incident.since
-        alert.cluster = origin.cluster
-        alert.owner = incident[.owner] ?? ""
-        alert.overview = origin.overview(of: incident.topic.tenant) ?? ""
-        alert.labels = incident.labels
-        return alert
     }
 }
 

@@ -262,11 +262,8 @@ extension AlertMachine {
     /// Processes skipped scheduled times; skips that users asked for open no incident.
     package mutating func handleSkip(_ skip: SkippedTimes) {
         guard let incident = skipIncident(in: skip) else { return }
-        if self[incident.topic] == nil {
-            raise(incident, at: skip.time)
-        } else if self[incident.topic]?.last ?? skip.time < skip.time {
-            recordRecurrence(incident)
-        }
+        guard let known = self[incident.topic] else { return raise(incident, at: skip.time) }
+        if known.last < skip.time { recordRecurrence(incident) }
     }
 
     private func skipIncident(in skip: SkippedTimes) -> Incident? {

@@ -92,7 +92,7 @@ package struct AlertMachine: Sendable {
     /// Opens `incident`, or records that the open incident for its topic persists.
     package mutating func raise(_ incident: Incident, at now: Instant) {
         let topic = incident.topic
-        if let known = self[topic] { return recordRelapse(known, facts: incident.facts, at: now) }
+        guard self[topic] == nil else { return recordRelapse(incident, at: now) }
         guard incidents[incident.id] == nil else { return }
         var incident = incident
         if let former = recoveries.removeValue(forKey: topic),
@@ -142,17 +142,14 @@ package struct AlertMachine: Sendable {
     }
 
     /// Records that an open incident's problem was seen again, which ends any healthy period.
-    private mutating func recordRelapse(
-        _ incident: Incident,
-        facts: [String: String],
-        at now: Instant
-    ) {
+    private mutating func recordRelapse(_ again: Incident, at now: Instant) {
+        guard let incident = self[again.topic] else { return }
         incidents[incident.id]?.last = max(now, incident.last)
         guard let healthySince = incident.healthySince else { return }
         let settleTime = Self.settleTime(afterHealthy: healthySince.duration(to: now))
         change(incident.topic) { incident in
             incident.healthySince = nil
-            incident.facts = facts
+            incident.facts = again.facts
             incident.settleTime = incident.settleTime.map { max($0, settleTime) }
         }
     }
@@ -195,10 +192,8 @@ package struct AlertMachine: Sendable {
         open[topic] = nil
         refreshed[incident.id] = nil
         guard ending == .recovered else { return }
-        recoveries[topic] = (
-            incident.isUnstable ? now : incident.since, incident.healthySince ?? now,
-            incident.isUnstable
-        )
+        let began = incident.isUnstable ? now : incident.since
+        recoveries[topic] = (began, incident.healthySince ?? now, incident.isUnstable)
     }
 
     /// Records whether the job of `topic` is paused.

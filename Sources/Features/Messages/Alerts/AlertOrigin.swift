@@ -4,10 +4,8 @@ internal import Vocabulary
 
 /// The cluster's name and console URL, which masters advertise in their gossip tags.
 package struct AlertOrigin: Equatable, Sendable {
-    private enum Tag: String {
-        case cluster = "rota.cluster"
-        case console = "rota.console"
-    }
+    private static let clusterTag = "rota.cluster"
+    private static let consoleTag = "rota.console"
 
     /// The maximum length of a console URL that fits in gossip.
     private static let consoleBytes = 200
@@ -21,23 +19,20 @@ package struct AlertOrigin: Equatable, Sendable {
 
     /// Creates an origin whose `name` defaults to the host of `console`.
     package init(name: String?, console: String) {
-        cluster =
-            name
-            ?? String(Channel.origin(of: console).split(separator: "://").last ?? "").truncated(
-                to: 200
-            )
+        let host = String(Channel.origin(of: console).split(separator: "://").last ?? "")
+        cluster = name ?? host.truncated(to: 200)
         self.console = console.utf8.count <= Self.consoleBytes ? console : nil
     }
 
     /// Reads a member's gossip tags, or returns `nil` if they name no cluster.
     package init?(tags: [String: String]) {
-        guard let name = tags[Tag.cluster.rawValue] else { return nil }
+        guard let name = tags[Self.clusterTag] else { return nil }
         cluster = name
-        console = tags[Tag.console.rawValue]
+        console = tags[Self.consoleTag]
     }
 
     package var tags: [String: String] {
-        [Tag.cluster.rawValue: cluster, Tag.console.rawValue: console].compactMapValues(\.self)
+        [Self.clusterTag: cluster, Self.consoleTag: console].compactMapValues(\.self)
     }
 
     /// The console URL of an open `incident`, with its job and run as a fallback once it closes.
@@ -50,11 +45,8 @@ package struct AlertOrigin: Equatable, Sendable {
     /// The most useful console URL for a closed `incident`, or for a notice of a finished run.
     func link(to incident: Incident) -> String? {
         let topic = incident.topic
-        let page =
-            if let run = incident[.run] { "run/\(run)" } else if topic.kind.isOfJob {
-                "why/\(topic.subject)"
-            } else { "" }
-        return link(to: page, of: topic.tenant)
+        if let run = incident[.run] { return link(to: "run/\(run)", of: topic.tenant) }
+        return link(to: topic.kind.isOfJob ? "why/\(topic.subject)" : "", of: topic.tenant)
     }
 
     /// The URL of the console page that lists all problems in `tenant`.

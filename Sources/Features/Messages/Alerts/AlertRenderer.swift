@@ -100,13 +100,11 @@ package struct AlertRenderer {
                 try template.document(facts.completed(template.names), limit: Self.byteLimit)
             }
         }
-        let document =
+        var document =
             template.flatMap(filled) ?? filled(standardTemplate(for: incident, isNotice: isNotice))
-        return addingOrigin(
-            document ?? MessageDocument(title: incident.topic.subject),
-            incident,
-            isOpen: !isNotice && incident.closed == nil
-        )
+            ?? MessageDocument(title: incident.topic.subject)
+        addOrigin(of: incident, to: &document, isOpen: !isNotice && incident.closed == nil)
+        return document
     }
 
     private func standardTemplate(for incident: Incident, isNotice: Bool) -> MessageTemplate {
@@ -153,12 +151,8 @@ package struct AlertRenderer {
     private var originLabels: [String] { [localized("Cluster", "集群"), localized("Tenant", "租户")] }
 
     /// Adds the cluster, tenant and console link of `incident` to `document`.
-    private func addingOrigin(
-        _ document: MessageDocument,
-        _ incident: Incident,
-        isOpen: Bool
-    ) -> MessageDocument {
-        var document = document
+    private func addOrigin(of incident: Incident, to document: inout MessageDocument, isOpen: Bool)
+    {
         for (name, value) in zip(originLabels, [origin.cluster, incident.topic.tenant])
         where !value.isEmpty && !document.fields.contains(where: { $0.name == name }) {
             document.fields.append(.init(name, value))
@@ -166,7 +160,6 @@ package struct AlertRenderer {
         if let link = isOpen ? origin.link(toOpen: incident) : origin.link(to: incident) {
             document.links.append(.init(console, link))
         }
-        return document
     }
 
     /// Renders the closing message for `incident`; `remaining` is another open problem of its job.
@@ -210,7 +203,9 @@ package struct AlertRenderer {
         let title =
             "\(state(ending, remaining: remaining)) \(topic.subject)"
             + closedSuffix(topic.kind, remaining: remaining)
-        return addingOrigin(MessageDocument(title: title, text: text), incident, isOpen: false)
+        var document = MessageDocument(title: title, text: text)
+        addOrigin(of: incident, to: &document, isOpen: false)
+        return document
     }
 
     private func deletion(of subject: Incident.Kind.Subject) -> String {
@@ -226,45 +221,7 @@ package struct AlertRenderer {
     func merging(_ messages: [Message]) -> Message {
         var merged = messages[0]
         if messages.count > 1 {
-            let alerts = messages.compactMap(\.alert)
-            var lines: [(state: String, subjects: [String])] = []
-            for alert in alerts {
-                let label =
-                    state(of: alert)
-                    + (alert.isRecovery ? closedSuffix(alert.kind, remaining: alert.remaining) : "")
-                if lines.last?.state != label { lines.append((label, [])) }
-                lines[lines.count - 1].subjects.append(alert.subject)
-            }
-            let counts = Dictionary(alerts.map { (state(of: $0), 1) }, uniquingKeysWith: +).sorted {
-                $0.key < $1.key
-            }
-            let text =
-                messages.count <= Self.detailLimit
-                    && messages.allSatisfy {
-                        $0.document.headline.contains($0.alert?.subject ?? "")
-                    }
-                ? messages.map(\.document.headline)
-                : lines.map { "\($0): \($1.joined(separator: ", "))" }
-            merged.document = MessageDocument(
-                title: counts.map { "\($1) \($0)" }.joined(separator: ", "),
-                text: text.joined(separator: "\n")
-            )
-            merged.document.fields = messages[0].document.fields.filter {
-                originLabels.contains($0.name)
-            }
-            if let overview = alerts.last?.overview, !overview.isEmpty {
-                merged.document.links.append(.init(console, overview))
-            }
-            if messages.count <= Self.detailLimit {
-                addDetails(of: messages, to: &merged.document)
-            } else if let last = messages.last(where: \.isFiringAlert) {
-                // A digest of names has space only for a generic acknowledgement command.
-                let command = Self.acknowledgement(of: "NAME", in: last.tenant)
-                merged.document.fields.append(.init(ackLabel, command))
-            }
-            merged.document.people = Array(
-                Set(messages.flatMap(\.document.people)).sorted().prefix(10)
-            )
+            merged.document = digest(of: messages)
             merged.showsOutput = false
             merged.mayBeSent = messages.contains(where: \.mayBeSent)
         }
@@ -274,6 +231,39 @@ package struct AlertRenderer {
                 + localized(" (possibly sent before)", "（可能已发送过）")
         }
         return merged
+    }
+
+    /// One document that counts and lists the alerts of several `messages`.
+    private func digest(of messages: [Message]) -> MessageDocument {
+        let alerts = messages.compactMap(\.alert)
+        var lines: [(state: String, subjects: [String])] = []
+        for alert in alerts {
+            var label = state(of: alert)
+            if alert.isRecovery { label += closedSuffix(alert.kind, remaining: alert.remaining) }
+            if lines.last?.state != label { lines.append((label, [])) }
+            lines[lines.count - 1].subjects.append(alert.subject)
+        }
+        let title = Dictionary(grouping: alerts, by: state(of:)).sorted { $0.key < $1.key }
+            .map { "\($1.count) \($0)" }.joined(separator: ", ")
+        let isShort = messages.count <= Self.detailLimit
+        let text =
+            isShort
+                && messages.allSatisfy { $0.document.headline.contains($0.alert?.subject ?? "") }
+            ? messages.map(\.document.headline)
+            : lines.map { "\($0): \($1.joined(separator: ", "))" }
+        var digest = MessageDocument(title: title, text: text.joined(separator: "\n"))
+        digest.fields = messages[0].document.fields.filter { originLabels.contains($0.name) }
+        if let overview = alerts.last?.overview, !overview.isEmpty {
+            digest.links.append(.init(console, overview))
+        }
+        if isShort {
+            addDetails(of: messages, to: &digest)
+        } else if let last = messages.last(where: \.isFiringAlert) {
+            // A digest of names has space only for a generic acknowledgement command.
+            digest.fields.append(.init(ackLabel, Self.acknowledgement(of: "NAME", in: last.tenant)))
+        }
+        digest.people = Array(Set(messages.flatMap(\.document.people)).sorted().prefix(10))
+        return digest
     }
 
     private func addDetails(of messages: [Message], to digest: inout MessageDocument) {

@@ -187,12 +187,10 @@ extension Incident {
 }
 
 extension Incident: Document {
-    package static let blank: Self = {
-        var incident = Self(.blank, since: .epoch, reason: "")
-        incident.id = ""
-        incident.facts = [:]
-        return incident
-    }()
+    package static let blank = modified(Self(.blank, since: .epoch, reason: "")) {
+        $0.id = ""
+        $0.facts = [:]
+    }
 
     /// The fields of an incident as stored in the ledger.
     package static let table = FieldTable<Self>(

@@ -89,13 +89,10 @@ extension MessageRules {
         at now: Instant,
         offset: Policy.ZoneOffset
     ) -> [(address: MessageAddress, at: Instant)] {
-        var planned: [(address: MessageAddress, at: Instant)] = []
-        for policy in policies[incident.topic.tenant] ?? [] {
-            for (level, time) in policy.levelsAhead(for: incident, at: now, offset: offset) {
-                planned += addresses(level, incident).map { ($0, time) }
-            }
-        }
-        return planned.sorted { $0.at < $1.at }
+        (policies[incident.topic.tenant] ?? [])
+            .flatMap { $0.levelsAhead(for: incident, at: now, offset: offset) }
+            .flatMap { level, time in addresses(level, incident).map { (address: $0, at: time) } }
+            .sorted { $0.at < $1.at }
     }
 }
 
@@ -110,14 +107,11 @@ package struct AlertCoverage {
     /// Whether ``MessageRules/audience(of:owner:labels:)`` would be non-empty.
     package mutating func covers(_ job: ObjectKey, owner: String, labels: [String]) -> Bool {
         for policy in rules.policies(forFailuresOf: job, owner: owner, labels: labels) {
-            let reaches =
-                reach[policy.name]?[owner] ?? !rules.audience(
-                    of: policy,
-                    owner: owner,
-                    in: job.tenant
-                ).isEmpty
-            reach[policy.name, default: [:]][owner] = reaches
-            if reaches { return true }
+            if reach[policy.name]?[owner] == nil {
+                let audience = rules.audience(of: policy, owner: owner, in: job.tenant)
+                reach[policy.name, default: [:]][owner] = !audience.isEmpty
+            }
+            if reach[policy.name]?[owner] == true { return true }
         }
         return false
     }

@@ -89,11 +89,8 @@ extension Channel {
         } else {
             fields["Body"] = text(message.document)
         }
-        let path =
-            """
-            /2010-04-01/Accounts/\((spec.user ?? "").inURL)/\
-            \(type == .twilioCall ? "Calls" : "Messages").json
-            """
+        let resource = type == .twilioCall ? "Calls" : "Messages"
+        let path = "/2010-04-01/Accounts/\((spec.user ?? "").inURL)/\(resource).json"
         return ChannelRequest(
             url: url.ending(in: path),
             headers: [("Content-Type", "application/x-www-form-urlencoded")],
@@ -142,16 +139,11 @@ extension Channel {
             "ACS3-HMAC-SHA256\n\(Hashing.sha256(canonical.utf8Bytes).hexadecimal)".utf8Bytes,
             key: secret.utf8Bytes
         )
-        let components = [
-            "Credential=" + (spec.user ?? ""), "SignedHeaders=" + signed,
-            "Signature=" + signature.hexadecimal,
-        ]
-        return ChannelRequest(
-            url: "\(origin)\(path)?\(query)",
-            headers: headers + [
-                ("Authorization", "ACS3-HMAC-SHA256 " + components.joined(separator: ","))
-            ]
-        )
+        let authorization =
+            "ACS3-HMAC-SHA256 Credential=\(spec.user ?? ""),SignedHeaders=\(signed),"
+            + "Signature=\(signature.hexadecimal)"
+        let allHeaders = headers + [("Authorization", authorization)]
+        return ChannelRequest(url: "\(origin)\(path)?\(query)", headers: allHeaders)
     }
 }
 

@@ -10,11 +10,8 @@ extension Channel {
         case trigger, acknowledge, resolve
 
         init(_ alert: Message.Alert?) {
-            if alert?.isRecovery == true {
-                self = .resolve
-            } else {
-                self = alert?.isAcknowledgement == true ? .acknowledge : .trigger
-            }
+            let isAcknowledged = alert?.isAcknowledgement == true
+            self = alert?.isRecovery == true ? .resolve : isAcknowledged ? .acknowledge : .trigger
         }
     }
 
@@ -32,13 +29,11 @@ extension Channel {
         let links = message.document.webLinks.map { link -> Value in
             ["href": .string(link.value), "text": .string(link.name)]
         }
-        return .json(
-            url,
-            .sparse([
-                "routing_key": .string(secret), "event_action": .string(action.rawValue),
-                "dedup_key": .string(message.thread), "payload": payload, "links": .array(links),
-            ])
-        )
+        let event = Value.sparse([
+            "routing_key": .string(secret), "event_action": .string(action.rawValue),
+            "dedup_key": .string(message.thread), "payload": payload, "links": .array(links),
+        ])
+        return .json(url, event)
     }
 }
 

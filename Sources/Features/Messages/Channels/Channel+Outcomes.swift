@@ -24,13 +24,9 @@ extension Channel {
         }
         // Standard Webhooks 1.0.0, "Delivery success and failure".
         attempt.isFinal = type == .webhook && response.status == 410
-        let paths =
-            spec.idPath.map { [$0] } ?? [
-                "sid", "BizId", "CallId", "result.message_id", "dedup_key",
-            ]
-        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").truncated(
-            to: 100
-        )
+        let usualPaths = ["sid", "BizId", "CallId", "result.message_id", "dedup_key"]
+        let id = (spec.idPath.map { [$0] } ?? usualPaths).lazy.compactMap(body.text(at:)).first
+        attempt.providerID = masking(id ?? "").truncated(to: 100)
         return attempt
     }
 

@@ -13,41 +13,27 @@ extension Channel {
         sheet: [UInt8]? = nil
     ) -> ChannelRequest {
         let document = message.document
-        return switch type {
+        switch type {
         case .mail, .sendmail:
-            ChannelRequest(
-                method: "MAIL",
-                url: url,
-                body: MailText(message: message, sender: sender, now: now, sheet: sheet)
-                    .bytes
-            )
-        case .webhook: webhook(message, now)
-        case .dingtalk: dingTalk(document, now)
+            let mail = MailText(message: message, sender: sender, now: now, sheet: sheet)
+            return ChannelRequest(method: "MAIL", url: url, body: mail.bytes)
+        case .webhook: return webhook(message, now)
+        case .dingtalk: return dingTalk(document, now)
         case .wecom:
-            .json(
-                url,
-                [
-                    "msgtype": "markdown",
-                    "markdown": ["content": .string(text(document, .markdown) { "<@\($0)>" })],
-                ]
-            )
-        case .feishu: feishu(document, now)
+            let content = text(document, .markdown) { "<@\($0)>" }
+            return .json(url, ["msgtype": "markdown", "markdown": ["content": .string(content)]])
+        case .feishu: return feishu(document, now)
         case .slack:
-            .json(
-                url,
-                [
-                    "text": .string(text(document, .slack) { "<@\($0)>" }), "mrkdwn": false,
-                    "unfurl_links": false,
-                ]
-            )
-        case .teams: teams(document)
-        case .telegram: telegram(document, to: message.address.recipient)
-        case .pagerduty: pagerDuty(message, action: PagerDutyAction(message.alert))
-        case .alertmanager: alertmanager(message, now)
-        case .http: generic(message)
+            let content = text(document, .slack) { "<@\($0)>" }
+            return .json(url, ["text": .string(content), "mrkdwn": false, "unfurl_links": false])
+        case .teams: return teams(document)
+        case .telegram: return telegram(document, to: message.address.recipient)
+        case .pagerduty: return pagerDuty(message, action: PagerDutyAction(message.alert))
+        case .alertmanager: return alertmanager(message, now)
+        case .http: return generic(message)
         case .aliyunSMS, .aliyunCall:
-            aliyun(message, now, nonce: "\(message.id)-\(now.unixMilliseconds)")
-        case .twilioSMS, .twilioCall: twilio(message)
+            return aliyun(message, now, nonce: "\(message.id)-\(now.unixMilliseconds)")
+        case .twilioSMS, .twilioCall: return twilio(message)
         }
     }
 
@@ -63,13 +49,9 @@ extension Channel {
     }
 
     func telegram(_ document: MessageDocument, to chat: String) -> ChannelRequest {
-        .json(
-            url.ending(in: "/bot\(secret)/sendMessage"),
-            [
-                "chat_id": .string(chat), "parse_mode": "HTML",
-                "text": .string(text(document, .telegram)),
-            ]
-        )
+        let html = text(document, .telegram)
+        let body: Value = ["chat_id": .string(chat), "parse_mode": "HTML", "text": .string(html)]
+        return .json(url.ending(in: "/bot\(secret)/sendMessage"), body)
     }
 
     private func dingTalk(_ document: MessageDocument, _ now: Instant) -> ChannelRequest {
@@ -79,15 +61,14 @@ extension Channel {
         )
         let query = "\(url.contains("?") ? "&" : "?")timestamp=\(time)&sign=\(signature.inURL)"
         let lines = text(document, .markdown).split(separator: "\n").joined(separator: "\n\n")
-        return .json(
-            secret.isEmpty ? url : url + query,
-            [
-                "msgtype": "markdown",
-                "markdown": [
-                    "title": .string(document.headline.withoutMarkup), "text": .string(lines),
-                ], "at": ["atMobiles": .of(document.mentions), "isAtAll": false],
-            ]
-        )
+        let body: Value = [
+            "msgtype": "markdown",
+            "markdown": [
+                "title": .string(document.headline.withoutMarkup), "text": .string(lines),
+            ],
+            "at": ["atMobiles": .of(document.mentions), "isAtAll": false],
+        ]
+        return .json(secret.isEmpty ? url : url + query, body)
     }
 
     private func feishu(_ document: MessageDocument, _ now: Instant) -> ChannelRequest {
@@ -95,31 +76,20 @@ extension Channel {
             "msg_type": "text",
             "content": ["text": .string(text(document, .feishu) { "<at user_id=\"\($0)\"></at>" })],
         ]
-        let signature = Base64.text(
-            Hashing.hmacSHA256([], key: "\(now.unixSeconds)\n\(secret)".utf8Bytes)
-        )
-        return .json(
-            url,
-            secret.isEmpty
-                ? body
-                : body.with([
-                    "timestamp": .string("\(now.unixSeconds)"), "sign": .string(signature),
-                ])
-        )
+        guard !secret.isEmpty else { return .json(url, body) }
+        let time = "\(now.unixSeconds)"
+        let signature = Base64.text(Hashing.hmacSHA256([], key: "\(time)\n\(secret)".utf8Bytes))
+        return .json(url, body.with(["timestamp": .string(time), "sign": .string(signature)]))
     }
 
     /// Builds a Teams card from `TextRun` elements, which unlike `TextBlock` ignore Markdown.
     private func teams(_ document: MessageDocument) -> ChannelRequest {
         var rest = document
         (rest.title, rest.links) = ("", [])
-        let blocks = [(document.title.truncated(to: 500), "bolder"), (text(rest), "default")].filter
-        {
-            !$0.0.isEmpty
-        }.map { text, weight -> Value in
-            [
-                "type": "RichTextBlock",
-                "inlines": [["type": "TextRun", "text": .string(text), "weight": .string(weight)]],
-            ]
+        let texts = [(document.title.truncated(to: 500), "bolder"), (text(rest), "default")]
+        let blocks = texts.filter { !$0.0.isEmpty }.map { text, weight -> Value in
+            let run: Value = ["type": "TextRun", "text": .string(text), "weight": .string(weight)]
+            return ["type": "RichTextBlock", "inlines": [run]]
         }
         let actions = document.webLinks.map { link -> Value in
             ["type": "Action.OpenUrl", "title": .string(link.name), "url": .string(link.value)]
@@ -128,18 +98,9 @@ extension Channel {
             "type": "AdaptiveCard", "version": "1.2", "body": .array(blocks),
             "actions": .array(actions),
         ]
-        return .json(
-            url,
-            [
-                "type": "message",
-                "attachments": [
-                    [
-                        "contentType": "application/vnd.microsoft.card.adaptive",
-                        "contentUrl": .null, "content": card,
-                    ]
-                ],
-            ]
-        )
+        let mediaType: Value = "application/vnd.microsoft.card.adaptive"
+        let attachment: Value = ["contentType": mediaType, "contentUrl": .null, "content": card]
+        return .json(url, ["type": "message", "attachments": [attachment]])
     }
 }
 

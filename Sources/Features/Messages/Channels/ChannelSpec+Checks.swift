@@ -13,11 +13,8 @@ extension ChannelSpec {
         if channel.type.medium == .mail, let sender = members[\.sender],
             sender.string != nil, channel.sender == nil
         {
-            members.location(of: \.sender)
-                .reportInvalid(
-                    sender,
-                    write: "one address, such as rota@example.com or Rota <rota@example.com>"
-                )
+            let advice = "one address, such as rota@example.com or Rota <rota@example.com>"
+            members.location(of: \.sender).reportInvalid(sender, write: advice)
         }
         if channel.type == .mail, members.has(\.user) != members.has(\.secret) {
             members.report(\.user, Reasons.messages.userWithoutSecret())

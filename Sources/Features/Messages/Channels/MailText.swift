@@ -77,13 +77,9 @@ struct MailText {
 
     /// Joins `parts` with a boundary containing `=_`, which neither transfer encoding can produce.
     private static func multipart(_ kind: String, _ parts: [[String]]) -> [String] {
-        var lines = ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
-        for part in parts {
-            lines.append("--=_\(kind)")
-            lines += part
-        }
-        lines.append("--=_\(kind)--")
-        return lines
+        let header = ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
+        let body = parts.flatMap { ["--=_\(kind)"] + $0 }
+        return header + body + ["--=_\(kind)--"]
     }
 
     private static func part(_ kind: String, _ text: String) -> [String] {

@@ -227,14 +227,10 @@ package struct ChannelQueue: Sendable {
 
     /// The ids of in-flight closing messages that block newer messages about their subjects.
     private var blockingClosings: Set<String> {
-        let newer = Set(
-            messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.orderingKey)
-        )
-        return Set(
-            sending.filter { $0.alert?.isRecovery == true && newer.contains($0.orderingKey) }.map(
-                \.id
-            )
-        )
+        let waiting = messages.filter { $0.state == .waiting && $0.isOfIncident }
+        let newer = Set(waiting.map(\.orderingKey))
+        let closings = sending.filter { $0.alert?.isRecovery == true }
+        return Set(closings.filter { newer.contains($0.orderingKey) }.map(\.id))
     }
 
     private static func backoff(of message: Message, _ attempt: Attempt) -> Duration {

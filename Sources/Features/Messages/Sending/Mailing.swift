@@ -39,13 +39,8 @@ package struct Mailing {
         }
         guard let template = rules.template(task.template, in: tenant, language: channel.language)
         else {
-            throw .init(
-                detail:
-                    """
-                    there is no template \((task.template.string ?? "").sanitized); see rota \
-                    template list
-                    """
-            )
+            let name = (task.template.string ?? "").sanitized
+            throw .init(detail: "there is no template \(name); see rota template list")
         }
         guard task.attachment == nil || channel.type.medium == .mail else {
             throw .init(detail: "only mail channels support attachments; remove attach")
@@ -71,10 +66,11 @@ package struct Mailing {
         var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
         if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
         var messages: [Message] = []
-        var filler = TextFiller(limit: limit, limitError: Self.totalTooLarge(limit))
-        for cells in columns.isEmpty
-            ? [[]] : table.dropFirst().map({ row in columns.map { row[$0] } })
-        {
+        let excess = "the messages exceed \(SizeText.format(limit)) in total"
+        let tooLarge = ValidationError(detail: "\(excess); use fewer recipients, or send a link")
+        var filler = TextFiller(budget: ByteBudget(limit), limitError: tooLarge)
+        let groupKeys = table.dropFirst().map { row in columns.map { row[$0] } }
+        for cells in columns.isEmpty ? [[]] : groupKeys {
             guard let rows = groups.removeValue(forKey: cells) else { continue }
             var values = values.merging(zip(columns.map { header[$0] }, cells)) { $1 }
             values["rows"] = "\(rows.count)"
@@ -108,11 +104,8 @@ package struct Mailing {
                 messages.append(message)
             }
             guard messages.count <= ChannelQueue.limit else {
-                throw .init(
-                    detail: """
-                        this would send more than \(ChannelQueue.limit) messages; select fewer rows
-                        """
-                )
+                let excess = "this would send more than \(ChannelQueue.limit) messages"
+                throw .init(detail: "\(excess); select fewer rows")
             }
         }
         return try Self.distinct(messages)
@@ -124,22 +117,10 @@ package struct Mailing {
         let named = Set(template.names + MessageTemplate.names(in: task.texts))
             .filter { $0.hasPrefix(MessageTask.rowPrefix) }
         if let unknown = named.subtracting(names).min() {
-            throw .init(
-                detail: """
-                    {{\(unknown)}} is not a column; the columns are: \
-                    \(header.joined(separator: ", "))
-                    """
-            )
+            let columns = header.joined(separator: ", ")
+            throw .init(detail: "{{\(unknown)}} is not a column; the columns are: \(columns)")
         }
         return names.indices.filter { named.contains(names[$0]) }
-    }
-
-    private static func totalTooLarge(_ limit: Int) -> ValidationError {
-        .init(
-            detail:
-                "the messages exceed \(SizeText.format(limit)) in total; use fewer recipients, or "
-                + "send a link"
-        )
     }
 
     private static func distinct(_ messages: [Message]) throws(ValidationError) -> [Message] {

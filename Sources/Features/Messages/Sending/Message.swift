@@ -163,12 +163,10 @@ package struct Message: Equatable, Sendable {
 
 extension Message: Document {
     /// The defaults for decoding; a message with an unreadable state counts as possibly sent.
-    package static let blank: Self = {
-        var message = Self(key: [], tenant: "", to: .blank, .blank, at: .epoch)
-        message.id = ""
-        message.state = .unknown
-        return message
-    }()
+    package static let blank = modified(Self(key: [], tenant: "", to: .blank, .blank, at: .epoch)) {
+        $0.id = ""
+        $0.state = .unknown
+    }
 
     /// The stored fields; the document is stored separately, as attempts do not change it.
     package static let table = FieldTable<Self>(

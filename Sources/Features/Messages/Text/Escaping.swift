@@ -6,15 +6,12 @@ internal import Vocabulary
 extension String {
     /// Escapes by Unicode scalar, because a combining accent would hide a special character.
     private func escaping(_ escape: (Unicode.Scalar) -> String?) -> String {
-        var text = ""
-        for scalar in unicodeScalars where scalar != "\r" {
-            // XML 1.0 cannot represent these at all.
-            let isBarred =
-                (scalar < " " && scalar != "\n" && scalar != "\t")
-                || scalar.properties.isNoncharacterCodePoint
-            text += isBarred ? "·" : escape(scalar) ?? String(scalar)
+        replacingScalars { scalar in
+            if scalar == "\r" { return "" }
+            // XML 1.0 cannot represent control characters and noncharacters at all.
+            let isControl = scalar < " " && scalar != "\n" && scalar != "\t"
+            return isControl || scalar.properties.isNoncharacterCodePoint ? "·" : escape(scalar)
         }
-        return text
     }
 
     private static let entities: [Unicode.Scalar: String] = [

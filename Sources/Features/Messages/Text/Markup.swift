@@ -54,10 +54,8 @@ struct Markup: Sendable {
 
     private func table(_ rows: [[String]]) -> String {
         guard hasTables, !rows.isEmpty else {
-            return wrap(
-                rows.map { $0.map(\.oneLine).joined(separator: " | ") }.joined(separator: "\n"),
-                in: code
-            )
+            let lines = rows.map { $0.map(\.oneLine).joined(separator: " | ") }
+            return wrap(lines.joined(separator: "\n"), in: code)
         }
         let lines = rows.enumerated().map { index, row in
             let tag = index == 0 ? "th" : "td"

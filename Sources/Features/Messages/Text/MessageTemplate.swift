@@ -43,7 +43,7 @@ package struct MessageTemplate: Sendable {
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
     ) throws(ValidationError) -> MessageDocument {
-        var filler = TextFiller(limit: limit, limitError: Mailing.tooLong)
+        var filler = TextFiller(budget: ByteBudget(limit), limitError: Mailing.tooLong)
         func fill(_ text: String) throws(ValidationError) -> String {
             try filler.fill(text, with: values)
         }

@@ -4,14 +4,9 @@ internal import Vocabulary
 
 /// Renders templates against a shared byte budget.
 struct TextFiller {
-    private var budget: ByteBudget
-    private let limitError: ValidationError
-
-    /// Creates a budget of `limit` bytes; exceeding it throws `limitError`.
-    init(limit: Int, limitError: ValidationError) {
-        budget = ByteBudget(limit)
-        self.limitError = limitError
-    }
+    private(set) var budget: ByteBudget
+    /// The error for exceeding the budget.
+    let limitError: ValidationError
 
     /// Renders `text` with `values`, never building more than the remaining budget allows.
     mutating func fill(
@@ -22,11 +17,8 @@ struct TextFiller {
         let remaining = budget.remaining
         let filled: String
         do throws(ValidationError) {
-            filled = try MessageTemplate.parse(text).filled(
-                with: values,
-                limit: remaining,
-                escape: escape
-            )
+            let template = try MessageTemplate.parse(text)
+            filled = try template.filled(with: values, limit: remaining, escape: escape)
         } catch {
             throw error == .exceeding(remaining) ? limitError : error
         }
