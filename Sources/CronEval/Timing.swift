@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A parsed schedule, before any rule is applied to it.
+/// A parsed schedule (cron fields, `@every` or `@at`), before calendars, bounds and jitter apply.
 enum Timing: Equatable, Sendable {
     case fields(FieldPattern)
     case every(Grid)

@@ -9,7 +9,7 @@ public struct Connection: Sendable {
     private let givenToken: String?
     private let tokenFile: TokenFile?
     /// Why `ROTA_TOKEN_FILE` could not be read.
-    let tokenFault: String?
+    let tokenError: String?
     private let authorityFile: String?
     private let client = HTTPClient()
 
@@ -27,14 +27,14 @@ public struct Connection: Sendable {
             in: .whitespacesAndNewlines
         )
         tokenFile = environment["ROTA_TOKEN_FILE"].map(TokenFile.init)
-        tokenFault = tokenFile?.read().fault
+        tokenError = tokenFile?.read().error
         self.authorityFile = authorityFile ?? environment["ROTA_AUTHORITY_FILE"]
     }
 
     var token: String { givenToken ?? tokenFile?.read().token ?? "" }
 
     /// An error response from a node.
-    struct Refusal: Error, CustomStringConvertible {
+    struct ErrorResponse: Error, CustomStringConvertible {
         let status: Int
         let description: String
     }
@@ -62,6 +62,6 @@ public struct Connection: Sendable {
         else { throw WorkerError("HTTP \(response.status), but not from a Rota node") }
         if response.status == 200 { return document }
         let texts = ["detail", "hint"].compactMap { document[$0]?.text }
-        throw Refusal(status: response.status, description: texts.joined(separator: " "))
+        throw ErrorResponse(status: response.status, description: texts.joined(separator: " "))
     }
 }

@@ -100,8 +100,8 @@ public struct Timers: Sendable {
                     within: .seconds(10),
                     headers: headers
                 )
-            } catch let refusal as Connection.Refusal where refusal.status < 500 {
-                throw WorkerError(refusal.description)
+            } catch let error as Connection.ErrorResponse where error.status < 500 {
+                throw WorkerError(error.description)
             } catch {
                 try Task.checkCancellation()
                 lastError = "\(url): \(error)"

@@ -11,7 +11,7 @@ final class TokenFile: Sendable {
     init(path: String) { self.path = path }
 
     /// Reads the token, falling back to the last one read while the file is missing or empty.
-    func read() -> (token: String, fault: String?) {
+    func read() -> (token: String, error: String?) {
         latest.withLock { latest in
             do {
                 let text = try String(contentsOfFile: path, encoding: .utf8)

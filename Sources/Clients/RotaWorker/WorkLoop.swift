@@ -2,14 +2,15 @@
 
 internal import Foundation
 
-/// Polls nodes for runs, starts their handlers, and sends the reports that renew their leases.
+/// Polls nodes for runs, starts their handlers, and sends reports, which renew each run's lease:
+/// the time for which this worker may keep running it.
 ///
 /// Implements `docs/reference/worker-protocol.md`.
 actor WorkLoop {
     private struct ActiveRun {
         let run: Run
         var leaseEnd: ContinuousClock.Instant
-        /// The handler's task, or `nil` until a node responds with `go`.
+        /// The handler's task, or `nil` until a node confirms the start with `go` in a response.
         var task: Task<Void, Never>?
         /// The run's final state and related report fields, once it has ended.
         var end: [String: JSON]?
@@ -33,6 +34,7 @@ actor WorkLoop {
     private var open: [String: ActiveRun] = [:]
     private var inFlight: [Request: Task<Void, Never>] = [:]
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
+    /// The kinds of request that have succeeded at least once.
     private var accepted: Set<Request> = []
     private var needsReport = false
     /// Separate node indexes, so failed polls never divert reports from a node that renews leases.
@@ -49,7 +51,7 @@ actor WorkLoop {
     }
 
     init(_ worker: Worker, _ connection: Connection, grace: Duration, signals: [Int32]) throws {
-        if connection.token.isEmpty, let fault = connection.tokenFault { throw WorkerError(fault) }
+        if connection.token.isEmpty, let error = connection.tokenError { throw WorkerError(error) }
         guard !connection.token.isEmpty, !connection.urls.isEmpty else {
             throw WorkerError(
                 "set ROTA_URL to a node, and ROTA_TOKEN: "
@@ -126,8 +128,8 @@ actor WorkLoop {
     }
 
     private func send(_ request: Request) async {
-        let asked = request == .report ? reportNode : pollNode
-        let url = connection.urls[asked] + "/v1/"
+        let node = request == .report ? reportNode : pollNode
+        let url = connection.urls[node] + "/v1/"
         do {
             let pause =
                 switch request {
@@ -138,21 +140,21 @@ actor WorkLoop {
             notBefore[request] = .now + pause
             accepted.insert(request)
         } catch {
-            if !Task.isCancelled { failed(request, error, at: asked) }
+            if !Task.isCancelled { failed(request, error, at: node) }
         }
         inFlight[request] = nil
         step()
     }
 
-    private func failed(_ request: Request, _ error: any Error, at asked: Int) {
+    private func failed(_ request: Request, _ error: any Error, at node: Int) {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
-        let next = (asked + 1) % connection.urls.count
-        if request == .report, reportNode == asked { reportNode = next }
-        if request != .declaration, pollNode == asked, next != asked {
+        let next = (node + 1) % connection.urls.count
+        if request == .report, reportNode == node { reportNode = next }
+        if request != .declaration, pollNode == node, next != node {
             pollNode = next
             inFlight[.poll]?.cancel()
         }
-        let status = (error as? Connection.Refusal)?.status ?? 0
+        let status = (error as? Connection.ErrorResponse)?.status ?? 0
         // A new token takes a moment to reach every node.
         let isPermanent =
             [400, 403, 404, 413, 422].contains(status)

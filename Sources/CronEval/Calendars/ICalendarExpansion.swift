@@ -3,6 +3,9 @@
 internal import Vocabulary
 
 /// Converts a file's entries to all-day events, one at a time.
+///
+/// An entry is an event's raw properties. An override is an entry with a RECURRENCE-ID, which
+/// replaces one occurrence of the series that has the same UID.
 struct ICalendarExpansion {
     private(set) var notes: ICalendarNotes
     private(set) var timedEventCount = 0
@@ -143,7 +146,7 @@ struct ICalendarExpansion {
             rule.count == nil
         else { return .listed }
         let isReplaced = entry.uid.map { replaced[$0] != nil } ?? false
-        guard entry.rules.count == 1, entry.moreDates.isEmpty, entry.exceptDates.isEmpty,
+        guard entry.rules.count == 1, entry.extraDates.isEmpty, entry.exceptDates.isEmpty,
             !isReplaced, let days = rule.daysOfEveryYear(from: start, length: length)
         else { return .endless }
         return .yearly(days, since: CivilDate(daysSinceEpoch: start))
@@ -221,7 +224,7 @@ struct ICalendarExpansion {
             starts.insert(day)
         }
         if !endsBeforeStart { try add(start) }
-        for property in entry.moreDates {
+        for property in entry.extraDates {
             for day in try days(property) { try add(day) }
         }
         return starts

@@ -20,7 +20,7 @@ struct ICalendarEntry {
     /// Whether Outlook has marked the event's midnight times as meaning whole days.
     var isMarkedAllDay = false
     var rules: [ICalendarProperty] = []
-    var moreDates: [ICalendarProperty] = []
+    var extraDates: [ICalendarProperty] = []
     var exceptDates: [ICalendarProperty] = []
     /// `EXRULE`, which RFC 5545 has dropped.
     var exceptRule: ICalendarProperty?
@@ -153,7 +153,7 @@ struct ICalendarReader {
         switch property.name {
         case "RRULE": entry?.rules.append(property)
         case "EXRULE": entry?.exceptRule = property
-        case "RDATE": entry?.moreDates.append(property)
+        case "RDATE": entry?.extraDates.append(property)
         case "EXDATE": entry?.exceptDates.append(property)
         case "UID": entry?.uid = try property.value().trimmed
         // Later summaries are translations of the first.

@@ -81,11 +81,12 @@ struct ICalendarScan {
         switch rule.frequency {
         case .daily, .weekly: return nil
         case .monthly:
-            let late = (month.index - Int64(start.year * 12 + start.month - 1)) % rule.interval
-            return late == 0 ? nil : Month(index: month.index + rule.interval - late)
+            let remainder = (month.index - Int64(start.year * 12 + start.month - 1)) % rule.interval
+            return remainder == 0 ? nil : Month(index: month.index + rule.interval - remainder)
         case .yearly:
-            let late = (month.year - Int64(start.year)) % rule.interval
-            return late == 0 ? nil : Month(index: (month.year + rule.interval - late) * 12)
+            let remainder = (month.year - Int64(start.year)) % rule.interval
+            return remainder == 0
+                ? nil : Month(index: (month.year + rule.interval - remainder) * 12)
         }
     }
 

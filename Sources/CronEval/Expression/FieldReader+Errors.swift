@@ -10,7 +10,7 @@ extension FieldReader {
     }
 
     /// Rewrites other crons' random `~` or `0~30` with `H`, a value hashed from the job.
-    private func spread(meantBy item: ArraySlice<UInt8>) -> String {
+    private func hashForm(of item: ArraySlice<UInt8>) -> String {
         let ends = item.split(separator: UInt8(ascii: "~"), omittingEmptySubsequences: false)
         let isRange = ends.count == 2 && ends.allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isDigit) }
         guard isRange else { return "H" }
@@ -35,7 +35,7 @@ extension FieldReader {
         let advice =
             switch byte {
             case UInt8(ascii: "h"): reasons.writeCapitalHash()
-            case UInt8(ascii: "~"): reasons.writeHash(spread(meantBy: bytes[item]))
+            case UInt8(ascii: "~"): reasons.writeHash(hashForm(of: bytes[item]))
             case UInt8(ascii: "\""), UInt8(ascii: "'"): reasons.writeNoQuotes()
             case UInt8(ascii: "L"), UInt8(ascii: "W"), UInt8(ascii: "l"), UInt8(ascii: "w"):
                 field == .dayOfMonth ? reasons.writeLastDay() : reasons.writeNoLastDay(field.bounds)

@@ -2,8 +2,8 @@
 
 /// The five fields of a simple cron expression, as bit masks.
 ///
-/// Each is a full machine word because they pass through memory, where a load that matches the size
-/// of the preceding store does not stall.
+/// Each mask is a whole `UInt64`, because a processor stalls if it loads a value from memory in
+/// another size than it was just stored in.
 struct PlainFields {
     private struct Traits: OptionSet {
         let rawValue: UInt64

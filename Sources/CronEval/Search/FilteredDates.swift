@@ -18,12 +18,14 @@ extension FilteredDates: DateSource {
         case nil:
             return firstCommon(atOrAfter: day)
         case .next:
-            guard let open = allowed.first(atOrAfter: day) else { return nil }
-            let run = allowed.last(atOrBefore: open - 1).map { $0 + 1 } ?? DayBounds.first
-            return pattern.first(atOrAfter: run).flatMap { allowed.first(atOrAfter: max($0, open)) }
+            guard let allowedDay = allowed.first(atOrAfter: day) else { return nil }
+            let edge = allowed.last(atOrBefore: allowedDay - 1).map { $0 + 1 } ?? DayBounds.first
+            return pattern.first(atOrAfter: edge).flatMap {
+                allowed.first(atOrAfter: max($0, allowedDay))
+            }
         case .previous:
-            guard let open = allowed.first(atOrAfter: day) else { return nil }
-            return pattern.first(atOrAfter: open).flatMap { allowed.last(atOrBefore: $0) }
+            guard let allowedDay = allowed.first(atOrAfter: day) else { return nil }
+            return pattern.first(atOrAfter: allowedDay).flatMap { allowed.last(atOrBefore: $0) }
         }
     }
 
@@ -32,15 +34,17 @@ extension FilteredDates: DateSource {
         case nil:
             return lastCommon(atOrBefore: day)
         case .next:
-            guard let open = allowed.last(atOrBefore: day) else { return nil }
+            guard let allowedDay = allowed.last(atOrBefore: day) else { return nil }
             // A month's mask can include days before `DayBounds.first`; those are not shifted.
-            return pattern.last(atOrBefore: open).flatMap { selected in
+            return pattern.last(atOrBefore: allowedDay).flatMap { selected in
                 selected < DayBounds.first ? nil : allowed.first(atOrAfter: selected)
             }
         case .previous:
-            guard let open = allowed.last(atOrBefore: day) else { return nil }
-            let run = allowed.first(atOrAfter: open + 1).map { $0 - 1 } ?? DayBounds.last
-            return pattern.last(atOrBefore: run).flatMap { allowed.last(atOrBefore: min($0, open)) }
+            guard let allowedDay = allowed.last(atOrBefore: day) else { return nil }
+            let edge = allowed.first(atOrAfter: allowedDay + 1).map { $0 - 1 } ?? DayBounds.last
+            return pattern.last(atOrBefore: edge).flatMap {
+                allowed.last(atOrBefore: min($0, allowedDay))
+            }
         }
     }
 

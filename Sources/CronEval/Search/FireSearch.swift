@@ -136,7 +136,7 @@ extension WallTimes {
         while let match = first(atOrAfter: wall), match < resumed,
             echoes.nonzeroBitCount < times.seconds.nonzeroBitCount
         {
-            echoes |= 1 << UInt64(TimeZoneRules.residue(of: match, since: resumed))
+            echoes |= 1 << UInt64(TimeZoneRules.catchUpSecond(of: match, since: resumed))
             wall = match + 1
         }
         return echoes

@@ -33,11 +33,11 @@ struct WallClock: Equatable, Sendable {
 
     /// The UTC second from which the segment's wall times can fire.
     func start(of segment: TimeZoneRules.Segment) -> Int64 {
-        overlap == .first ? segment.newSince : segment.start
+        overlap == .first ? segment.overlapEnd : segment.start
     }
 
     /// The UTC second from which the segment's wall times can no longer fire.
     func end(of segment: TimeZoneRules.Segment) -> Int64 {
-        overlap == .last ? segment.lastUntil : segment.end
+        overlap == .last ? segment.nextOverlapStart : segment.end
     }
 }

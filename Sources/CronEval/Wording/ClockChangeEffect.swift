@@ -21,7 +21,7 @@ struct ClockChangeEffect {
         let time = WallText.time(first)
         let times = count == 1 ? time : phrases.andMore.filled(time, "\(count - 1)")
         if clock.catchesUp(segment) {
-            let caughtUp = wallAfter + TimeZoneRules.residue(of: first, since: wallAfter)
+            let caughtUp = wallAfter + TimeZoneRules.catchUpSecond(of: first, since: wallAfter)
             return phrases.skippedAndCaughtUp.filled(change, times, WallText.time(caughtUp))
         }
         if segment.beginsWithGap { return phrases.skipped.filled(change, times) }
@@ -46,7 +46,7 @@ extension Schedule {
         if pattern.times.hours == 0xFF_FFFF, clock.followsChanges { return [] }
         let seconds = instants.lowerBound.unixSeconds..<instants.upperBound.unixSeconds
         return clock.zone.segments.filter { seconds.contains($0.start) }.compactMap { segment in
-            guard segment.beginsWithGap || segment.newSince > segment.start else { return nil }
+            guard segment.beginsWithGap || segment.overlapEnd > segment.start else { return nil }
             let wallAfter = segment.start + segment.offset
             let wallBefore = wallAfter - segment.shift
             let walls = min(wallBefore, wallAfter)..<max(wallBefore, wallAfter)

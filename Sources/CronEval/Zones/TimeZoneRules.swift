@@ -25,10 +25,10 @@ package struct TimeZoneRules: Sendable {
         var beginsWithGap: Bool { shift > 0 && shift <= Self.threshold }
 
         /// The UTC second from which wall times no longer repeat those of the previous segment.
-        var newSince: Int64 { shift < 0 && shift >= -Self.threshold ? start - shift : start }
+        var overlapEnd: Int64 { shift < 0 && shift >= -Self.threshold ? start - shift : start }
 
         /// The UTC second from which wall times will be repeated by the next segment.
-        var lastUntil: Int64 {
+        var nextOverlapStart: Int64 {
             nextShift < 0 && nextShift >= -Self.threshold ? end + nextShift : end
         }
 
@@ -140,14 +140,14 @@ package struct TimeZoneRules: Sendable {
             let (segment, next) = (segments[position], segments[position + 1])
             if wall - segment.offset < segment.end { return wall - segment.offset }
             let resumed = next.start + next.offset
-            if wall < resumed { return next.start + Self.residue(of: wall, since: resumed) }
+            if wall < resumed { return next.start + Self.catchUpSecond(of: wall, since: resumed) }
             position += 1
         }
         return wall - segments[position].offset
     }
 
     /// The seconds (0 to 59) after `resumed`, a gap's end, at which the skipped time `wall` fires.
-    static func residue(of wall: Int64, since resumed: Int64) -> Int64 {
+    static func catchUpSecond(of wall: Int64, since resumed: Int64) -> Int64 {
         (wall - resumed).floorRemainder(dividingBy: 60)
     }
 }

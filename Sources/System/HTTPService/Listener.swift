@@ -2,7 +2,7 @@
 
 internal import Glibc
 
-/// A bound and listening TCP socket, not yet owned by a daemon.
+/// A bound and listening TCP socket, not yet handed to libmicrohttpd.
 struct Listener {
     let descriptor: Int32
     let port: Int

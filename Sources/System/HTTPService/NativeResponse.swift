@@ -9,7 +9,7 @@ internal import CMicroHTTPD
 struct NativeResponse: ~Copyable {
     let pointer: OpaquePointer
 
-    /// The number of bytes requested from a feed at a time.
+    /// The number of bytes requested from a `Feed` (a streamed body) at a time.
     private static let blockSize = 16 << 10
 
     init?(bytes: [UInt8]) {

@@ -4,7 +4,7 @@ internal import Dispatch
 internal import Synchronization
 internal import Vocabulary
 
-/// The running requests, and whether new ones are still accepted.
+/// The running requests, each an ``Exchange``, and whether new ones are still accepted.
 final class Service: Sendable {
     typealias Handler = @Sendable (HTTPRequest) async -> HTTPResponse
 

@@ -17,7 +17,7 @@ package struct CgroupRoot: Equatable, Sendable {
     package let path: String
     /// The cgroup that this process was started in.
     private let own: String
-    /// The group that this process is in now.
+    /// The cgroup that this process is in now: `own`, or a child of it with ``Occupancy/alone``.
     private let home: String
     /// Whether child cgroups have the memory controller; `hasProcesses` is the same for pids.
     package let hasMemory: Bool

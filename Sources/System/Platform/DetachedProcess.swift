@@ -1,9 +1,9 @@
-// A process that outlives the one that started it.
+// Starts a second copy of this program, which outlives the first.
 
 internal import CLinux
 internal import Glibc
 
-/// This very program, started once more with other arguments, in a session of its own.
+/// A second copy of this program, with other arguments and in its own session.
 ///
 /// It keeps the environment, the standard output and the standard error of this process, and no
 /// other descriptor. Its ``OpenFileLimit`` is the one that this process was started with.

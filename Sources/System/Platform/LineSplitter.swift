@@ -1,4 +1,4 @@
-// Cuts bytes into lines, in whatever pieces they come.
+// Splits a stream of bytes into lines, even if a line spans several chunks.
 
 /// Finds the lines of a stream, and looks at each byte once.
 package struct LineSplitter: Sendable {

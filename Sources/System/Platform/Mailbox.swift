@@ -1,4 +1,4 @@
-// A queue whose reader stays on its own thread.
+// A queue between threads that wakes no thread but its reader's.
 
 internal import Synchronization
 

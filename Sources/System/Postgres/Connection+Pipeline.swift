@@ -129,7 +129,7 @@ extension Connection {
 
     // MARK: Receiving
 
-    /// The next result, or nil where libpq says that there is none for now.
+    /// Waits for the next result, or returns `nil` at the end of a statement's results.
     private func nextResult(
         _ work: Work,
         until deadline: Deadline

@@ -9,7 +9,7 @@ package enum PoolPriority: Sendable {
     case background
 }
 
-/// Admits callers up to a limit, in the order of their arrival; pure.
+/// Admits callers up to a limit, in the order of their arrival; the pool does the locking.
 struct PoolQueue<Waiter: Equatable> {
     private var waiting: [(waiter: Waiter, priority: PoolPriority)] = []
     private var admitted: [PoolPriority] = []

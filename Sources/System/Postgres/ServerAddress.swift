@@ -44,7 +44,7 @@ package struct ServerAddress: Equatable, Sendable {
                 port: ports.count > 1 ? ports[index] : ports.first ?? nil
             )
         }
-        settings = given.merging(defaults) { said, _ in said }
+        settings = given.merging(defaults) { own, _ in own }
     }
 
     package var user: String? { settings["user"] }

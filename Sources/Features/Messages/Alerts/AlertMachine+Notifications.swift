@@ -3,6 +3,9 @@
 package import Vocabulary
 
 extension AlertMachine {
+    // An incident is *inhibited* while a policy already alerts on its cause, such as a failed node.
+    // A *listener* is a recipient of its alerts; a *notice* reports a run that opens no incident.
+
     /// The maximum number of times an incident's alert is repeated after going unanswered.
     private static let resendLimit = 2
     /// The grace period after a cause ends, during which its effects may close without an alert.

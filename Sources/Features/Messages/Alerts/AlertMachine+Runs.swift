@@ -86,7 +86,7 @@ package struct SkippedTimes: Sendable {
     package let name: ObjectKey
     package let uid: UID
     package let job: JobSpec?
-    /// The state of the scheduled time, if the job's chain skipped it.
+    /// The job's progress at that scheduled time, if its chain (its `after` jobs) caused the skip.
     package let step: FlowStep?
     /// The time of the skip, by the store's clock.
     package let time: Instant

@@ -83,7 +83,7 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// The jobs with an open incident or replaced runs, for which a success may be a recovery.
+    /// The jobs for which a success may be a recovery: they have an incident or replaced runs.
     package var watched: Set<ObjectKey> { Set(open.keys.compactMap(\.job)).union(replaced.keys) }
 
     /// The open incident of `topic`.

@@ -30,7 +30,7 @@ extension Incident {
         }
     }
 
-    /// Queues each recipient of the `due` escalation levels once for notification.
+    /// Starts a round of alerts, which queues each recipient of the `due` escalation levels once.
     mutating func beginRound(
         _ due: [(Policy, Range<Int>)],
         at now: Instant,

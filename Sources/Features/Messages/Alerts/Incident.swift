@@ -162,7 +162,8 @@ package struct Incident: Equatable, Sendable {
     /// Whether users see the incident.
     package var isListed: Bool { closed == nil && !isHeld }
 
-    /// Whether the incident is hidden and sends no alerts, since the job is still paused.
+    /// Whether the incident is hidden and sends no alerts, because its job missed its turn after an
+    /// upstream job while paused, and is still paused.
     var isHeld: Bool { isPaused && self[.cut] != nil }
 }
 

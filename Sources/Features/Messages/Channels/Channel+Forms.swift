@@ -16,9 +16,9 @@ extension Channel {
         )
     }
 
-    /// Renders the template `form` for `message`, truncating its text to fit `limit` bytes.
+    /// Renders the template `source` for `message`, truncating its text to fit `limit` bytes.
     private func fill(
-        _ form: String,
+        _ source: String,
         _ message: Message,
         limit: Int = Channel.fieldBytes,
         escape: (String) -> String
@@ -30,19 +30,19 @@ extension Channel {
             "tenant": message.tenant,
         ]
         for field in message.document.fields { values["field." + field.name] = field.value }
-        guard let template = ifValid({ try Self.parse(form) }) else { return form }
+        guard let template = ifValid({ try Self.parse(source) }) else { return source }
         values = values.completed(template.names)
         if let whole = ifValid({ try template.filled(with: values, limit: limit, escape: escape) })
         {
             return whole
         }
         // Escaping expands one byte to at most six.
-        let share = (limit - form.utf8.count) / 6 / max(1, template.names.count)
+        let share = (limit - source.utf8.count) / 6 / max(1, template.names.count)
         for (name, value) in values
         where ["title", "text"].contains(name) || name.hasPrefix("field.") {
             values[name] = value.truncated(to: share)
         }
-        return ifValid { try template.filled(with: values, limit: limit, escape: escape) } ?? form
+        return ifValid { try template.filled(with: values, limit: limit, escape: escape) } ?? source
     }
 
     /// Builds the request of an `http` channel from its URL, header and body templates.

@@ -20,9 +20,9 @@ extension Channel {
         return varies ? (ChannelSpec.name(of: \.headers), detail) : nil
     }
 
-    /// Whether the given `part` of the rendered `form` can differ between messages.
-    private func variesByMessage(_ form: String, in part: (String) -> String) -> Bool {
-        guard let template = ifValid({ try Self.parse(form) }) else { return false }
+    /// Whether the given `part` of the rendered `source` can differ between messages.
+    private func variesByMessage(_ source: String, in part: (String) -> String) -> Bool {
+        guard let template = ifValid({ try Self.parse(source) }) else { return false }
         // Values are percent-encoded, so they cannot shift the boundaries of URL components.
         let parts = ["a", "b"].map { sample in
             var values = Dictionary(template.names.map { ($0, sample) }) { first, _ in first }

@@ -23,6 +23,7 @@ package struct ChannelQueue: Sendable {
     private static let rateWindow = Duration.seconds(62)
 
     package var messages: [Message] = []
+    /// When the requests within ``rateWindow`` began.
     private var starts: [Instant]
     private var pausedUntil: Instant
     /// When each phone number last received an alert.
@@ -54,7 +55,7 @@ package struct ChannelQueue: Sendable {
     /// Whether the rate limiter's state has expired, so that it delays no message.
     package func isLimiterIdle(at now: Instant) -> Bool {
         !Self.isPending(until: pausedUntil, at: now)
-            && !starts.contains { Self.counts($0, at: now) }
+            && !starts.contains { Self.isRecent($0, at: now) }
             && !lastPhoneAlerts.values.contains {
                 Self.isPending(until: $0 + Self.phoneBatchWindow, at: now)
             }
@@ -65,7 +66,7 @@ package struct ChannelQueue: Sendable {
     }
 
     /// Whether a request that began at `start` counts towards the rate.
-    private static func counts(_ start: Instant, at now: Instant) -> Bool {
+    private static func isRecent(_ start: Instant, at now: Instant) -> Bool {
         now < start + rateWindow && start <= now + rateWindow
     }
 
@@ -96,7 +97,7 @@ package struct ChannelQueue: Sendable {
     /// When ``start(_:at:)`` may next have work; `nil` if empty or waiting for a response.
     package func nextStart(_ channel: Channel, after now: Instant) -> Instant? {
         guard !messages.contains(where: { $0.state == .sending }),
-            let due = heads.map({ dueTime(of: messages[$0], at: now) }).min()
+            let due = unblocked.map({ dueTime(of: messages[$0], at: now) }).min()
         else { return nil }
         let turn = starts.count >= channel.rate ? starts.first?.advanced(by: Self.rateWindow) : nil
         let gap = Self.limitsPerSecond(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
@@ -111,7 +112,7 @@ package struct ChannelQueue: Sendable {
     ///
     /// An alert is merged with the other alerts for its recipient, even those not yet due.
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
-        starts.removeAll { !Self.counts($0, at: now) }
+        starts.removeAll { !Self.isRecent($0, at: now) }
         if !Self.isPending(until: pausedUntil, at: now) { pausedUntil = .epoch }
         lastPhoneAlerts = lastPhoneAlerts.filter {
             Self.isPending(until: $1 + Self.phoneBatchWindow, at: now)
@@ -134,7 +135,7 @@ package struct ChannelQueue: Sendable {
     }
 
     /// The indices of the messages that are not blocked by an earlier one.
-    private var heads: [Int] {
+    private var unblocked: [Int] {
         var keys: Set<Message.OrderingKey> = []
         return messages.indices.filter {
             !messages[$0].isOfIncident || keys.insert(messages[$0].orderingKey).inserted
@@ -154,7 +155,7 @@ package struct ChannelQueue: Sendable {
         func rank(_ message: Message) -> Int {
             !message.isOfIncident ? 3 : message.isRefresh ? 2 : min(1, message.tries)
         }
-        return heads.filter { dueTime(of: messages[$0], at: now) <= now }
+        return unblocked.filter { dueTime(of: messages[$0], at: now) <= now }
             .min { rank(messages[$0]) < rank(messages[$1]) }
     }
 
@@ -163,10 +164,10 @@ package struct ChannelQueue: Sendable {
         var capacity =
             channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
         var last: Message.Alert?
-        let heads = overtaken.isEmpty ? [] : Set(heads)
+        let unblocked = overtaken.isEmpty ? [] : Set(unblocked)
         let alerts = messages.indices.filter {
             messages[$0].isOfIncident && messages[$0].address == address
-                && (!overtaken.contains(messages[$0].id) || heads.contains($0))
+                && (!overtaken.contains(messages[$0].id) || unblocked.contains($0))
         }
         return Array(
             alerts.prefix(Self.digestLimit).prefix { index in
@@ -242,7 +243,7 @@ package struct ChannelQueue: Sendable {
     ///
     /// Acts at most once a minute, so an address that always fails cannot use every other request.
     private mutating func retryAfterSuccess(at now: Instant) {
-        guard hasFailures, !Self.counts(lastRetryAll, at: now) else { return }
+        guard hasFailures, !Self.isRecent(lastRetryAll, at: now) else { return }
         lastRetryAll = now
         retryNow(at: now)
     }

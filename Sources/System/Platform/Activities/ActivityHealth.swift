@@ -4,8 +4,9 @@ package import Vocabulary
 
 /// A recurring operation of a node or master.
 package enum Activity: Hashable, Comparable, Sendable {
+    /// A background loop, by its name.
     case loop(String)
-    /// A store call, named after its method in the store's contract.
+    /// A call to the store, named after its method in `LeaseStore`.
     case storeCall(String)
 }
 
