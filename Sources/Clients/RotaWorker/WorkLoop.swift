@@ -54,7 +54,7 @@ actor WorkLoop {
         if connection.token.isEmpty, let error = connection.tokenError { throw WorkerError(error) }
         guard !connection.token.isEmpty, !connection.urls.isEmpty else {
             throw WorkerError(
-                "set ROTA_URL to a node, and ROTA_TOKEN: "
+                "the worker has no node URL or no token; set ROTA_URL, and ROTA_TOKEN from: "
                     + "rota token create --role worker --app \(worker.app)"
             )
         }

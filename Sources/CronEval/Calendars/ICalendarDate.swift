@@ -56,7 +56,7 @@ enum ICalendarDuration {
             guard (1...9).contains(digits.count), let number = digits.decimal,
                 digits.endIndex < rest.endIndex,
                 let unit = units.firstIndex(where: { name, _ in name == rest[digits.endIndex] & 0xDF
-                    })
+                })
             else { return nil }
             seconds += Int64(number * units[unit].1)
             units.removeFirst(unit + 1)

@@ -189,7 +189,7 @@ private struct ICalendarRuleReader {
         }
         if !rule.positions.isEmpty, !parts.contains(where: { Self.dayParts.contains($0.name) }) {
             throw invalid(
-                "BYSETPOS has nothing to choose from. Add BYDAY or another BY… part"
+                "BYSETPOS has no days to choose from. Add BYDAY or another BY… part"
             )
         }
     }

@@ -218,7 +218,7 @@ package final class ScheduleErrorReasons: Catalogue {
         "cron-step-wrong",
         "{fault}. Write a whole number of at least 1, as in */5"
     )
-    package let cronStepMissing = PlainSentence("cron-step-missing", "the step is missing")
+    package let cronStepMissing = PlainSentence("cron-step-missing", "no step follows the /")
     package let cronTwoSteps = PlainSentence("cron-two-steps", "an item can have only one step")
     package let cronStepZero = PlainSentence("cron-step-zero", "a step of 0 never advances")
     package let cronInvalidStep = Sentence<String>("cron-no-step", #""{text}" is not a valid step"#)

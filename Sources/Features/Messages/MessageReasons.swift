@@ -10,7 +10,7 @@ extension Reasons {
 package final class MessageReasons: Catalogue {
     package let userWithoutSecret = PlainSentence(
         "user-without-secret",
-        "write both user and secret, or neither"
+        "only half of the mail login is set; write both user and secret, or neither"
     )
     package let channelSecretExposed = Sentence<String, String>(
         "channel-secret-exposed",

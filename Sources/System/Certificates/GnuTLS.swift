@@ -60,7 +60,7 @@ enum GnuTLS {
         from call: (UnsafeMutablePointer<gnutls_datum_t>) -> Int32
     ) throws(CertificateError) -> String {
         var datum = unsafe gnutls_datum_t()
-        try check("write PEM", unsafe call(&datum))
+        try check("encode a certificate or key as PEM", unsafe call(&datum))
         defer { unsafe cgnutls_free(datum.data) }
         return unsafe String(
             decoding: UnsafeBufferPointer(start: datum.data, count: Int(datum.size)),

@@ -65,7 +65,7 @@ extension HTTPClientError: CustomStringConvertible {
         switch kind {
         case .malformedURL: "\(url) is not a URL; write one like https://host:8080/path"
         case .unsupportedScheme(let scheme):
-            "\(url) has the scheme \(scheme); write http or https"
+            "\(url) has the unsupported scheme \(scheme); write http or https"
         case .unsendable(let what): "\(url): \(what) contains a control character; remove it"
         case .cannotResolve(let host):
             "\(url): no address found for \(host); check the name and the resolver"

@@ -131,7 +131,7 @@ private struct OwnedDescriptors: ~Copyable {
             from: "create an in-memory file"
         )
         guard Descriptor.write(bytes, to: file) else {
-            throw Self.failure("keep the standard input in memory")
+            throw Self.failure("write the task's standard input to an in-memory file")
         }
         lseek(file, 0, SEEK_SET)
         return file

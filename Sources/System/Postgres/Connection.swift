@@ -199,7 +199,11 @@ extension Connection {
             _ = unsafe PQsetErrorVerbosity(opened, PQERRORS_DEFAULT)
             guard unsafe PQsetnonblocking(opened, 1) == 0, unsafe PQenterPipelineMode(opened) == 1
             else {
-                throw PostgresError(kind: .lost, message: "cannot enter pipeline mode", work: work)
+                throw PostgresError(
+                    kind: .lost,
+                    message: "libpq cannot start pipelining",
+                    work: work
+                )
             }
             return unsafe opened
         } catch {

@@ -25,7 +25,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let takeover = Sentence<RunID>(
         "overdue-takeover",
-        "the node of run {run} is gone, and no other node has closed the run; see rota doctor"
+        "the node of run {run} is gone, and no other node has recorded its end; see rota doctor"
     )
     package let podDeletion = Sentence<RunID, String, String>(
         "overdue-pod",
@@ -34,7 +34,7 @@ package final class OverdueReasons: Catalogue {
     package let missingPing = PlainSentence(
         "overdue-ping",
         """
-        its ping is overdue, but no member has recorded that ping as missed; set compat: ping \
+        the job's ping is overdue, but no member has recorded it as missed; set compat: ping \
         on at least one member
         """
     )

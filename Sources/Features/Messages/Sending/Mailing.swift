@@ -43,7 +43,7 @@ package struct Mailing {
             throw .init(detail: "there is no template \(name); see rota template list")
         }
         guard task.attachment == nil || channel.type.medium == .mail else {
-            throw .init(detail: "only mail channels support attachments; remove attach")
+            throw .init(detail: "only mail channels support attachments; remove the attach field")
         }
         (self.task, self.tenant, self.channel, self.template) = (task, tenant, channel, template)
     }
@@ -117,8 +117,8 @@ package struct Mailing {
         let named = Set(template.names + MessageTemplate.names(in: task.texts))
             .filter { $0.hasPrefix(MessageTask.rowPrefix) }
         if let unknown = named.subtracting(names).min() {
-            let columns = header.joined(separator: ", ")
-            throw .init(detail: "{{\(unknown)}} is not a column; the columns are: \(columns)")
+            let list = header.joined(separator: ", ")
+            throw .init(detail: "{{\(unknown)}} is not a column; the query returns: \(list)")
         }
         return names.indices.filter { named.contains(names[$0]) }
     }
