@@ -617,6 +617,7 @@ export default {
   'Position in the log': '日志中的位置',
   'Possibly sent': '可能已发送',
   Preferences: '偏好设置',
+  Help: '帮助',
   'Prevent overlapping chain runs': '任务链一次只处理一个计划时间',
   Preview: '预览',
   'Previous page': '上一页',

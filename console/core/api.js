@@ -42,6 +42,8 @@ export const path = (parts, ...values) => String.raw(parts, ...values.map(encode
  * @param {Mapping} query
  */
 export const url = (route, query = {}) => `${prefix}/v1/${route}${queryText({ tenant: tenant(), ...query })}`;
+/** @param {string} page */
+export const manualURL = page => `${prefix}/manual/${page}.html`;
 export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}`);
 
 /**

@@ -1,6 +1,6 @@
 // The frame around the views, and the console's start.
 
-import { get, getAll } from '../core/api.js';
+import { get, getAll, manualURL } from '../core/api.js';
 import { draw, h, mount, redraw } from '../core/dom.js';
 import { connect, feed, listen } from '../core/feed.js';
 import { Live } from '../core/live.js';
@@ -11,7 +11,7 @@ import { button, heading, link, refusal, select } from '../parts/elements.js';
 import { dismiss, overlays, undoLast } from '../parts/overlays.js';
 import { preferences } from './account.js';
 import { find } from './find.js';
-import { VIEWS, allowedViews, titleOf, trail } from './menu.js';
+import { VIEWS, allowedViews, manualPageOf, titleOf, trail } from './menu.js';
 
 /** @type {() => Child} */
 let content = () => null;
@@ -107,6 +107,7 @@ const frame = names => [
           title: t`Preferences`,
         },
       ),
+      h('a', { href: manualURL(manualPageOf(place.view)), target: '_blank' }, t`Help`),
       link(place.me.name, 'account'),
     ),
   ),

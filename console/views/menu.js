@@ -112,3 +112,37 @@ export function trail(name) {
  * @param {string} name
  */
 export const titleOf = name => (VIEWS.get(name)?.tab ?? VIEWS.get(name)?.section)?.();
+
+/** The manual's page for each view. A view that is not listed has the page of the one that leads to it. */
+const MANUAL_PAGES = new Map([
+  ['incident', 'jobs/alerts'],
+  ['jobs', 'jobs/manifests'],
+  ['job', 'reference/job'],
+  ['why', 'jobs/missed-runs'],
+  ['chain', 'jobs/chains'],
+  ['timers', 'jobs/timers'],
+  ['edit', 'reference/job'],
+  ['runs', 'jobs/logs'],
+  ['schedule', 'jobs/schedules'],
+  ['window', 'jobs/pausing'],
+  ['calendars', 'jobs/calendars'],
+  ['alerts', 'jobs/alerts'],
+  ['channels', 'jobs/channels'],
+  ['templates', 'jobs/messages'],
+  ['nodes', 'operate/hosts'],
+  ['workers', 'jobs/workers'],
+  ['pools', 'jobs/pools'],
+  ['checks', 'operate/troubleshooting'],
+  ['tenants', 'operate/tenants'],
+  ['secrets', 'jobs/secrets'],
+  ['access', 'operate/users'],
+  ['audit', 'operate/audit-log'],
+  ['account', 'operate/users'],
+  ['import', 'start/crontab'],
+]);
+
+/** @param {string} name */
+export const manualPageOf = name =>
+  trail(name)
+    .map(view => MANUAL_PAGES.get(view))
+    .find(Boolean) ?? 'start/console';

@@ -58,6 +58,7 @@ enum MasterAPI {
             WindowRoutes(master: master).routes,
             AgendaRoutes(master: master).routes, AudienceRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
+            ManualRoutes().routes,
             [MemberRoute.route(master.name, master.keys.keys, master.gossip)],
         ]
         return tables.flatMap(\.self)

@@ -1,0 +1,66 @@
+// The manual's site, to which the console's views link.
+
+internal import HTTPService
+internal import MemberAPI
+internal import Platform
+internal import Vocabulary
+
+/// Serves the installed manual under `/manual/` to everybody, since it is the same in all clusters.
+struct ManualRoutes: Sendable {
+    private static let types = [
+        ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".css": "text/css",
+        ".json": "application/json", ".xml": "application/xml", ".svg": "image/svg+xml",
+        ".png": "image/png",
+    ]
+    /// The names of the captures, one for each level of the site's folders.
+    private static let levels = ["first", "second", "third", "fourth"]
+
+    private let folder: String? =
+        ProcessVariables.value(of: "ROTA_MANUAL_FOLDER")
+        ?? OwnProgram.sibling("../share/rota/manual")
+
+    var routes: [Route] {
+        let start = Route("GET", "/manual", .open) { call in
+            .redirect(to: call.request.prefix + "/manual/index.html")
+        }
+        let files = Self.levels.indices.map { depth in
+            let names = Self.levels[...depth]
+            return Route("GET", "/manual" + names.map { "/{\($0)}" }.joined(), .open) { call in
+                try file(at: names.map { call.capture($0) })
+            }
+        }
+        return ([start] + files).map { $0.counted(as: .none) }
+    }
+
+    private func file(at segments: [String]) throws -> HTTPResponse {
+        guard let folder, FileStore.exists(folder) else {
+            return Self.notFound(
+                """
+                The manual is not installed beside this master. In a clone of the source, run: \
+                make docs
+                """
+            )
+        }
+        let path = ([folder] + segments).joined(separator: "/")
+        guard segments.allSatisfy(Self.isPlainName), FileStore.exists(path),
+            let type = Self.types.first(where: { path.hasSuffix($0.key) })?.value
+        else { return Self.notFound("The manual has no such page. Its index is at /manual/") }
+        // Each page has the rest of its policy in a meta element.
+        let headers = [
+            ("Content-Type", type), ("Cache-Control", "max-age=300"),
+            ("Content-Security-Policy", "frame-ancestors 'none'"),
+        ]
+        let bytes = try FileStore.read(path, limit: 8 << 20)
+        return HTTPResponse(status: 200, headers: headers, body: .bytes(bytes))
+    }
+
+    /// Whether a decoded segment of a URL can only name something directly inside its folder.
+    private static func isPlainName(_ segment: String) -> Bool {
+        segment.utf8.first != UInt8(ascii: ".") && !segment.utf8.contains(UInt8(ascii: "/"))
+    }
+
+    private static func notFound(_ text: String) -> HTTPResponse {
+        let headers = [("Content-Type", "text/plain; charset=utf-8")]
+        return HTTPResponse(status: 404, headers: headers, body: .bytes(Array("\(text)\n".utf8)))
+    }
+}
