@@ -55,7 +55,8 @@ import Vocabulary
         #expect(await faults(bringing(["a/b", "a/c", "ab", "..a", "1/2/3/4/5/6/7/8"])) == "")
         #expect(
             await faults(bringing(["a", "a.txt", "a/b/c"]))
-                == #"#/shell/files/a: this file's name is also a folder in "a/b/c"; "#
+                == #"#/shell/files/a: this file's name is also a folder in the path of "#
+                + #"another file, "a/b/c"; "#
                 + "rename one of the two"
         )
     }

@@ -321,7 +321,7 @@ package struct WhyReport: Equatable, Sendable {
             run.cause.isShard ? nil : run.cause.detail,
             end.isOpen ? nil : end.rawValue,
             run.exit?.description,
-            run.ending.reason?.omitting(exit: run.exit?.description)
+            run.ending.reason?.omitting(run.exit)
         )
     }
 

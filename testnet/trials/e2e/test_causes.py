@@ -83,7 +83,7 @@ def test_pings_that_no_member_watches() -> None:
         eventually(lambda: requests.get(f"{cluster.url_of('m2')}/ping/{address}").ok)
         cluster.testnet("kill", "m2")
         cluster.add({"nas": {"ping": {"period": "1s", "grace": "1s", "uuid": address}}})
-        says(cluster, "status", "its ping is overdue")
+        says(cluster, "status", "the job's ping is overdue")
 
 
 def test_refusal_just_before_a_stop() -> None:
