@@ -19,25 +19,23 @@ struct FallbackLogStore<Server: LogReader, Local: LogReader>: LogReader {
     }
 
     func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
-        let found = try await local.lengths(of: runs)
+        let found = await ifSuccessful { try await local.lengths(of: runs) } ?? [:]
         let others = runs.filter { found[$0] == nil }
         guard !others.isEmpty else { return found }
         return try await server.lengths(of: others).merging(found) { $1 }
     }
 
     func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        // The caller gets the error from its next read.
-        await bestEffort {
-            try await reader(of: run).wait(for: run, beyond: offset, timeout: timeout)
-        }
+        await reader(of: run).wait(for: run, beyond: offset, timeout: timeout)
     }
 
-    private func isLocal(_ run: RunID) async throws(LogError) -> Bool {
-        try await !local.lengths(of: [run]).isEmpty
+    /// A local file that cannot be read counts as empty, so that it never blocks the server's logs.
+    private func isLocal(_ run: RunID) async -> Bool {
+        await ifSuccessful { try await local.facts(of: run) } != nil
     }
 
-    private func reader(of run: RunID) async throws(LogError) -> any LogReader {
-        if try await isLocal(run) { local } else { server }
+    private func reader(of run: RunID) async -> any LogReader {
+        if await isLocal(run) { local } else { server }
     }
 }
 
@@ -81,7 +79,7 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
         return pruned
     }
 
-    private func sink(of run: RunID) async throws(LogError) -> any LogSink {
-        if try await isLocal(run) { local } else { server }
+    private func sink(of run: RunID) async -> any LogSink {
+        if await isLocal(run) { local } else { server }
     }
 }

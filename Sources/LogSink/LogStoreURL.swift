@@ -77,7 +77,9 @@ package enum LogStoreURL: Equatable, Sendable {
         case .postgres(let url):
             let server = try PostgresLogSink(url: url, reread: reread)
             guard let path = dataFolder.map(Self.localPath) else { return server }
-            return FallbackLogStore(server: server, local: try SQLiteLogSink(path: path))
+            // Without the file, a lack of connections is reported as a failure of the log store.
+            guard let local = ifSuccessful({ try SQLiteLogSink(path: path) }) else { return server }
+            return FallbackLogStore(server: server, local: local)
         }
     }
 

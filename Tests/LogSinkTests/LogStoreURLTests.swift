@@ -1,7 +1,9 @@
 // What a `log:` setting may say.
 
 import LogSink
+import TestSupport
 import Testing
+import Vocabulary
 
 @Suite struct LogStoreURLTests {
     @Test func `a setting names a file or a server`() throws {
@@ -29,5 +31,24 @@ import Testing
             let error = #expect(throws: LogError.self) { try LogStoreURL(text) }
             #expect(error.map { "\($0)".contains("geheim") } == false)
         }
+    }
+
+    @Test(arguments: [true, false])
+    func `a server gets new logs, whether or not the local file works`(_ hasFile: Bool) async throws
+    {
+        let folder = try TemporaryFolder()
+        let data = hasFile ? folder.path : folder.path + "/missing"
+        let (earlier, later, job) = (RunID("01RUN1"), RunID("01RUN2"), UID("a1"))
+        try await LogStoreURL.local(in: folder.path).sink().open(
+            earlier,
+            job: job,
+            keep: Retention()
+        )
+        let url = try LogStoreURL(PostgresServer.freshURL())
+        try await url.sink(dataFolder: data).open(later, job: job, keep: Retention())
+        let onServer = try await url.reader().lengths(of: [earlier, later])
+        #expect(Set(onServer.keys) == [later])
+        let readable = try await url.reader(dataFolder: data).lengths(of: [earlier, later])
+        #expect(Set(readable.keys) == (hasFile ? [earlier, later] : [later]))
     }
 }

@@ -15,13 +15,11 @@ package enum TextFileDecoder {
     /// - SeeAlso: The Unicode Standard 15.0, sections 2.6 and 23.8.
     package static func read(_ bytes: some Collection<UInt8>) throws(TextFileError) -> String {
         let clean = try cleaned(bytes)
-        if !clean.contains(0), let text = String(validating: clean, as: UTF8.self) { return text }
-        let lines = clean.split(separator: 0x0A, omittingEmptySubsequences: false)
-        if let index = lines.firstIndex(where: { $0.contains(0) }) {
-            throw .hasNUL(line: index + 1)
+        if let offset = clean.firstIndex(of: 0) { throw .hasNUL(line: line(of: offset, in: clean)) }
+        guard let text = String(validating: clean, as: UTF8.self) else {
+            throw .notUTF8(line: line(of: firstInvalidOffset(in: clean), in: clean))
         }
-        let valid = lines.prefix { String(validating: $0, as: UTF8.self) != nil }
-        throw .notUTF8(line: valid.count + 1)
+        return text
     }
 
     /// Returns the lines of ``read(_:)`` without endings, keeping empty ones to preserve numbering.
@@ -41,10 +39,15 @@ package enum TextFileDecoder {
         var lines = try cleaned(bytes).split(separator: 0x0A, omittingEmptySubsequences: false)
         if lines.count > 1, lines.last?.isEmpty == true { lines.removeLast() }
         return lines.enumerated().map { index, line in
-            var error: TextFileError? = line.contains(0) ? .hasNUL(line: index + 1) : nil
-            let text = String(decoding: line, as: UTF8.self)
-            if !text.utf8.elementsEqual(line) { error = .notUTF8(line: index + 1) }
-            return DecodedLine(number: index + 1, text: text, decodingError: error)
+            var decodingError: TextFileError?
+            if line.contains(0) { decodingError = .hasNUL(line: index + 1) }
+            let text = String(validating: line, as: UTF8.self)
+            if text == nil { decodingError = .notUTF8(line: index + 1) }
+            return DecodedLine(
+                number: index + 1,
+                text: text ?? String(decoding: line, as: UTF8.self),
+                decodingError: decodingError
+            )
         }
     }
 
@@ -108,6 +111,19 @@ package enum TextFileDecoder {
         }
         guard let text = String(validating: units, as: UTF16.self) else { throw .invalidUTF16 }
         return Array(text.utf8)
+    }
+
+    /// Returns the offset of the first invalid UTF-8 sequence.
+    private static func firstInvalidOffset(in bytes: [UInt8]) -> Int {
+        var decoder = Unicode.UTF8.ForwardParser()
+        var rest = bytes.makeIterator()
+        var offset = 0
+        while case .valid(let scalar) = decoder.parseScalar(from: &rest) { offset += scalar.count }
+        return offset
+    }
+
+    private static func line(of offset: Int, in bytes: [UInt8]) -> Int {
+        bytes[..<min(offset, bytes.count)].count { $0 == 0x0A } + 1
     }
 }
 
