@@ -80,7 +80,7 @@ package struct Verification: Sendable {
     package func compareWithDocumentation() -> Tally {
         let plain = PlainJudge(zones: zones)
         let our = OurAnswers(zones: zones)
-        var tally = Tally(name: "docs/jobs/schedules.md, read slowly")
+        var tally = Tally(name: "docs/reference/details/schedules.md, read slowly")
         for (question, ours) in zip(questions, ours) {
             let theirs = plain.answer(question)
             tally.cases += 1

@@ -20,7 +20,7 @@ package struct Schedule: Equatable, Sendable {
 }
 
 extension Schedule {
-    /// Parses `text`; the whole dialect is in `docs/jobs/schedules.md`.
+    /// Parses `text`; the whole dialect is in `docs/reference/details/schedules.md`.
     ///
     /// - Parameters:
     ///   - text: At most 1,024 bytes, of any content.

@@ -1,4 +1,4 @@
-// When a job is due under all fields of its schedule, by the words of docs/jobs/schedules.md.
+// When a job is due, by the words of docs/reference/details/schedules.md.
 
 internal import Vocabulary
 

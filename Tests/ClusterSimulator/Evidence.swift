@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Something that must never be and was.
 package struct Violation: Equatable, Sendable {
-    /// Such as `I3`; the list is in docs/contribute/simulation.md.
+    /// Such as `I3`; the list is in contributing/simulation.md.
     package let invariant: String
     /// Milliseconds since the beginning.
     package let at: Int64

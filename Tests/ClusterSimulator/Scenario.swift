@@ -35,7 +35,7 @@ package struct ScenarioOutcome: Equatable, Sendable {
 /// A whole cluster, its troubles and its checks, all from one seed.
 ///
 /// Nodes are the product's cores, the store is the model that every back end is compared with;
-/// network, clocks, processes and tasks are simulated. docs/contribute/simulation.md says what is
+/// network, clocks, processes and tasks are simulated. contributing/simulation.md says what is
 /// checked.
 package struct Scenario: Sendable {
     package let seed: UInt64

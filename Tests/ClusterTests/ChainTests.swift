@@ -8,14 +8,6 @@ import Testing
         let state: String
     }
 
-    private func examples(in page: String) throws -> [Substring] {
-        let url = URL(filePath: #filePath).appending(path: "../../../docs/jobs/\(page).md")
-            .standardized
-        return try String(contentsOf: url, encoding: .utf8).components(separatedBy: "```").filter {
-            $0.hasPrefix("yaml\n")
-        }.map { $0.dropFirst(4) }
-    }
-
     @Test(.tags(.integration))
     func `say what has failed, and what waits for whom`() async throws {
         let cluster = try await TestCluster(nodes: 1)
@@ -51,7 +43,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `run as they stand in the manual`() async throws {
+    func `run as they are written`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         @discardableResult func rota(_ line: String, ends code: Int32 = 0) async throws -> String {
             let output = try await cluster.run("rota", line.split(separator: " ").map(String.init))
@@ -76,7 +68,11 @@ import Testing
             try #require(found.count >= count)
             return found.map(\.id)
         }
-        try cluster.write(examples(in: "chains").joined(), to: "all.yaml")
+        let examples = URL(filePath: #filePath).appending(path: "../../../examples/chains.yaml")
+        try cluster.write(
+            String(contentsOf: examples.standardized, encoding: .utf8),
+            to: "all.yaml"
+        )
         try await rota("apply --yes -f \(cluster.path("all.yaml"))")
         for start in [
             "extract", "sync", "pay", "list", "vacuum", "invoice", "sign-off", "weather -p days=3",

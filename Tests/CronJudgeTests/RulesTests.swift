@@ -49,7 +49,7 @@ import Testing
     @Test func `do not explain what we accept by mistake`() {
         #expect(
             verdict(.robfig, "0 3 * * 8", theirs: .rejected, ours: .never)
-                == .unexplained("ours is not what docs/jobs/schedules.md says")
+                == .unexplained("ours is not what docs/reference/details/schedules.md says")
         )
     }
 

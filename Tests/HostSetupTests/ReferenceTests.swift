@@ -14,7 +14,7 @@ import Testing
             `rota-node` reads `/etc/rota/node.conf`, and `rota-master` `/etc/rota/master.conf`.
             Each setting has the name of its flag, and a flag wins over it.
             Standard values stand in brackets.
-            [install.md](../operate/install.md#settings) says how to change one, and
+            [Managing hosts](../operate/hosts.md) says how to change one, and
             [rota.md](rota.md#environment) has those of the command line.
             This page is generated.
 

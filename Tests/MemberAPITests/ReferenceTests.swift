@@ -18,8 +18,8 @@ import Testing
             # Metrics
 
             Every member answers `GET /metrics` in the text format of Prometheus. It needs a
-            [token](../operate/people.md) of a reader. \
-            [monitoring.md](../operate/monitoring.md) says how to scrape.
+            [token](../operate/users.md) of a reader. \
+            [Monitoring](../operate/monitoring.md) says how to scrape.
             Counters begin at 0 when a member starts. This page is generated.
 
             ## Of every member

@@ -29,7 +29,9 @@ package struct Explainer {
             return .unexplained("accepted in spite of: \(rule)")
         }
         if theirs == ours { return .agreed }
-        let isOursWrong: Verdict = .unexplained("ours is not what docs/jobs/schedules.md says")
+        let isOursWrong: Verdict = .unexplained(
+            "ours is not what docs/reference/details/schedules.md says"
+        )
         switch (theirs, ours) {
         case (.rejected, _):
             guard plain.accepts(question.text) else { return isOursWrong }

@@ -90,7 +90,7 @@ struct Shape {
 }
 
 extension Shape.Item {
-    /// Whether `docs/jobs/schedules.md` allows it in `field`.
+    /// Whether `docs/reference/details/schedules.md` allows it in `field`.
     fileprivate func isCorrect(in field: Shape.Field) -> Bool {
         if text == "?" { return field.text == "?" && [.date, .weekday].contains(kind) }
         guard let read = PlainField(text, kind: kind, habits: Habits()) else { return false }

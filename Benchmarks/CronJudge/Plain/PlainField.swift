@@ -1,4 +1,4 @@
-// One field of an expression, read by the words of docs/jobs/schedules.md and nothing else.
+// One field of an expression, read as specified in docs/reference/details/schedules.md.
 
 /// The seven fields of an expression.
 enum PlainFieldKind: Int, CaseIterable {

@@ -1,4 +1,4 @@
-// The words of docs/jobs/schedules.md as a judge.
+// The words of docs/reference/details/schedules.md as a judge.
 
 package import CronEval
 

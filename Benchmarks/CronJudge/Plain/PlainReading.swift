@@ -1,4 +1,4 @@
-// A whole expression, read by the words of docs/jobs/schedules.md and nothing else.
+// A whole expression, read by the words of docs/reference/details/schedules.md and nothing else.
 
 internal import Vocabulary
 

@@ -1,4 +1,4 @@
-// `@every` and `@at`, by the words of docs/jobs/schedules.md.
+// `@every` and `@at`, by the words of docs/reference/details/schedules.md.
 
 internal import Vocabulary
 

@@ -23,7 +23,7 @@ package struct LedgerFeedReader: Sendable {
 /// Moves a cluster to another store: copies, verifies, retires the source, activates the target.
 ///
 /// Retiring makes the source permanently unusable, and names the one copy that may be activated.
-/// See `docs/decisions/0278-a-move-retires-one-store-before-it-activates-the-other.md`.
+/// See `design/moving-stores.md`.
 package struct StoreMove {
     package enum Progress {
         case copied(MovedKind, count: Int, of: Int)

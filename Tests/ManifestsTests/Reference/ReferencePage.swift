@@ -230,12 +230,12 @@ extension FieldTrait {
         case .declarableByCode:
             (
                 "code",
-                "an application's [code may declare it](../jobs/workers.md#what-code-may-declare)."
+                "an application's [code may declare it](details/workers.md)."
             )
         case .secret:
             (
                 "secret",
-                "it may name a file on the nodes, or be [encrypted](../jobs/messages.md#channels)."
+                "it may name a file on the nodes, or be [encrypted](../jobs/channels.md)."
             )
         case .scheduling, .writableInApp, .keepsEncryptedValues: nil
         }

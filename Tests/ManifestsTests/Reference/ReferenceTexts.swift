@@ -6,29 +6,29 @@ extension Manifest.Subject {
     var introduction: String {
         switch self {
         case .tenant:
-            "A tenant is a team's part of the cluster. [people.md](../operate/people.md) "
+            "A tenant is a team's part of the cluster. [The guide](../operate/tenants.md) "
                 + "explains tenants and their quotas."
         case .object(.calendar):
             "A calendar names days on which jobs may be due, or may not. "
-                + "[schedules.md](../jobs/schedules.md#calendars) explains calendars."
+                + "[The guide](../jobs/calendars.md) explains calendars."
         case .object(.pool):
-            "A pool limits the runs of several jobs together. [chains.md](../jobs/chains.md#pools) "
+            "A pool limits the runs of several jobs together. [The guide](../jobs/pools.md) "
                 + "explains pools."
         case .object(.secret):
             "A secret is a password or key that Rota keeps encrypted for a tenant's jobs and "
-                + "channels. [secrets.md](../jobs/secrets.md) explains secrets."
+                + "channels. [The guide](../jobs/secrets.md) explains secrets."
         case .object(.channel):
-            "A channel is a way to reach people. [messages.md](../jobs/messages.md#channels) "
+            "A channel is a way to reach people. [The guide](../jobs/channels.md) "
                 + "explains channels."
         case .object(.template):
             "A template is what a message says, with places for values. "
-                + "[messages.md](../jobs/messages.md#templates) explains templates."
+                + "[The guide](../jobs/messages.md) explains templates."
         case .object(.policy):
             "A policy says who hears of which incidents. "
-                + "[alerts.md](../jobs/alerts.md#policies) explains policies."
+                + "[The guide](../jobs/alerts.md) explains policies."
         case .object(.job):
-            "A job says what runs, when and where. [schedules.md](../jobs/schedules.md), "
-                + "[tasks.md](../jobs/tasks.md) and [chains.md](../jobs/chains.md) explain jobs."
+            "A job says what runs, when and where. [Schedules](../jobs/schedules.md), "
+                + "[Shell jobs](../jobs/shell.md) and [Chains](../jobs/chains.md) explain jobs."
         }
     }
 
@@ -137,16 +137,16 @@ extension TaskKind {
     var furtherReading: String {
         let address =
             switch self {
-            case .shell: "../jobs/tasks.md#shell-tasks"
+            case .shell: "../jobs/shell.md"
             case .pod: "../jobs/kubernetes.md"
             case .container: "../jobs/containers.md"
-            case .http: "../jobs/tasks.md#http-tasks"
-            case .sql: "../jobs/tasks.md#sql-tasks"
-            case .message: "../jobs/messages.md#jobs-that-write"
-            case .approval: "../jobs/chains.md#approvals"
-            case .worker: "../jobs/workers.md#jobs"
+            case .http: "../jobs/http.md"
+            case .sql: "../jobs/sql.md"
+            case .message: "../jobs/messages.md"
+            case .approval: "../jobs/approvals.md"
+            case .worker: "../jobs/workers.md"
             case .executor: "compat.md#xxl-job"
-            case .ping: "compat.md#pings"
+            case .ping: "../jobs/pings.md"
             }
         let page = address.prefix { $0 != "#" }.split(separator: "/").last ?? ""
         return "See [\(page)](\(address))."

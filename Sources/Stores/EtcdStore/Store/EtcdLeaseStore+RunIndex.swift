@@ -1,5 +1,5 @@
 // Lists runs by tenant, node or failure from a periodically updated index, plus the newer changes
-// in etcd's history; see `docs/decisions/0030-etcd-layout.md`.
+// in etcd's history; see `design/etcd-layout.md`.
 
 internal import LockLease
 internal import Vocabulary

@@ -10,7 +10,7 @@ package import Vocabulary
 ///
 /// This type makes no decisions. A call reads the slice of the store that it needs, lets
 /// ``StoreModel`` decide, and writes the difference on the condition that the data read is
-/// unchanged (`docs/decisions/0030-etcd-layout.md`). On a conflict it reads and decides again. Each
+/// unchanged (`design/etcd-layout.md`). On a conflict it reads and decides again. Each
 /// write is one etcd transaction, with a nested one per job or group of dependent jobs, so that
 /// they fail independently.
 ///

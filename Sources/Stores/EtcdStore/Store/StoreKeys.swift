@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Vocabulary
 
-/// The keys under one prefix; see `docs/decisions/0030-etcd-layout.md` for what is kept where.
+/// The keys under one prefix; see `design/etcd-layout.md` for what is kept where.
 ///
 /// Numbers are 16 hexadecimal digits, so that keys sort as numbers do and people can read them.
 struct StoreKeys: Sendable {
