@@ -107,7 +107,7 @@ import Testing
     @Test func `have a doctor who reads the rule`() async throws {
         let cluster = try await cluster(rules: [""])
         for (rule, words) in [
-            ("serve bank\ntenant bnak user nobody", "it has lines for bnak"),
+            ("serve bank\ntenant bnak user nobody", "has lines for tenant bnak"),
             ("serve bank\ntenant bank user nobody-at-all", "there is no user nobody-at-all"),
             ("tenant bank users nobody", "every run fails here"),
         ] {

@@ -58,7 +58,7 @@ package struct SchedulerSettings: Equatable, Sendable {
                 stagger >= .milliseconds(10) && stagger <= .seconds(10),
                 "stagger \(stagger) is outside 10 ms to 10 s"
             ),
-            (staggerLimit >= stagger, "staggerLimit \(staggerLimit) is outside \(stagger) to 60 s"),
+            (staggerLimit >= stagger, "staggerLimit \(staggerLimit) is less than \(stagger)"),
             (
                 (1...100_000).contains(catchUpRate),
                 "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
