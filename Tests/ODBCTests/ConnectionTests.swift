@@ -43,6 +43,17 @@ import Testing
         #expect(names == [.text(evil, isTruncated: false), .null, .text("", isTruncated: false)])
     }
 
+    @Test(arguments: [("1", []), ("?", ["1"])] as [(String, [String?])])
+    func `returns no rows from a change that matches none`(id: String, values: [String?]) throws {
+        let database = try TestDatabase(.postgres)
+        let connection = try database.connect()
+        try connection.statement().run("CREATE TABLE t (id INTEGER)")
+        let statement = try connection.statement()
+        try statement.run("DELETE FROM t WHERE id = \(id) RETURNING id", values)
+        #expect(try !statement.advance())
+        #expect(try !statement.nextResult())
+    }
+
     @Test(arguments: databases) func `keeps only what was committed`(
         kind: TestDatabase.Kind
     ) throws {

@@ -62,16 +62,19 @@ package final class Statement {
             let seconds = UInt(max(1, min(limit.components.seconds, 1 << 30)))
             unsafe SQLSetStmtAttrW(handle, SQL_ATTR_QUERY_TIMEOUT, codbc_number(seconds), 0)
         }
+        let code: SQLRETURN
         if values.isEmpty {
-            try check(unsafe send(sql, narrow: SQLExecDirect, wide: SQLExecDirectW))
+            code = unsafe send(sql, narrow: SQLExecDirect, wide: SQLExecDirectW)
         } else {
             try check(unsafe send(sql, narrow: SQLPrepare, wide: SQLPrepareW))
             let bound = BoundParameters(values)
             parameters = bound
             for number in values.indices { try check(unsafe bound.bind(number, to: handle)) }
-            try check(unsafe SQLExecute(handle))
+            code = unsafe SQLExecute(handle)
         }
-        try describe()
+        try check(code)
+        // A change of no rows opens no cursor, even if RETURNING gives it columns.
+        if code == SQLRETURN(SQL_NO_DATA) { header = [] } else { try describe() }
     }
 
     /// The number of rows affected, for the current result; `nil` if the driver does not report it.
