@@ -15,9 +15,10 @@ struct ManualRoutes: Sendable {
     /// The names of the captures, one for each level of the site's folders.
     private static let levels = ["first", "second", "third", "fourth"]
 
-    private let folder: String? =
+    private var folder: String? {
         ProcessVariables.value(of: "ROTA_MANUAL_FOLDER")
-        ?? OwnProgram.sibling("../share/rota/manual")
+            ?? OwnProgram.sibling("../share/rota/manual")
+    }
 
     var routes: [Route] {
         let start = Route("GET", "/manual", .open) { call in
@@ -29,7 +30,7 @@ struct ManualRoutes: Sendable {
                 try file(at: names.map { call.capture($0) })
             }
         }
-        return ([start] + files).map { $0.counted(as: .none) }
+        return [start] + files
     }
 
     private func file(at segments: [String]) throws -> HTTPResponse {
