@@ -22,7 +22,7 @@ enum SpecDocument {
     static let zoneOption = Option.text(
         "tz",
         "ZONE",
-        "The schedule's time zone; \(JobSpec.ifNotGiven(\.timeZone))"
+        "The schedule's time zone; if not given, the tenant's default, or UTC"
     )
 
     /// The spec that `job add`'s options describe.

@@ -138,7 +138,7 @@ package enum RotaTable {
             arguments: [jobName],
             options: [Upcoming.dueTime.option, Timers.whyOption],
             examples: [
-                "rota why etl/orders": "Explain the job's next start.",
+                "rota why etl/orders": "Explain what happened at its latest scheduled time.",
                 "rota why etl/orders --at 2026-11-21T03:00:00Z":
                     "Explain one specific scheduled time.",
             ]

@@ -184,7 +184,7 @@ package final class JobReasons: Catalogue {
     )
     package let timersInChain = PlainSentence(
         "timers-in-chain",
-        "a job with timers cannot use after, serial or shards; remove them"
+        "a job with timers or a hook cannot use after, serial or shards; remove them"
     )
     package let routeOfTimers = PlainSentence(
         "route-of-timers",

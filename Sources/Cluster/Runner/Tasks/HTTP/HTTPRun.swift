@@ -153,7 +153,7 @@ extension HTTPRun {
             } catch {
                 guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
                     guard let status = state.withLock(\.status) else { return .failed("\(error)") }
-                    return .failed("HTTP \(status), but the response was cut off: \(error)")
+                    return .failed("HTTP \(status); the response was cut off: \(error)")
                 }
                 addNote("\(error). Nothing was sent; trying \(next)")
                 continue
@@ -241,7 +241,7 @@ extension HTTPRun {
         guard !isFound else { return .exit(.httpStatus(status)) }
         return .judged(
             .httpStatus(status),
-            failure: "HTTP \(status), but the body does not match expect_body"
+            failure: "HTTP \(status); the body does not match expect_body"
         )
     }
 }
