@@ -1,7 +1,7 @@
 // The private key of an HTTP task is a secret.
 
 import Foundation
-import Runner
+@testable import Runner
 import TestSupport
 import Testing
 import Vocabulary

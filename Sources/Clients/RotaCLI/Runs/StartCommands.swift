@@ -234,7 +234,7 @@ struct StartCommands: CommandHandler {
             case .run(let id): return id
             case .notFound: return nil
             case .start(let start) where !hasPrinted:
-                let end = "\(run.state.text), \(run.exitText)"
+                let end = run.state.text + (run.exit == nil ? "" : ", \(run.exitText)")
                 session.printNote("attempt \(number) \(end); waiting \(start.waits)".sanitized)
                 hasPrinted = true
             case .start, .unknown: break
