@@ -23,6 +23,8 @@ lint: ; ./testnet/lint
 tidy: ; ./testnet/test --filter '^TidyTests'
 # Regenerates docs/reference and the console's fields and types. A recording always fails, so the tests then run again.
 generated: ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift'; RECORD_GOLDEN=1 ./testnet/test --filter "$$tests" >/dev/null; ./testnet/test --filter "$$tests"
+# The manual as a site with search, into .build/manual; the masters of a testnet serve it.
+docs: ; ./packaging/manual
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
 tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
 # What CI runs, and then tsan.
@@ -41,7 +43,7 @@ clean: ; rm -rf .build .build-tsan .build-fuzz bin dist clients/java/target
 # The three programs, into bin/.
 release: packages ; ./testnet/build
 # The same into /usr/local, or PREFIX=FOLDER.
-install: release ; ./packaging/install
+install: release docs ; ./packaging/install
 # A tar file for any Linux, with the programs and all that they load, into dist/.
 dist: ; ./packaging/dist
 # The Java library with its sources and Javadoc, into clients/java/target; it needs only a JDK.

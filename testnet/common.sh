@@ -200,7 +200,7 @@ launch() {
         (umask 077 && : >>log)
         # shellcheck disable=SC2046
         readarray -d '' words <command
-        setsid "${words[@]}" >>log 2>&1 </dev/null 7>&- 8>&- &
+        ROTA_MANUAL_FOLDER=${ROTA_MANUAL_FOLDER:-$root/.build/manual} setsid "${words[@]}" >>log 2>&1 </dev/null 7>&- 8>&- &
         echo $! >pid
         until pid_of "$name" >/dev/null || ! kill -0 $! 2>/dev/null; do sleep 0.01; done
     )

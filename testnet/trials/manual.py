@@ -46,3 +46,9 @@ class Page:
             path = (self.path.parent / target).resolve() if target else self.path
             if not path.exists() or anchor and anchor not in Page(path).anchors:
                 yield f"{target}#{anchor}"
+
+
+def shows(shown: list[str], printed: str) -> bool:
+    """Whether the lines stand in the output in this order; `…` is anything, and so are a port and the width of a gap."""
+    patterns = [re.sub(r"(\\ )+", r" +", re.escape(line.strip())).replace("…", ".*").replace("8480", r"\d+") for line in shown]
+    return bool(re.search(r"(?s:.*?)".join(patterns), printed))

@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 from cluster import PROGRAMS, ROOT, eventually, free_port
-from manual import Page
+from manual import Page, shows
 
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.M | re.S)
 # These only look, so they may be typed again until the cluster has caught up with the reader.
@@ -106,12 +106,6 @@ def newcomer(tar: Path) -> Iterator[Reader]:
     with tempfile.TemporaryDirectory(prefix="rota-home-") as home:
         yield Reader(Path(home), tar)
         assert eventually(lambda: not processes_of(Path(home)), 20, "all processes have ended"), "nothing is left running"
-
-
-def shows(shown: list[str], printed: str) -> bool:
-    """Whether the lines stand in the output in this order; `…` is anything, and so are a port and the width of a gap."""
-    patterns = [re.sub(r"(\\ )+", r" +", re.escape(line.strip())).replace("…", ".*").replace("8480", r"\d+") for line in shown]
-    return bool(re.search(r"(?s:.*?)".join(patterns), printed))
 
 
 def test_readme(tar: Path) -> None:
