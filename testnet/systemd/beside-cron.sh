@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The same crontab under Debian's cron and under Rota.
 
-# Without what is known to differ, which docs/start/crontab.md lists with its reasons.
+# Without what is known to differ, which docs/reference/details/imports.md lists with its reasons.
 compared() {
     grep -v -e '^env ROTA_' -e '^env LANG=' -e '^env USER=' -e '^hard open files' \
         -e 'max locked memory' -e 'real-time non-blocking time' | sort

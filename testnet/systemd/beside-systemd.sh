@@ -11,7 +11,7 @@ service() {
 drop_in() { mkdir -p "$(dirname "$1")" && { echo '[Service]' && cat; } >"$1"; }
 
 write_units() {
-    # Without what each sets of its own, which docs/start/imports.md lists.
+    # Without what each sets of its own, which docs/reference/details/imports.md lists.
     install /dev/stdin /usr/local/bin/show <<'SCRIPT'
 #!/bin/bash
 own='ROTA_\w+|TRACEPARENT|INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|TRIGGER_\w+|SERVICE_RESULT|EXIT_\w+|LANG|SHELL|SHLVL|OLDPWD|_'
