@@ -155,7 +155,7 @@ def test_quotas(cluster: Cluster, world: Providers) -> None:
     table = cluster.rota("tenant", "show", "mill")
     assert all(name.upper() in table.split() for name in names), f"rota tenant sets and shows all {len(names)} quotas"
     view = (ROOT / "console/views/tenants.js").read_text()
-    manual = (ROOT / "docs/operate/people.md").read_text()
+    manual = (ROOT / "docs/reference/details/access.md").read_text()
     assert all(f" {name}: " in view and f"`{name}`" in manual for name in names), "and the console and the manual name them"
     cluster.rota("tenant", "set", "mill", "log_bytes=", "starts=")
     task = {"channel": "mill", "to": ["a", "b"], "template": {"text": "hi"}}
