@@ -292,7 +292,7 @@ def test_examples(shop: Shop, cluster: Cluster) -> None:
     metrics = "".join(cluster.session.get(cluster.url_of(member) + "/metrics").text for member in ("n1", "m1"))
     texts = "".join((ROOT / "examples" / name).read_text() for name in ("prometheus/rules.yaml", "grafana/dashboard.json"))
     assert all(name in metrics for name in re.findall(r"rota_\w+", texts)), "rules and dashboard name real metrics"
-    pages = "".join((ROOT / "docs/jobs" / name).read_text() for name in ("messages.md", "alerts.md"))
+    pages = "".join((ROOT / "docs/reference/details" / name).read_text() for name in ("messages.md", "alerts.md"))
     manual = "".join(re.findall(r"```yaml(.*?)```", pages, re.S))
     for text in manual, (ROOT / "examples/channels.yaml").read_text():
         shop.rota("apply", "--plan", "-f", "-", text=text, code=1)
