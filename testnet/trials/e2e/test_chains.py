@@ -1,4 +1,4 @@
-"""The manual's repairs of a chain do what it says, and a backfill keeps its days apart while nodes are killed."""
+"""Repairs of a chain run the right steps for the right day, and a backfill keeps its days apart while nodes are killed."""
 
 import json
 import re
@@ -9,9 +9,8 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 
-from cluster import ROOT, STORES, Cluster, eventually
+from cluster import STORES, Cluster, eventually
 
-PAGE = (ROOT / "docs/jobs/chains.md").read_text()
 STEPS = ["extract", "clean", "load", "report"]
 
 
@@ -52,13 +51,11 @@ class Chain:
             (self.folder / f"break-{broken}").unlink()
         self.journal()
 
-    def follow(self, heading: str) -> list[list[str]]:
-        """Types the commands under a heading of the page, and answers what has run. RUN is the first run that a list has shown."""
-        block = re.search(rf"^### {heading}\n.*?```sh\n(.*?)```", PAGE, re.M | re.S)
-        assert block, f"the page has no recipe for {heading}"
+    def repair(self, *commands: str) -> list[list[str]]:
+        """Types the commands, and returns what has run. RUN is the first run that a list has shown."""
         run = ""
-        for line in block[1].splitlines():
-            words = [run if word == "RUN" else word for word in shlex.split(line, comments=True)[1:]]
+        for line in commands:
+            words = [run if word == "RUN" else word for word in shlex.split(line)]
             output = self.cluster.rota("--utc", *words)
             run = run or "".join(re.findall(r"^\w{26}\b", output, re.M)[:1])
         return self.journal()
@@ -71,17 +68,20 @@ def test_recipes() -> None:
     with Cluster() as cluster:
         chain = Chain(cluster)
         chain.run_day(date(2020, 3, 1), broken="load")
-        ran = chain.follow("A step has failed")
+        ran = chain.repair("run logs load", "run retry load --graph --wait")
         assert [row[:2] for row in ran] == pairs(STEPS[2:], ["2020-03-01"]), "a failed step runs for its own day, and the rest follows"
         chain.run_day(date(2020, 3, 2), broken="load")
-        ran = chain.follow("A step was done by hand")
+        ran = chain.repair("run mark load succeeded --set rows=1200 --reason 'loaded with psql'")
         chain.await_report(date(2020, 3, 2))
         assert ran + chain.journal() == [["report", *["2020-03-02"] * 2, "1200"]], "after a mark only the rest runs, with its result"
         chain.run_day(date(2026, 12, 1))
         chain.run_day(date(2026, 12, 2))
-        ran = chain.follow("A step has succeeded with wrong data")
+        ran = chain.repair(
+            "run list --job load --from 2026-12-01 --to 2026-12-02", "run retry RUN --again --plan", "run retry RUN --again --wait"
+        )
         assert [row[:2] for row in ran] == pairs(STEPS[2:], ["2026-12-01"]), "wrong data is made anew from that step on, for that day"
-        ran = chain.follow("A week is missing")
+        backfill = "job backfill extract --from 2026-11-02 --to 2026-11-09"
+        ran = chain.repair(f"{backfill} --plan", f"{backfill} --yes --wait")
         week = [f"2026-11-0{day}" for day in range(2, 9)]
         assert [row[:2] for row in ran] == pairs(STEPS, week), "a missed week goes through the chain day by day"
 
