@@ -43,7 +43,7 @@ clean: ; rm -rf .build .build-tsan .build-fuzz bin dist clients/java/target
 # The three programs, into bin/.
 release: packages ; ./testnet/build
 # The same into /usr/local, or PREFIX=FOLDER.
-install: release docs ; ./packaging/install
+install: release ; ./packaging/manual || echo "  installing without the manual, whose build needs PyPI"; ./packaging/install
 # A tar file for any Linux, with the programs and all that they load, into dist/.
 dist: ; ./packaging/dist
 # The Java library with its sources and Javadoc, into clients/java/target; it needs only a JDK.
@@ -124,7 +124,7 @@ soak-console: packages ; ./testnet/trials/run console_soak
 
 ## Benchmarks
 
-# The main figures of Benchmarks/README.md; Benchmarks/table PART measures one part of it.
+# The main figures of docs/reference/benchmarks.md; Benchmarks/table PART measures one part of it.
 bench: packages ; ./Benchmarks/table
 # Clusters of real nodes: writes per run, start lag beside cron and Quartz, 5,000 runs in one second.
 bench-race: packages ; ./Benchmarks/run/race bench

@@ -16,6 +16,7 @@ import re
 import signal
 import subprocess
 import tempfile
+import textwrap
 import threading
 import time
 from collections.abc import Iterator
@@ -131,7 +132,8 @@ class GuideReader:
                 path.write_text(block)
 
     def follow_commands(self, block: str) -> None:
-        _, *parts = COMMAND.split(block)
+        _, *parts = COMMAND.split(textwrap.dedent(block))
+        assert parts, f"there is no command in {block}"
         for line, shown, following in zip(parts[::2], parts[1::2], [*parts[2::2], ""]):
             if line.endswith(" &"):
                 self.start(line.removesuffix("&"))
@@ -141,7 +143,8 @@ class GuideReader:
 
 @contextlib.contextmanager
 def guide_reader() -> Iterator[GuideReader]:
-    with tempfile.TemporaryDirectory(prefix="rota-guide-") as home, ExampleServer() as server, contextlib.ExitStack() as stack:
+    # The suite's own folder may be under /dev, from where a manifest may not include files.
+    with tempfile.TemporaryDirectory(prefix="rota-guide-", dir="/tmp") as home, ExampleServer() as server, contextlib.ExitStack() as stack:
         threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         stack.callback(server.shutdown)
         yield GuideReader(Path(home), server, stack)
