@@ -1,7 +1,7 @@
 // Whether a clock is one that a node has to keep out of the race for, by the true clocks.
 
-/// The checks' own account of what decision 0075 promises, so that a node which keeps out without
-/// need has no excuse.
+/// The checks' own account of what design/scheduler.md promises, so that a node which keeps out
+/// without need has no excuse.
 ///
 /// There is no margin: a node believes an offset only as far as it exceeds half the way there and
 /// back, so no offset that it measures is larger than the true one; and here, where ways take no

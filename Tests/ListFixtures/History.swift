@@ -123,7 +123,7 @@ extension ReplicatedList {
     package func everything(pageLimit: Int = 1_000) async throws -> [ObjectRecord] {
         var records: [ObjectRecord] = []
         while true {
-            let page = try await snapshot(after: records.last?.key, limit: pageLimit).records
+            let page = try await chunk(after: records.last?.key, limit: pageLimit).chunk.records()
             if page.isEmpty { return records }
             records += page
         }

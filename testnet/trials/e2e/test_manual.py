@@ -20,10 +20,11 @@ GIVEN = """
 - {kind: calendar, name: workdays, spec: {weekdays: [mon]}}
 - {kind: channel, name: mail, spec: {type: sendmail}}
 """
-ALL = [Page(path) for folder in ("docs", "Benchmarks") for path in sorted((ROOT / folder).rglob("*.md")) if ".build" not in path.parts]
+FOLDERS = "docs", "design", "contributing", "Benchmarks"
+ALL = [Page(path) for folder in FOLDERS for path in sorted((ROOT / folder).rglob("*.md")) if ".build" not in path.parts]
 ALL += [Page(ROOT / name) for name in ("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md")]
-# A decision also names what was not built.
-PAGES = [page for page in ALL if "decisions" not in page.path.parts]
+# A design page also names what was not built.
+PAGES = [page for page in ALL if "design" not in page.path.parts]
 MANUAL = [page for page in PAGES if page.path.is_relative_to(ROOT / "docs") or page.path == ROOT / "README.md"]
 
 

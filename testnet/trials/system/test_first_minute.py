@@ -17,6 +17,7 @@ from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
 
 import pytest
+import requests
 
 from cluster import PROGRAMS, ROOT, eventually, free_port
 from manual import Page, shows
@@ -119,6 +120,11 @@ def test_readme(tar: Path) -> None:
         manual = [Page(path) for path in next(reader.home.glob("rota-*/")).glob("**/*.md") if "licences" not in path.parts]
         lost = [target for page in manual if "docs" in page.path.parts for target in page.broken_links()]
         assert manual and not lost, f"the manual in the tar file is whole {lost or ''}"
+        [folder] = reader.home.glob("rota-*/")
+        [installed] = re.findall(r"for part in (.*); do", (folder / "install").read_text())
+        assert set(installed.split()) == {path.name for path in folder.iterdir()}
+        [console] = re.findall(r"(http://\S+)/welcome", dev.text)
+        assert requests.get(f"{console}/manual/jobs/schedules.html").ok, "the master finds the site in the tar file"
         assert eventually(lambda: "FAILED backup" in dev.text), "the examples' failure is told"
         assert eventually(lambda: "loading 1200 rows" in reader.type("rota-*/bin/rota run logs orders/load")[1]), "their chain runs"
 
