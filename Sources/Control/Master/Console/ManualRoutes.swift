@@ -1,5 +1,6 @@
 // The manual's site, to which the console's views link.
 
+internal import SignIn
 internal import HTTPService
 internal import MemberAPI
 internal import Platform
@@ -27,15 +28,15 @@ struct ManualRoutes: Sendable {
         let files = Self.levels.indices.map { depth in
             let names = Self.levels[...depth]
             return Route("GET", "/manual" + names.map { "/{\($0)}" }.joined(), .open) { call in
-                try file(at: names.map { call.capture($0) })
+                file(at: names.map { call.capture($0) })
             }
         }
         return [start] + files
     }
 
-    private func file(at segments: [String]) throws -> HTTPResponse {
+    private func file(at segments: [String]) -> HTTPResponse {
         guard let folder, FileStore.exists(folder) else {
-            return Self.notFound(
+            return Self.failure(
                 """
                 The manual is not installed beside this master. In a clone of the source, run: \
                 make docs
@@ -45,14 +46,21 @@ struct ManualRoutes: Sendable {
         let path = ([folder] + segments).joined(separator: "/")
         guard segments.allSatisfy(Self.isPlainName), FileStore.exists(path),
             let type = Self.types.first(where: { path.hasSuffix($0.key) })?.value
-        else { return Self.notFound("The manual has no such page. Its index is at /manual/") }
+        else { return Self.failure("The manual has no such page. Its index is at /manual/") }
         // Each page has the rest of its policy in a meta element.
         let headers = [
             ("Content-Type", type), ("Cache-Control", "max-age=300"),
             ("Content-Security-Policy", "frame-ancestors 'none'"),
         ]
-        let bytes = try FileStore.read(path, limit: 8 << 20)
-        return HTTPResponse(status: 200, headers: headers, body: .bytes(bytes))
+        do {
+            return HTTPResponse(
+                status: 200,
+                headers: headers,
+                body: .bytes(try FileStore.read(path))
+            )
+        } catch {
+            return Self.failure("This page of the manual cannot be read: \(error)", status: 500)
+        }
     }
 
     /// Whether a decoded segment of a URL can only name something directly inside its folder.
@@ -60,8 +68,8 @@ struct ManualRoutes: Sendable {
         segment.utf8.first != UInt8(ascii: ".") && !segment.utf8.contains(UInt8(ascii: "/"))
     }
 
-    private static func notFound(_ text: String) -> HTTPResponse {
+    private static func failure(_ text: String, status: Int = 404) -> HTTPResponse {
         let headers = [("Content-Type", "text/plain; charset=utf-8")]
-        return HTTPResponse(status: 404, headers: headers, body: .bytes(Array("\(text)\n".utf8)))
+        return HTTPResponse(status: status, headers: headers, body: .bytes(Array("\(text)\n".utf8)))
     }
 }
