@@ -46,6 +46,8 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
     page.meta["search"] = {"boost": next(weight for start, weight in SEARCH_WEIGHTS.items() if page.file.src_uri.startswith(start))}
     for path in ADDED_FILES:
         markdown = markdown.replace(f"../{path}", Path(path).name)
+    # GitHub and MkDocs number a repeated heading differently.
+    markdown = re.sub(r"(\]\(#[a-z-]+)-1\)", r"\1_1)", markdown)
     return markdown.replace("](docs/", "](")
 
 
