@@ -25,7 +25,8 @@ package struct MemberClient: Sendable {
         self.token = token
     }
 
-    /// Sends one request to the member at `address` (`host:port`); no HTTP status throws.
+    /// Sends one request to the member at `address` (`host:port`), and returns the response even if
+    /// its status is an error.
     ///
     /// No proxy is used: members reach one another directly, as their gossip does.
     package func send(

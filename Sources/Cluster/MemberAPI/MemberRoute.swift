@@ -9,7 +9,9 @@ package import Vocabulary
 /// Identifies the keys that a member holds, without the key material.
 package struct HeldKeys: Equatable, Sendable {
     package let name: NodeName
+    /// The fingerprint of the cluster to which the keys belong.
     package let cluster: String
+    /// The version of the key ring.
     package let version: Int64
     package let ids: [KeyID]
     /// The key that the member currently encrypts with.

@@ -12,10 +12,10 @@ internal import Platform
 internal import Vocabulary
 internal import Workers
 
-/// A limit as `GET /v1` and `docs/reference/limits.md` state it; a test compares the page with the
-/// list.
+/// A limit, as published by `GET /v1` and in `docs/reference/limits.md`.
 ///
-/// Each amount is the constant that enforces it.
+/// Each amount is taken from the constant that enforces the limit. A test compares the page with
+/// this list.
 package struct PublishedLimit: Equatable, Sendable {
     /// The limit's name, which ends in `_bytes` for a size.
     package let name: String

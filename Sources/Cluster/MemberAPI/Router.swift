@@ -15,8 +15,10 @@ package struct Router: Sendable {
     package let routes: [Route]
     /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
     package var trustedProxies: Set<String> = []
-    /// The handler for other protocols, which is tried first, authenticates its own callers and
-    /// ties responses to their rights.
+    /// Serves the APIs of other products that Rota emulates; returns `nil` for any other request.
+    ///
+    /// It is tried before the routes. It must authenticate its callers itself, and bind the
+    /// response to their rights.
     package var compatHandler: @Sendable (HTTPRequest, OpenResponse) async -> HTTPResponse? = {
         _,
         _ in nil
@@ -159,6 +161,7 @@ package struct Router: Sendable {
         }
     }
 
+    /// Rejects an invalid tenant name, and `*` on a route that cannot list all tenants.
     private func checkName(
         of tenant: String?,
         _ principal: Principal,

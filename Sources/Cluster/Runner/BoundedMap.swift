@@ -8,6 +8,7 @@ struct BoundedMap<Value> {
     private(set) var values: [RunID: Value] = [:]
     private(set) var order: ArraySlice<RunID> = []
 
+    /// The value for `run`; assigning `nil` is ignored, and does not remove it.
     subscript(run: RunID) -> Value? {
         get { values[run] }
         set {

@@ -11,6 +11,7 @@ struct LogStoreHealth {
     private(set) var calls = ActivityHealth(threshold: Timings().failingActivity)
     private let file: String
     private let log: DaemonLog
+    /// The failure that the status file currently holds; `nil` if there is no file.
     private var reported: String?
     private var openCalls = 0
     fileprivate var isCheckScheduled = false

@@ -19,7 +19,10 @@ package struct OutageRule: Sendable {
         renewal = (wall, monotonic)
     }
 
-    /// How long the task may go on, up to `limit`, before its successor could start elsewhere.
+    /// How long the task may keep running before it must be told to stop, up to `limit`.
+    ///
+    /// It must be gone before another node could start a retry or the job's next run. The result is
+    /// zero if the run was claimed in an earlier store session.
     package func timeLeft(
         for order: RunOrder,
         atMost limit: Duration,

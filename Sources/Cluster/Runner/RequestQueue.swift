@@ -1,8 +1,8 @@
 // The order in which a runner executes its node's requests.
 
-/// Keeps a node's requests, one per line, in order while long lines are decoded on another thread.
+/// Keeps a node's requests in order while large ones are decoded on another thread.
 ///
-/// Session renewals (`trust`) and kills skip the queue.
+/// Each request arrives as one line of JSON. Session renewals (`trust`) and kills skip the queue.
 struct RequestQueue {
     /// A decoded request, with the preparation that can be done off the event loop.
     struct Item: Sendable {

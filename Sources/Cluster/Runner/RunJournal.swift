@@ -23,7 +23,9 @@ package final class RunJournal {
         /// The leader's pid; `nil` if the runner died between recording the intent and the start.
         var processID: Int32?
         var startTime: UInt64?
-        /// Whether to ignore a worker's success (see `barSuccess`); unrecorded before 0.3.0.
+        /// Whether to ignore a worker's report that the run succeeded; see `barSuccess`.
+        ///
+        /// Releases before 0.3.0 did not record this, so it defaults to true.
         var isSuccessBarred = true
         /// The run's outcome, if it was recorded.
         var report: RunReport?

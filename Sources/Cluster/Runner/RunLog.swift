@@ -49,7 +49,9 @@ struct RunLog {
     var isDue = false
     /// Whether writing is deferred until the task prints something or fails.
     var isHeldBack = false
-    /// Whether the log may still be stored in one write; the first flush after a line ends that.
+    /// Whether output is being buffered so that a short run's log can be stored in a single write.
+    ///
+    /// This ends at the first flush after a line is printed, or when the output grows too large.
     var canStoreWhole = false
     /// Whether a previous process, or a write of unknown outcome, may have stored the whole log.
     private var mayBeStored = false
@@ -61,6 +63,7 @@ struct RunLog {
     /// Lines that the sink has not acknowledged yet.
     private var unacknowledged: LogBatch?
     private var isEnding = false
+    /// Whether no more writes will be made, because the log was closed or given up.
     private(set) var isComplete = false
     private var progress = ProgressReader()
     private var facts = RunFacts()
@@ -97,10 +100,11 @@ struct RunLog {
     var hasCapacity: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
     var isFailing: Bool { failures > 0 }
 
-    /// Adds task output, which is due at once after a quiet period unless the log
-    /// ``canStoreWhole``.
+    /// Buffers task output.
     ///
-    /// Followers then see it without delay. `share` caps the bytes buffered while the sink fails.
+    /// Output that follows `quietPeriod` of silence is marked as due, so that followers see it
+    /// without delay, unless ``canStoreWhole`` defers it. `share` is the most bytes to buffer while
+    /// the log store is failing.
     mutating func append(
         _ bytes: [UInt8],
         from stream: LogStream,
@@ -128,7 +132,9 @@ struct RunLog {
         hasNewFacts = true
     }
 
-    /// The sizes of secrets also masked in base64, whose three forms take four times the space.
+    /// The lengths of secrets that are also masked in their base64 form.
+    ///
+    /// Longer ones are not, because the three possible alignments take four times the space.
     static let passwordBytes = SecretMask.minLength...1_024
 
     /// Masks `secrets` in all later output and notes.
@@ -292,7 +298,8 @@ extension RunLog {
         isComplete = true
     }
 
-    /// The final writes for a log abandoned in an outage: how much is missing, and the end.
+    /// A continuation of this abandoned log, to write once the log store recovers; it holds only a
+    /// note on how many bytes were lost.
     func remnant(at wall: Instant) -> RunLog {
         var rest = RunLog(job: job, keep: keep)
         rest.isOpen = isOpen

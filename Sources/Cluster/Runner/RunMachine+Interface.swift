@@ -94,7 +94,8 @@ extension RunMachine {
         case noRows
         /// The state that an application reported, or that its silence implies.
         case reported(RunState, Reason?)
-        /// An application confirmed that it stopped the handler, which a reported `lost` does not.
+        /// An application confirmed that it stopped the handler; after `reported(.lost, _)`, by
+        /// contrast, the handler may still be running.
         case cancelled(Reason?)
         /// A request or statement was given up, and its server may go on with the work.
         case abandoned(String)
@@ -114,7 +115,9 @@ extension RunMachine {
         /// The run may start.
         case granted
         case started
-        /// Replaces `granted` and `started` if a previous runner started the run in an application.
+        /// The runner restarted while an application was executing the run, which is now cancelled.
+        ///
+        /// This event replaces `granted` and `started`.
         case inherited
         case startFailed(String)
         /// This node has not tried to start it, for a reason that is not the job's fault.

@@ -52,9 +52,13 @@ package struct RunMachine: Equatable, Sendable {
     private var nextPoll: MonotonicInstant?
     private var ending: Ending?
     /// Whether the run's Pod may have been allowed to start.
+    ///
+    /// A Pod is created with a Kubernetes scheduling gate, and cannot run until that is removed.
     package var isGateOpened = false
-    /// Whether it has finished with no Pod for another node to take over.
+    /// Whether the run finished without a Pod that another node could take over, because the Pod
+    /// was never allowed to start or has vanished.
     package private(set) var hasNoPod = false
+    /// Whether all of the run's processes have exited.
     private var isTreeGone = false
     private var isOutputClosed = false
     private var ignoredTerm = false
@@ -258,6 +262,7 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
+    /// Escalates to the next step, or finishes the run, when the deadline of `step` has passed.
     private mutating func finishStep(_ step: Step, at now: MonotonicInstant) -> [Action] {
         switch step {
         case .lingering where rules.leftovers == .leave:

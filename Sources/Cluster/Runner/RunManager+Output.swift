@@ -16,6 +16,7 @@ extension RunManager {
     private static let abandonedLogLimit = 10_000
     private static let abandonedLogBatch = 16
 
+    /// Adds task output to the log, and stops reading from the task while too much is buffered.
     func collect(_ bytes: [UInt8], from stream: LogStream, of run: RunID) {
         let share = max(Self.smallestShare, Self.outageBytes / max(1, logs.count))
         logs[run]?.append(
@@ -143,6 +144,7 @@ extension RunManager {
         runs[run]?.task?.resumeOutput()
     }
 
+    /// Drops the state of a finished log; one that was abandoned is queued to be closed later.
     func forgetLog(of run: RunID) {
         guard let entry = logs.removeValue(forKey: run) else { return }
         if entry.lostBytes > 0 {

@@ -11,9 +11,11 @@ extension RunManager {
     /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
     private static let reportTimeout = Duration.milliseconds(100)
 
-    /// Whether a run that starts now should briefly hold its log, to store it whole at its end.
+    /// Records a run's start, and returns whether it closely follows another while the log store is
+    /// healthy.
     ///
-    /// A lone run has no others to share a commit with, so its first line is written at once.
+    /// Such a run briefly holds back its log, to store it whole in a commit shared with others. A
+    /// lone run has nothing to share, so its first line is written at once.
     func startsInBurst() -> Bool {
         let now = SystemClock.monotonic
         guard let last = exchange(&lastBegin, with: now), !isSinkDegraded else { return false }

@@ -20,7 +20,7 @@ extension RunManager {
         if let trust { checkOutage(of: trust, at: trust.until) }
     }
 
-    /// Whether `order` may start.
+    /// Whether the store session that claimed `order` is still known to be valid, so it may start.
     func isTrusted(_ order: RunOrder) -> Bool {
         trust.map { $0.session == order.session && SystemClock.monotonic < $0.until } ?? false
     }

@@ -19,9 +19,11 @@ extension RunManager {
         armLeaseCheck()
     }
 
-    /// Keeps a previous process's run open until its handler stops or its lease expires.
+    /// Keeps a previous runner's run open until its handler stops or its lease expires.
     ///
-    /// Closing it at once would let a successor overlap with that handler.
+    /// Closing it at once would let the job's next run overlap with that handler. `death` is the
+    /// latest time at which that runner can have died. If `isSuccessBarred`, a reported success is
+    /// ignored.
     func inherit(
         _ order: RunOrder,
         _ task: WorkerTask,
@@ -83,9 +85,11 @@ extension RunManager {
         return timeLeft(for: order, atMost: limit)
     }
 
-    /// Journals that a restarted runner must ignore a success, as it would lack results or a kill.
+    /// Notes in the journal that a restarted runner must not accept this run's success, once the
+    /// run has set results, been killed or timed out.
     ///
-    /// Call it before responding: the worker then discards `output` and learns of any kill.
+    /// Those facts are only in memory, so a restart would lose them. Call this before responding:
+    /// the worker then discards `output` and learns of any kill.
     private func barSuccessIfNeeded(of entry: Active, after output: [UInt8]) {
         // An unfinished line may turn out to be a result.
         if !entry.hasResults, let last = output.last {

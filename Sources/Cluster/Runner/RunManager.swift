@@ -21,6 +21,7 @@ package actor RunManager: EventLoopActor {
         var order: RunOrder
         var machine: RunMachine
         var task: (any RunningTask)?
+        /// Whether reading of the task's output is paused until the log store catches up.
         var isPaused = false
         /// Whether ``OutageRule`` has ended the run.
         var isOverdue = false
@@ -32,6 +33,7 @@ package actor RunManager: EventLoopActor {
         var isBarJournaled = false
         /// Whether to ignore a worker's success, as a restart lost the run's results or kill.
         var isSuccessBarred = false
+        /// The delay before the next attempt, if the worker requested one.
         var retry: Duration?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []
@@ -84,9 +86,11 @@ package actor RunManager: EventLoopActor {
     /// Passes a run's messages to the node for sending.
     var sendMessages: @Sendable (MessageOrder) -> Void = { _ in }
     private var alarm: MonotonicInstant?
+    /// The runs that await a check of whether their processes are gone.
     private var unchecked: Set<RunID> = []
     /// The earliest time for the next process snapshot.
     private var nextCheck: MonotonicInstant?
+    /// The orders that are queued to start.
     private var waiting: ArraySlice<RunOrder> = []
     private var nextReaping: MonotonicInstant?
     var isStopping = false
@@ -95,6 +99,7 @@ package actor RunManager: EventLoopActor {
     var nodeAddress: String?
     private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
     private var stopWaiters: [CheckedContinuation<Void, Never>] = []
+    /// Kills that arrived before their runs began.
     private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
     private var finished = BoundedMap<RunState>(limit: historyLimit)
 
@@ -147,10 +152,13 @@ package actor RunManager: EventLoopActor {
     package var isWriting: Bool { !logs.isEmpty }
     /// The runs that have been reported but are not yet recorded in the store.
     package var reported: [(order: RunOrder, report: RunReport)] { Array(unrecorded.values) }
-    /// Whether a takeover would mark as lost a run that is known to have ended otherwise.
+    /// Whether any run has an outcome other than `lost` that the store has not recorded yet.
+    ///
+    /// If the node's session expired now, other nodes would wrongly mark that run as lost.
     var hasUnrecordedResults: Bool { unrecorded.values.contains { $0.report.state != .lost } }
 
-    /// Whether `run` has an unrecorded end, and a takeover would start it again.
+    /// Whether `run` has ended without the store recording it yet, and its job would run it again
+    /// if this node were declared lost.
     func isRepeatedIfLost(_ run: RunID) -> Bool {
         unrecorded[run].map { $0.order.spec.nodeLoss != .lost } ?? false
     }
@@ -475,6 +483,7 @@ extension RunManager {
         for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
     }
 
+    /// Reaps exited children that nothing else waits for, such as processes that tasks left behind.
     func reapStrays(in snapshot: ProcessSnapshot) {
         guard reapsStrays else { return }
         var leaders = mailers.union(spareIDs).union(containers.processIDs)

@@ -11,7 +11,7 @@ internal import Vocabulary
 struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
     var list: Revision
     var runs: EventPosition?
-    /// How many events of the commit were delivered; 0 means all.
+    /// How many events of the commit at `runs` were delivered; 0 means all of them.
     var delivered = 0
 
     init(list: Revision) {

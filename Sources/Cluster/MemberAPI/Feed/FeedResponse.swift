@@ -58,6 +58,7 @@ package enum FeedResponse {
         return position
     }
 
+    /// The revision of the job list to resume from; `nil` if the request gives no position.
     static func revision(_ call: Call) throws(Problem) -> Revision? { try position(call)?.list }
 
     /// Parses the `mode` parameter: `every`, which is the default, or `latest`.

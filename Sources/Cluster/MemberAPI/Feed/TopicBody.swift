@@ -18,8 +18,9 @@ final class TopicBody: HTTPBodyStream {
 
     /// An item produced by one of the followed sources.
     enum Update: Sendable {
-        /// Job list changes; `resumePoint` is the gapless resume point, `nil` during the initial
-        /// listing.
+        /// Changes to the job list, and the revision from which a client can resume after them.
+        ///
+        /// `resumePoint` is `nil` until the initial listing is complete.
         case list([FeedItem], resumePoint: Revision?)
         case runs([RunEventBatch])
         case nodes([(name: NodeName, view: MemberNewsView?)])
@@ -108,6 +109,7 @@ final class TopicBody: HTTPBodyStream {
         }
     }
 
+    /// Encodes `items` and advances the position; returns a bookmark if only the position moved.
     private func list(_ items: [FeedItem], _ resumePoint: Revision?) -> [UInt8] {
         var bytes: [UInt8] = []
         var text = FeedEventEncoder(for: watcher)
@@ -133,6 +135,7 @@ final class TopicBody: HTTPBodyStream {
         return bytes.isEmpty && !isSilent ? bookmark() : bytes
     }
 
+    /// Encodes the requested events of `batch` that were not yet sent, and advances the position.
     private func runs(_ batch: RunEventBatch) -> [UInt8] {
         let skipped = state.withLock { state in
             state.position.runs == batch.position ? state.position.delivered : 0

@@ -69,8 +69,10 @@ package actor LogBody: HTTPBodyStream {
     private let follows: Bool
     private var offset: Int64
     private var bytesLeft: Int
+    /// Whether a line has been sent; the first is sent even if it exceeds the limit.
     private var hasBegun = false
     private var hasEnded = false
+    /// The page that was read most recently.
     private var last: LogPage?
     private var lastTime: (at: Instant, text: String)?
     private let isCancelled = Mutex(false)

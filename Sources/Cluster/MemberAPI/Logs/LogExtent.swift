@@ -9,7 +9,9 @@ struct LogExtent: Equatable {
     /// The ranges of log offsets that are still stored, in order.
     private let pieces: [Range<Int64>]
 
-    /// Returns `nil` if the response may still change anywhere, which makes ranges meaningless.
+    /// Returns `nil` if bytes already served may still change, which makes ranges meaningless.
+    ///
+    /// That applies to an incomplete log that is a copy, or whose middle is being dropped.
     init?(_ page: LogPage, isCopy: Bool) {
         // An incomplete copy has a note about its missing end appended.
         guard page.isComplete || (page.missing.isEmpty && !isCopy) else { return nil }

@@ -24,6 +24,7 @@ extension LogProxy {
         return await locator.unconfirmedEndInLog(of: run)
     }
 
+    /// The task that the run's job has now; `nil` if the job was deleted or is unreadable.
     private func task(of run: RunRecord) async throws(Problem) -> TaskSpec? {
         let record = try await Problem.translating { try await store.object(run.name) }
         guard let record, record.uid == run.key.job else { return nil }

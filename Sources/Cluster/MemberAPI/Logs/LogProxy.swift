@@ -29,7 +29,8 @@ package struct LogProxy: Sendable {
         self.client = client
     }
 
-    /// The run that a request is about, unless it is another tenant's.
+    /// The run whose id is in the path; throws 404 if it belongs to another tenant, or to a job
+    /// that the caller's app token may not access.
     package func run(of call: Call) async throws(Problem) -> RunRecord {
         let id = RunID(call.capture("id").uppercased())
         guard let run = try await Tenancy(store).run(id, of: call.tenant),
@@ -38,7 +39,10 @@ package struct LogProxy: Sendable {
         return run
     }
 
-    /// The requested run, or the lost run that did its work and therefore has the log.
+    /// The run whose log to serve, which is normally the requested one.
+    ///
+    /// If that run did nothing because an earlier run, declared lost, had completed the work, the
+    /// earlier run is returned.
     func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
         let requested = try await run(of: call)
         guard let reason = requested.ending.details?.reason,

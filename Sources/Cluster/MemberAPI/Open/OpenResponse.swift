@@ -35,7 +35,8 @@ package final class OpenResponse: Sendable {
 
     private static let revokedProblem = Problems.callers.rightsEnded()
 
-    /// The connection slot used by endpoints outside the route table.
+    /// Counts the request against its caller's limit of concurrent requests, for endpoints that are
+    /// served outside the route table.
     package let slot: RequestSlot
     private let watch: AccessWatch
     private let opened = SystemClock.monotonic

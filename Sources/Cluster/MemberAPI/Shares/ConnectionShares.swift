@@ -14,7 +14,7 @@ package final class ConnectionShares: Sendable {
         case stream
         /// Any other request in flight; separate, so that a worker's polls never block its reports.
         case request
-        /// A wait by another member on behalf of a client that follows a log there.
+        /// A long poll from another member, which is relaying a log to one of its own clients.
         case relay
 
         /// An empty table with this use's fraction of `connections`.

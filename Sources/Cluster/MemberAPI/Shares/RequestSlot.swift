@@ -12,7 +12,8 @@ package final class RequestSlot: Sendable {
 
     init(among shares: ConnectionShares) { self.shares = shares }
 
-    /// Counts the request against the connection limit (share) of `party`, and no other.
+    /// Counts the request against the connection limit (share) of `party`, first releasing any slot
+    /// that it already holds.
     ///
     /// - Throws: ``Problem`` if that share is used up.
     package func acquire(for party: ShareParty) throws(Problem) {

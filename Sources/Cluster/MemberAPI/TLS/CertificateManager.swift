@@ -22,6 +22,7 @@ package final class CertificateManager: CertificateSource {
     package let settings: TLSSettings
     private let name: NodeName
     private let hosts: [String]
+    /// The file in which an issued certificate and its key are saved across restarts.
     private let keptPath: String
     private let log: DaemonLog
     private let credentials = Mutex<Credentials?>(nil)
@@ -56,6 +57,8 @@ package final class CertificateManager: CertificateSource {
     /// The authorities that this member trusts; empty means the system's.
     package var trusted: [Certificate] { authorities.withLock(\.self) }
 
+    /// Attaches the current certificate and key to a TLS session, and returns the object that owns
+    /// them; `nil` if there is no certificate yet.
     package func certify(_ session: OpaquePointer) -> AnyObject? {
         let current = credentials.withLock(\.self)
         unsafe current?.attach(to: session)
@@ -159,6 +162,7 @@ package final class CertificateManager: CertificateSource {
 }
 
 extension Certificate {
+    /// How long the certificate is valid, without the time by which its start was backdated.
     var lifetime: Duration { notBefore.duration(to: notAfter) - CertificateAuthority.backdating }
 }
 

@@ -178,6 +178,7 @@ package struct TimerRoutes: Sendable {
         return Listing(page, more: more)
     }
 
+    /// Sets a timer for the delivery, unless the job ignores it or has already received it.
     private func receiveWebhook(
         _ request: APIRequest<HookPath, Nothing, Nothing>
     ) async throws(Problem) -> Reply<HookView> {

@@ -25,6 +25,7 @@ final class AddressCache: Sendable {
         var resolver: Resolver?
     }
 
+    /// The cache sizes for numeric addresses and for host names; a full cache is emptied.
     private static let limit = 32_768
     private static let nameLimit = 256
     /// The maximum number of addresses tried per host name.

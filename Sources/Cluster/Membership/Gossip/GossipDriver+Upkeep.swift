@@ -76,6 +76,7 @@ extension GossipDriver {
 
     // Checking the replica against its disk.
 
+    /// Verifies the next few rows on disk, and repairs any damage once a full scan is complete.
     private func scrub(_ list: any AuditedList) async {
         do throws(ReplicaError) {
             guard let report = try await list.scrub(limit: settings.upkeep.rowsPerScrub) else {

@@ -13,8 +13,11 @@ package import Vocabulary
 package actor GossipDriver {
     /// Work that may have to wait, and must not block the event loop.
     enum BackgroundWork: Sendable {
+        /// Read the local job list's changes up to this position, and gossip them.
         case relay(Position)
+        /// Send a request over TCP; the number identifies the reply to the state machine.
         case exchange(UInt64, StreamRequest, with: PeerAddress)
+        /// Replace the local job list with a peer's snapshot, which must be newer than `above`.
         case install(UInt64, from: PeerAddress, above: Revision)
         case serve(Socket)
         /// Ask the store for the changes that no member could supply.
@@ -91,6 +94,7 @@ package actor GossipDriver {
     nonisolated let published: Mutex<(members: [Member], reading: ClockReading)>
     nonisolated let rejections = Mutex(GossipCounters())
     private nonisolated let senderKeys = Mutex<[NodeName: KeyID]>([:])
+    /// The highest revision that gossip knows the replica to have, or is applying to it.
     private nonisolated let expected = Mutex(Revision.zero)
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -210,7 +214,9 @@ package actor GossipDriver {
         post(.published(batch))
     }
 
-    /// Reports that the replica advanced outside gossip, for example by reading the store.
+    /// Tells gossip that the replica has reached `position`, for example by reading the store.
+    ///
+    /// Unlike ``listMoved(to:)``, this does not push the new changes to peers.
     package func listAdvanced(to position: Position) {
         handle(.advanced(position))
     }
@@ -355,6 +361,7 @@ package actor GossipDriver {
         }
     }
 
+    /// Refreshes the copy of the member list that other threads read, at most twice a second.
     private func publishMembersIfDue() {
         let now = SystemClock.monotonic
         if let publishedAt, publishedAt.duration(to: now) < Self.publishPeriod { return }
@@ -371,6 +378,7 @@ package actor GossipDriver {
         }
     }
 
+    /// Queues a write of the other members' addresses, which are the seeds after a restart.
     private func save() {
         isSaveScheduled = false
         let others = machine.members.filter { $0.isPresent && $0.name != settings.name }
@@ -405,6 +413,10 @@ package actor GossipDriver {
         received = []
     }
 
+    /// Decrypts a packet, and appends it to `received` if it is from a known member.
+    ///
+    /// Any other sender's packet is handled at once, after those in `received`, so that the reply
+    /// can be limited to its size.
     private func receive(
         _ bytes: [UInt8],
         from address: SocketAddress,
@@ -442,7 +454,9 @@ package actor GossipDriver {
         warningLimiter.shouldWarn(kind, of: address, at: SystemClock.monotonic)
     }
 
-    /// Sends the batches available without waiting; peers request older ones over a stream.
+    /// Sends the job list's changes after `revision`, if they are still in memory.
+    ///
+    /// Peers request older changes over a stream.
     private func supply(after revision: Revision, to addresses: [PeerAddress]) {
         let batches = list.recent(after: revision, limit: GossipMachine.maxResponseBatches) ?? []
         for frames in machine.responsePackets(of: batches) {

@@ -9,7 +9,8 @@ enum PacketFilter {
     /// Returns `frames` without the membership updates that give a member a loopback or link-local
     /// address.
     ///
-    /// Such an address is accepted only from a sender that is equally local.
+    /// Such an address is accepted only from a sender that is equally local. `unreachable` is one
+    /// of the members that were dropped, for a warning.
     static func sanitized(
         _ frames: [Frame],
         from sender: SocketAddress

@@ -34,6 +34,7 @@ struct PacketOutbox {
         last = []
     }
 
+    /// Removes and returns the packets, for the caller to send.
     mutating func flush() -> [(packet: [UInt8], addresses: [SocketAddress])] {
         guard !packets.isEmpty else { return [] }
         defer { self = Self() }

@@ -26,11 +26,10 @@ enum SnapshotFetchError: Error, Equatable {
 }
 
 extension StreamService {
-    /// Completes `installation` from the replica of the member at `address`.
+    /// Completes `installation`, a partial copy of the job list, from the member at `address`.
     ///
-    /// One chunk is stored while the next is in transit, so at most two are in memory.
-    ///
-    /// A replica that is not ahead of `above` is rejected.
+    /// One chunk is stored while the next is in transit, so at most two are in memory. A new
+    /// download is rejected unless the peer's list is newer than revision `above`.
     ///
     /// - Throws: An error of the stream, the replica or the peer. The data received so far stays in
     ///   `installation`.

@@ -30,7 +30,9 @@ actor StreamService {
     private let name: NodeName
     /// The deadline of each open stream, by ticket.
     var open: [UInt64: Readiness] = [:]
+    /// How many tickets have been issued; it never decreases.
     private var openCount: UInt64 = 0
+    /// How many snapshots are being sent right now.
     private var snapshotsServed = 0
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {

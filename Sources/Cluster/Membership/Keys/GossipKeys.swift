@@ -26,6 +26,7 @@ package final class GossipKeys: Sendable {
     /// One ring with everything derived from it; never changes.
     final class View: Sendable {
         let ring: KeyRing
+        /// The active key, with which this member encrypts.
         let used: Derived
         private let byID: [Derived?]
 

@@ -187,6 +187,8 @@ package final class KeyManager: Sendable {
     // Registering.
 
     /// Ensures that the store has this member's gossip address and public key.
+    ///
+    /// If the store says that this member was removed, sets ``isRemoved`` instead.
     private func register() async throws(StoreError) {
         guard let me else { return }
         let document = MemberDocument(
@@ -229,6 +231,7 @@ package final class KeyManager: Sendable {
         return ObjectEdit(key: key, expecting: expecting, uid: UID(randomID()), change: change)
     }
 
+    /// The condition that the stored object is still `record`, or is still absent.
     private static func unchanged(_ record: ObjectRecord?) -> EditExpectation {
         guard let record, !record.isDeleted else { return .absent }
         return .version(record.version)
@@ -255,6 +258,7 @@ package final class KeyManager: Sendable {
         return found
     }
 
+    /// Adds the member that `record` registers, or warns if it belongs to another cluster.
     private func collect(_ record: ObjectRecord, into found: inout [NodeName: MemberDocument]) {
         guard !record.isDeleted, let document = MemberDocument(record.body) else { return }
         guard document.cluster == keys.ring.clusterFingerprint else {
@@ -314,6 +318,8 @@ package final class KeyManager: Sendable {
         }
     }
 
+    /// An edit that stores `ring`, encrypted for `recipients` and this member, provided that the
+    /// stored ring is still `record`.
     func edit(
         _ ring: KeyRing,
         to recipients: [NodeName: PublicIdentity],

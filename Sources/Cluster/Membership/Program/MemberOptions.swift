@@ -44,7 +44,7 @@ package struct MemberOptions: Sendable {
             .repeated(
                 "compat",
                 "NAME",
-                "Also serve xxl-job, xcron, dkron or ping"
+                "Also serve a compatible API: xxl-job, xcron, dkron or ping"
             ),
             .text(
                 "log-level",
@@ -63,7 +63,7 @@ package struct MemberOptions: Sendable {
 
     package static let configOption = Option.filePath(
         "config",
-        "A file of NAME = VALUE settings (this host's, unless a store or data folder is given)"
+        "A file of NAME = VALUE settings (the installed one, if no store or data folder is given)"
     )
 
     package let settings: MemberSettings
@@ -168,8 +168,8 @@ package struct MemberOptions: Sendable {
 
     /// Reads a setting that is kept in the file at `path` because it may contain a password.
     ///
-    /// Inner whitespace is preserved. Releases up to 0.1.0 dropped it, so their clusters may have
-    /// the database at a path without it.
+    /// Releases up to 0.1.0 removed whitespace from the value. This throws if an SQLite database
+    /// exists only at the path without whitespace, to avoid starting with an empty store.
     package static func setting(
         _ option: String,
         in path: String

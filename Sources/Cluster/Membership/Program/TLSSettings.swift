@@ -44,6 +44,7 @@ package struct TLSSettings: Sendable {
     package var authorityKeyFile: String?
     /// The operator's certificate and key files; `nil` if the cluster's authority issues them.
     package var ownFiles: (certificate: String, key: String)?
+    /// Additional host names and addresses for this member's certificate.
     package var names: [String] = []
     package var lifetime = Duration.seconds(90 * 86_400)
 

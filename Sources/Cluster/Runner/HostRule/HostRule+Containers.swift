@@ -5,9 +5,11 @@ internal import Vocabulary
 /// A pattern of allowed images, from an `image` line of the host's rule file.
 struct ImagePattern: Equatable, Sendable, CustomStringConvertible {
     private enum Scope: Equatable {
-        /// Registry and path, with a slash at the end.
+        /// Every image whose registry and path start with this prefix, which ends in a slash.
         case below(String)
+        /// Every tag of one image.
         case repository(String)
+        /// One exact tag or digest.
         case reference(String)
     }
 

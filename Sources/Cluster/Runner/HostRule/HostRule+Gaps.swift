@@ -13,7 +13,7 @@ extension HostRule {
         case sharedUser(tenant: String)
     }
 
-    /// The likely mistakes, by tenant; empty if the rule grants no tenant anything on this host.
+    /// The likely mistakes; empty unless some tenant has its own users, secrets, images or mounts.
     package var gaps: [Gap] {
         let givesAny = tenants.values.contains { $0 != TenantRule(sites: $0.sites) }
         guard givesAny else { return [] }

@@ -23,7 +23,9 @@ extension HostRule {
         return found.map { [$0] } ?? command
     }
 
-    /// The `PATH` to search, ignoring a forbidden one: the error would reveal the runner's files.
+    /// The task's `PATH`, or the default if the task sets none or a forbidden one.
+    ///
+    /// Searching a forbidden one would let a job learn from the error which files exist.
     private static func searchPath(in environment: [String: String]) -> String {
         guard let path = environment["PATH"], UnsafeVariables.isHarmless("PATH", setTo: path)
         else { return TaskVariables.searchPath }

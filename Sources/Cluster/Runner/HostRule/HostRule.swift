@@ -2,10 +2,11 @@
 
 package import Vocabulary
 
-/// The task policy of one host; anything it omits is allowed, except other users and images.
+/// The restrictions on the tasks that one host runs.
 ///
-/// The job list has many authors and is the same everywhere, while the host's owner writes this
-/// rule. It can only restrict: no job can give a task what the rule does not allow.
+/// Other users, container images, mounts and Pods are forbidden unless listed. Programs,
+/// directories and databases are unrestricted by default. The host's owner writes this rule,
+/// whereas jobs have many authors, so no job can give a task what the rule does not allow.
 package struct HostRule: Equatable, Sendable {
     /// The rule's file, for messages; `nil` if there is none and this is the default rule.
     package var origin: String?
@@ -154,7 +155,9 @@ extension HostRule {
             $0.hasSuffix("/") ? program.hasPrefix($0) : program == $0
         }
         if isListed, Self.isNormalized(program) { return }
-        let hint = "use one of \(programs.joined(separator: ", ")), in argv unless it is a shell"
+        let hint = """
+            use one of \(programs.joined(separator: ", ")); argv runs a program without a shell
+            """
         throw refusal("the program \(program)", fix ?? hint)
     }
 
@@ -217,6 +220,7 @@ extension HostRule {
         throw refusal("the directory \(directory)", "use a directory under \(all)")
     }
 
+    /// Throws if a requested limit is above this host's maximum.
     func check(_ requested: TaskLimits) throws(HostDeniedError) {
         func check<Amount: Comparable>(
             _ name: String,
