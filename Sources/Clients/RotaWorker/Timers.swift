@@ -20,9 +20,10 @@ public struct Timers: Sendable {
         self.connection = connection
     }
 
-    /// Returns a copy whose timers' spans link to `traceparent`.
+    /// Returns a copy that sends the W3C trace context `traceparent` with each timer.
     ///
-    /// Inside a handler, they link to the handler's run by default.
+    /// The span of the timer's run then links to that trace. Inside a handler, the default is the
+    /// trace context of the handler's own run.
     public func linked(to traceparent: String) -> Self {
         var timers = self
         timers.traceparent = traceparent
@@ -83,6 +84,7 @@ public struct Timers: Sendable {
         return try await send(item) != "kept"
     }
 
+    /// Sends one timer operation, and returns the node's result, such as `kept` or `cancelled`.
     private func send(_ item: [String: JSON]) async throws -> String {
         let name = job.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
         var headers = [(name: "Idempotency-Key", value: UUID().uuidString)]

@@ -16,6 +16,7 @@ struct Offer: Decodable {
     /// The idempotency key, shared by all attempts.
     let key: String
     let payload: JSON?
+    /// The key of the timer that started the run, if any.
     var timer: String?
     /// If `"exit"`, the process must exit when the handler ignores its cancellation.
     var deaf: String?
@@ -137,5 +138,6 @@ enum JSON: Codable, Equatable {
 }
 
 extension Duration {
+    /// The whole milliseconds, clamped to between zero and 10^15.
     var milliseconds: Int { Int(min(1e15, max(0, self / .milliseconds(1)))) }
 }

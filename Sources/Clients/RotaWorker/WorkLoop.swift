@@ -31,13 +31,17 @@ actor WorkLoop {
     private let identity: [String: JSON]
     private let jobs: [JSON]
     private let began = ContinuousClock.now
+    /// The runs that occupy a slot, by run id.
     private var open: [String: ActiveRun] = [:]
     private var inFlight: [Request: Task<Void, Never>] = [:]
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
     /// The kinds of request that have succeeded at least once.
     private var accepted: Set<Request> = []
     private var needsReport = false
-    /// Separate node indexes, so failed polls never divert reports from a node that renews leases.
+    /// The index in `connection.urls` of the node to poll.
+    ///
+    /// Reports have their own index, so that a failed poll does not move them away from a node that
+    /// is still renewing leases.
     private var pollNode = 0
     private var reportNode = 0
     private var lastLogged = ""
@@ -146,6 +150,9 @@ actor WorkLoop {
         step()
     }
 
+    /// Schedules a retry of a failed request, moving polls and reports to the next node.
+    ///
+    /// A permanent rejection at startup, such as of a bad token, shuts the worker down instead.
     private func failed(_ request: Request, _ error: any Error, at node: Int) {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
         let next = (node + 1) % connection.urls.count
@@ -184,6 +191,7 @@ actor WorkLoop {
         return .seconds(60)
     }
 
+    /// Waits for a node to offer runs, records them, and returns the delay until the next poll.
     private func poll(_ url: String) async throws -> Duration {
         let sentAt = ContinuousClock.now
         let body: [String: JSON] = [
@@ -205,6 +213,7 @@ actor WorkLoop {
         return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
     }
 
+    /// Sends each run's state and new output, and returns the delay until the next report.
     private func report(_ url: String) async throws -> Duration {
         var (items, sent) = ([JSON](), [String: (bytes: Int, isAll: Bool)]())
         // Leave room for JSON escaping, which can turn one byte into six.
@@ -242,6 +251,7 @@ actor WorkLoop {
 
     // MARK: Handlers
 
+    /// Renews a run's lease, and starts, cancels or gives up the run as the node's `reply` says.
     private func applyReply(_ reply: JSON, for id: String, until leaseEnd: ContinuousClock.Instant)
     {
         guard let entry = open[id] else { return }

@@ -9,7 +9,11 @@ internal import Vocabulary
 struct HostInstaller {
     static let options: [Option] =
         MemberOptions.storeOptions.filter { $0 != MemberOptions.configOption } + [
-            .text("name", "NAME", "The node's name; the master's is NAME-master (the host's name)"),
+            .text(
+                "name",
+                "NAME",
+                "The node's name, by default the host's; a master is named NAME-master"
+            ),
             .text(
                 "address",
                 "ADDRESS",
@@ -40,7 +44,9 @@ struct HostInstaller {
     /// The store URL from the command line, if one was given.
     let givenStore: String?
     private let programs: [MemberProgram]
-    /// The user that the members will run as; work done as that user fails wherever they would.
+    /// The user that the members will run as.
+    ///
+    /// Setup steps are run as this user to reveal permission problems that the members would meet.
     private(set) var user = HostUser.own
     private let mayStart: Bool
     /// The script that creates this host's users and systemd units, if no package has done so.
@@ -94,7 +100,9 @@ struct HostInstaller {
 
     /// Chooses this host's advertised address, unless the command line sets one.
     ///
-    /// `seen` is the source address from which a master received this host's request.
+    /// `seen` is the source address from which a master received this host's request, and is
+    /// preferred if this host has it. The plan's address stays unset if the choice is the host's
+    /// first address and a non-loopback IPv4 one, which members detect by themselves.
     mutating func chooseAddress(seen: String? = nil) {
         guard plan.address == nil else { return }
         let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }

@@ -18,6 +18,7 @@ package struct HostLayout: Equatable, Sendable {
     var settingsFolder: String
     var dataFolder: String
 
+    /// The file that contains the store's URL.
     var storeFile: String { settingsFolder + "/store.url" }
     var keyFile: String { settingsFolder + "/cluster.key" }
     var authorityFile: String { settingsFolder + "/authority.pem" }

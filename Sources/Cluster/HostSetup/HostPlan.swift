@@ -9,7 +9,7 @@ package import Platform
 /// do not prompt about modified files.
 package struct HostPlan: Sendable {
     package var layout = HostLayout.system
-    /// The node's name; the master's name adds the suffix `-master`.
+    /// The node's name, where `{host}` stands for the host name; the master's adds `-master`.
     package var name = "{host}"
     /// The advertised address, or `nil` to look up the host's IPv4 address at each start.
     package var address: SocketAddress?

@@ -33,7 +33,10 @@ package enum InitCommand {
         ]
     )
 
-    /// Runs the command; `makeAdmin` writes the first token and user, for a master at a URL.
+    /// Runs the command.
+    ///
+    /// `makeAdmin` receives the new store and the master's URL. It creates the first admin user and
+    /// token, and returns the token and a one-time sign-in link.
     package static func run(
         _ invocation: Invocation,
         makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)

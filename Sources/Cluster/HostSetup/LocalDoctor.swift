@@ -21,7 +21,10 @@ package enum LocalDoctor {
         visibility: .hidden
     )
 
-    /// Prints the findings; `read` checks the settings, and `ownChecks` what only `program` has.
+    /// Prints the findings as JSON, and returns 0 even if a check fails.
+    ///
+    /// `read` parses and validates the settings. `ownChecks` runs the checks that apply only to
+    /// `program`.
     package static func run(
         _ invocation: Invocation,
         as program: MemberProgram,
@@ -68,6 +71,7 @@ package enum LocalDoctor {
         return ([result] + CheckResult.ofHost(folder: "/var/lib")).views(of: program.name)
     }
 
+    /// Checks the store, and asks the member for its own results, or checks the host if it is down.
     private static func examine(
         _ settings: MemberSettings,
         _ program: MemberProgram

@@ -30,7 +30,7 @@ extension MemberProgram {
         .text(
             "runner",
             "HOW",
-            "child: the node starts its runner; service: systemd does (child)",
+            "Who starts the task runner; child: the node, service: systemd (child)",
             from: .choices(["child", "service"])
         ),
         .text(
@@ -47,7 +47,7 @@ extension MemberProgram {
         .duration(
             "session-term",
             "DURATION",
-            "The time after which an unrenewed session expires (10s)"
+            "How long the node's lease in the store lasts without renewal (10s)"
         ),
         .duration("grace", "DURATION", "The time that runs get to finish at shutdown (20s)"),
     ]
@@ -62,7 +62,7 @@ extension MemberProgram {
         .text(
             "alert-addresses",
             "RULE",
-            "The addresses it may reach to alert tenants that no node is alive; see task-addresses"
+            "Like task-addresses, for the alerts that a master sends when no node is alive"
         ),
         .repeated("trusted-proxy", "ADDRESS", "A reverse proxy whose X-Forwarded-For is trusted"),
         .number(

@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// Rows are hashed by key into buckets, each with a checksum, so that replicas compare cheaply.
 package protocol AuditedList: ReplicatedList {
-    /// Returns the replica's position and the bucket checksums of all live rows.
+    /// Returns the replica's revision and history digest, and the checksums of its undeleted rows.
     func audit() async -> (position: Position, sums: BucketSums)
     /// Returns the digests of the live rows in `buckets`, as read from disk.
     ///

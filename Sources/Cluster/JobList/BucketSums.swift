@@ -86,6 +86,7 @@ package struct BucketSums: Equatable, Sendable {
     }
 }
 
+/// The 64-bit FNV-1a hash of a key's fields.
 private struct FowlerNollVo {
     var state: UInt64 = 0xCBF2_9CE4_8422_2325
 

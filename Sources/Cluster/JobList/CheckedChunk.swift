@@ -26,6 +26,8 @@ package struct CheckedChunk: Sendable {
     private(set) var firstKey: ObjectKey?
     private(set) var lastKey: ObjectKey?
 
+    /// Verifies `chunk`, and computes the derived data for each of its rows.
+    ///
     /// - Throws: ``ReplicaError/refused(_:)`` if the chunk does not match its digests.
     package init(_ chunk: SnapshotChunk) throws(ReplicaError) {
         self.chunk = chunk

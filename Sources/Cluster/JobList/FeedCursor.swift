@@ -145,6 +145,7 @@ package final class FeedCursor: Sendable {
         try advance(to: .live(revision))
     }
 
+    /// Returns the range of the retained history, and whether it includes `revision`.
     private func bounds(of revision: Revision) async throws(FeedError) -> HistoryBounds {
         try await reading(at: revision) { try await $0.bounds(of: revision) }
     }
@@ -188,6 +189,9 @@ package final class FeedCursor: Sendable {
         return items.isEmpty ? nil : items
     }
 
+    /// Returns the changes after `revision`, or a bookmark if there are none by `deadline`.
+    ///
+    /// Returns `nil` if the caller should try again, as it should after a wait.
     private func follow(
         after revision: Revision,
         until deadline: MonotonicInstant

@@ -8,7 +8,10 @@ package import Vocabulary
 /// The progress of a snapshot installation, and its next step.
 package struct InstallProgress: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
-        /// Fetch the next chunk from a replica whose history has `base`, or from any if `nil`.
+        /// Fetch the rows that follow the key `after`, from a replica whose history includes
+        /// `base`.
+        ///
+        /// Both are `nil` for the first chunk, which any replica may supply.
         case chunk(after: ObjectKey?, base: Position?)
         /// The changes after `revision`, which bring all chunks to one position.
         case changes(after: Revision)
@@ -26,6 +29,7 @@ package struct InstallProgress: Equatable, Sendable {
     package private(set) var reached = Position.start
     /// The revision up to which the chunks may lack records of deleted objects.
     package private(set) var tombstoneHorizon = Revision.zero
+    /// The number of rows loaded so far.
     package private(set) var count = 0
 
     package init() {}

@@ -30,7 +30,7 @@ final class RecentChanges: Sendable {
         state = Mutex(State(position: position, start: position, hasPending: hasPending))
     }
 
-    /// Whether the objects on the disk are behind the log.
+    /// Whether the replica's file has batches in its log that its table of objects still lacks.
     var hasPending: Bool { state.withLock { $0.hasPending } }
 
     /// Records that the objects on disk have caught up with the log.

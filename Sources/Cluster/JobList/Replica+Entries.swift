@@ -27,7 +27,10 @@ package struct EntryPage: Sendable {
     package var total = 0
 }
 
-/// A job's parsed definition; it may run only if the store's claim response names the same digest.
+/// A job's parsed definition, with what is needed to run it.
+///
+/// When a node claims a run, the store returns the digest of the job's current version. This
+/// definition may be used only if its `digest` is the same, since the local copy may be outdated.
 package struct JobDefinition: Equatable, Sendable {
     package let name: ObjectKey
     package let digest: Digest
@@ -36,11 +39,11 @@ package struct JobDefinition: Equatable, Sendable {
     package let links: JobLinks
     /// For an XXL-JOB task, the access tokens of the processes that run it, keyed by address.
     package var executors: [String: String] = [:]
-    /// For a job that runs on every node, those that are alive in the store but not in gossip.
+    /// For a job on every node, the nodes that the store lists as alive but gossip does not.
     package var unreachableNodes: [NodeName] = []
     /// The values of the tenant secrets that the job references, where available.
     package var secrets = DecryptedSecrets()
-    /// The creation time of the first job of each dependency chain that this job waits for, by uid.
+    /// When each root job (the first of a dependency chain leading here) was created, by its uid.
     package var upstreamCreatedAt: [UID: Instant] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
@@ -52,10 +55,10 @@ package struct JobDefinition: Equatable, Sendable {
 }
 
 extension Replica {
-    /// Returns at most `limit` rows of the `entry` table, beginning at `start`.
+    /// Returns at most `limit` rows of the `entry` table, beginning at row number `start`.
     ///
-    /// Pages do not share a snapshot: any job that is missing or outdated in a page changed after
-    /// the first page was read.
+    /// `known` holds the ids of the outlines that the caller already has. Each page is read in its
+    /// own transaction, so the caller must afterwards apply the changes made since the first page.
     ///
     /// - Complexity: O(rows), on the reader's thread; no job document is read.
     package nonisolated func entries(

@@ -6,6 +6,7 @@ internal import Synchronization
 package import Vocabulary
 
 extension Replica {
+    /// Whether a caller is building the new file; `false` while the build is paused.
     package var isInstalling: Bool { replacement?.isTaken == true }
 
     /// Starts building the new file, or resumes a paused build; only one caller may at a time.

@@ -197,7 +197,7 @@ extension Replica {
         }
     }
 
-    /// Locates an arbitrary `revision` relative to this replica's history.
+    /// Returns the range of the retained history, and whether it includes `revision`.
     nonisolated func bounds(of revision: Revision) async throws(ReplicaError) -> HistoryBounds {
         try await reading { connection in
             let meta = try connection.requireMeta()
@@ -224,7 +224,9 @@ extension Replica {
         }
     }
 
-    /// Runs a read concurrently with the writer, replacing the file if it proves to be corrupt.
+    /// Runs `work` on the read connection, after applying any pending log entries to the objects.
+    ///
+    /// If the file proves to be corrupt, it is replaced by an empty one and the error is rethrown.
     nonisolated func reading<Result: Sendable>(
         _ work: @Sendable (Connection) throws -> Result
     ) async throws(ReplicaError) -> Result {

@@ -59,6 +59,7 @@ extension Replica {
         recent.forget(through: file.meta.horizon.revision)
     }
 
+    /// Returns the commit time of the newest batch in the log.
     private func newestLogged() throws(ReplicaError) -> Instant {
         if let known = file.newestAt { return known }
         let newest = try logEntry(from: file.meta.nextLogged - 1)?.at ?? .epoch
@@ -95,7 +96,10 @@ struct RetentionRule {
     let needed: Revision?
     let newest: Instant
 
-    /// Whether `entry` may be dropped, with the count and byte limits each raised by 1/`slack`.
+    /// Whether `entry` may be dropped, because it is too old or the log is too large.
+    ///
+    /// A `slack` of 10 lets the log exceed its count and byte limits by a tenth; the default allows
+    /// no excess.
     func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, slack: Int64 = .max) -> Bool {
         let count = meta.nextLogged - entry.number
         let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
@@ -109,6 +113,7 @@ struct RetentionRule {
         return count > 2 * most || meta.logBytes > 2 * bytes
     }
 
+    /// Whether a tombstone is old enough to drop, and no member still needs its revision.
     func isExpired(_ revision: Revision, deletedAt at: Instant) -> Bool {
         at.duration(to: newest) >= settings.tombstonesKept
             && needed.map { revision <= $0 } ?? true

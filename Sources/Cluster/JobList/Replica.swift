@@ -194,6 +194,7 @@ package actor Replica: ReplicatedList {
         recent.changes(after: revision, limit: limit, bytes: settings.pageBytes)
     }
 
+    /// Returns why `revision` is no longer accepted from peers, or `nil` if it still is.
     private func quarantined(_ revision: Revision) throws(ReplicaError) -> String? {
         let sql = "SELECT why FROM quarantine WHERE epoch=? AND sequence=?"
         return try attempt { file in
@@ -212,6 +213,7 @@ package actor Replica: ReplicatedList {
         for observer in observers.withLock({ $0 }) { observer(position) }
     }
 
+    /// Runs `work` in a transaction that first applies the pending log entries to the objects.
     func write(_ work: (ReplicaFile, inout ReplicaMeta) throws -> Void) throws(ReplicaError) {
         try attempt { file in try file.change { try work(file, &$0) } }
         recent.markFlushed()
@@ -230,7 +232,9 @@ package actor Replica: ReplicatedList {
         }
     }
 
-    /// Replaces the file after it proved corrupt, unless `generation` is already outdated.
+    /// Replaces a corrupt file with an empty one, unless it has been replaced already.
+    ///
+    /// `generation` is the number of replacements there had been when the failed operation began.
     func handleDamage(in generation: Int) throws(ReplicaError) {
         guard !isClosed, reader.generation.withLock(\.self) == generation else { return }
         try ReplicaError.translating { try file.close() }
@@ -255,6 +259,7 @@ extension ReplicaFile {
         /// The batch at this revision does not match its digests; earlier batches were applied.
         case refused(Revision, String)
 
+        /// The gap or divergence that stopped the batches, if any.
         var outcome: ApplyOutcome? {
             if case .stopped(let outcome) = self { outcome } else { nil }
         }

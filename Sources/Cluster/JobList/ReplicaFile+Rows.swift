@@ -90,7 +90,7 @@ extension Connection {
         return Int64(bytes.count)
     }
 
-    /// Looks up `key` in the `object` table without reading the body.
+    /// Returns the row number of `key`, whether it is undeleted, and the digest of the whole row.
     func stored(_ key: ObjectKey) throws -> (number: Int64, isLive: Bool, digest: Digest)? {
         let sql = """
             SELECT tenant, kind, name, uid, version, epoch, sequence, deleted, NULL, digest,

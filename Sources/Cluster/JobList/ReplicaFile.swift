@@ -130,10 +130,10 @@ final class ReplicaFile {
         isClosed = true
     }
 
-    /// Runs `work`, which only appends to the log; the caller adds its batches to ``pending``.
+    /// Runs `work` in a transaction that only appends to the log, leaving the objects for later.
     ///
-    /// A small commit then writes two pages instead of eight or more, and an object that changes
-    /// again soon is written only once.
+    /// The caller must add the logged batches to ``pending``. A small commit then writes two disk
+    /// pages instead of eight or more, and an object that changes again soon is written only once.
     func log(_ work: (inout ReplicaMeta) throws -> Void) throws {
         var after = meta
         try connection.inTransaction { try work(&after) }
@@ -247,7 +247,7 @@ struct ReplicaMeta: Equatable {
     var tombstoneHorizon = Revision.zero
     /// How many objects are not deleted.
     var live: Int64 = 0
-    /// The log's first number, and the next one to be given; equal when the log is empty.
+    /// The row number of the log's first batch; equal to `nextLogged` if the log is empty.
     var firstLogged: Int64 = 1
     var nextLogged: Int64 = 1
     /// The bytes of all batches in the log.

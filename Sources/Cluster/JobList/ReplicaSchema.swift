@@ -67,7 +67,9 @@ enum ReplicaSchema {
         \(columns)
         """
 
-    /// Indexes whose keys arrive unordered: sorting a million keys once is five times as fast as
+    /// The indexes that are created only after a snapshot has been loaded.
+    ///
+    /// Their keys arrive unordered, and sorting a million keys once is five times as fast as
     /// inserting them one by one.
     static let indexes = [
         "CREATE INDEX object_uid ON object(uid)",

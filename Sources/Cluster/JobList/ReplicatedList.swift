@@ -41,7 +41,7 @@ package protocol ReplicatedList: Sendable {
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
     )
-    /// Like ``changes(after:limit:)``, but `nil` unless the batches are available at once.
+    /// Like ``changes(after:limit:)``, but returns `nil` unless the batches are cached in memory.
     func recent(after revision: Revision, limit: Int) -> [ChangeBatch]?
 
     /// Starts installing a snapshot to replace this replica, or resumes an interrupted one.
@@ -84,7 +84,9 @@ package enum ReplicaError: Error, Equatable, Sendable {
     case installing
     /// The input does not match its own digests: it was corrupted or forged in transit.
     case refused(String)
-    /// A member's batch of this revision was set aside, now or earlier; the store has to decide.
+    /// A peer sent an invalid batch for this revision, so it is now accepted only from the store.
+    ///
+    /// `isNew` is `false` if that happened in an earlier call.
     case quarantined(Revision, why: String, isNew: Bool)
 }
 

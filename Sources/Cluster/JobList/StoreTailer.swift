@@ -23,7 +23,9 @@ package enum TailReport: Equatable, Sendable {
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
-    /// Below this estimated number of changes, replay is preferred so watchers keep their position.
+    /// The estimated number of missed changes from which a snapshot may be installed instead.
+    ///
+    /// Fewer changes are replayed, because a snapshot forces watchers to list everything again.
     package var snapshotThreshold = 100_000
     /// How long a catch-up waits for another caller to finish installing a snapshot.
     package var installationTimeout = Duration.seconds(3)
@@ -58,7 +60,9 @@ package actor StoreTailer {
     /// changes, which need less space.
     private var hasTriedSnapshot = false
     private var isCatchingUp = false
-    /// Callers that arrived during the current pull, which may have read the head before that.
+    /// Callers that arrived during the current pull.
+    ///
+    /// They need another pull, since this one may miss commits made just before they called.
     private var waiting: [CheckedContinuation<Turn, Never>] = []
 
     package init(

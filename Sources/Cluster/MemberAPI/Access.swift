@@ -12,7 +12,9 @@ package enum Access: Equatable, Sendable {
     case signedIn
     /// Requires this role in the request's tenant.
     case role(Role)
-    /// Requires this tenant role, or the app that executes the job; the route checks which job.
+    /// Requires this role in the request's tenant, or a worker's token.
+    ///
+    /// For a worker, the route itself must check that the job belongs to the worker's app.
     case roleOrApp(Role)
     /// Requires this cluster-wide role; the route touches data that all tenants share.
     case clusterRole(Role)

@@ -12,8 +12,10 @@ package import Membership
 internal import Sealing
 package import Vocabulary
 
-/// Verifies users' tokens, which are in the local copy of the job list, and cluster members'
-/// tokens.
+/// Identifies the caller of a request by its bearer token.
+///
+/// API tokens are looked up in the local copy of the job list. The tokens of nodes and masters are
+/// checked against the cluster's keys.
 package final class Authorizer: Sendable {
     private let replica: Replica
     private let keys: GossipKeys

@@ -7,8 +7,11 @@ extension APIClient {
     /// Fetches pages of a list, up to `limit` items, and calls `atEnd` if it reaches the last page.
     ///
     /// `endpoint` must not set `limit` or `cursor`. The list ends before the first item that
-    /// satisfies `isBeyond`. Items are dropped if they fail `isWanted` or satisfy `isOmitted`; the
-    /// latter is for rare drops, and fetches no extra items until one occurs.
+    /// satisfies `isBeyond`. `atEnd` receives the fields that accompany the last page's items.
+    ///
+    /// Items that fail `isWanted` or satisfy `isOmitted` are dropped. The two differ in cost: with
+    /// `isWanted`, every request asks for a full page; with `isOmitted`, requests ask only for the
+    /// items still needed, until the first one is dropped.
     func list<Item, More>(
         _ endpoint: EndpointRequest<Listing<Item, More>>,
         limit: Int = .max,

@@ -18,6 +18,7 @@ package final class APIClient: Sendable {
     private struct State {
         /// The index of the master that responded last, which is tried first.
         var preferred = 0
+        /// The revision of the user's last change, which a master must reach before it responds.
         var minimumRevision: String?
         var missingTenantNote: String?
     }
@@ -174,6 +175,9 @@ package final class APIClient: Sendable {
         throw unreachable(reasons)
     }
 
+    /// Sends a request to each master in turn until one responds, and throws unless it succeeds.
+    ///
+    /// A write is not repeated on another master once it may have been received.
     private func request<Response>(
         _ endpoint: EndpointRequest<Response>,
         headers: [(name: String, value: String)] = [],
@@ -254,6 +258,7 @@ package final class APIClient: Sendable {
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
 
+    /// Builds, but does not send, the HTTP request for `endpoint` at the URL `master`.
     private func call<Response>(
         _ endpoint: EndpointRequest<Response>,
         at master: String,
@@ -288,6 +293,7 @@ package final class APIClient: Sendable {
         )
     }
 
+    /// Returns the query string for `items` and the selected tenant.
     private func query(_ items: [(String, String)]) -> String {
         let tenant = settings.cluster.tenant.map { [("tenant", $0)] } ?? []
         let all = (items + tenant).map { "\($0.0)=\($0.1.percentEncoded)" }

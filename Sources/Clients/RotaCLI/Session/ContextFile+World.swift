@@ -5,6 +5,7 @@ internal import Platform
 internal import Vocabulary
 
 extension ClusterContext {
+    /// The connection used when no context or URL is configured.
     package static let standard = Self(urls: ["http://127.0.0.1:8470"])
 
     /// A key that identifies the cluster and tenant in local state.

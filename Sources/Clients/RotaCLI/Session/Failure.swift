@@ -186,7 +186,9 @@ package struct Failure: Error, Equatable, Sendable {
         return why + (why.isEmpty ? "" : " ") + "(\(list))"
     }
 
-    /// Whether the request is too new for a master before 0.3.0, which sends no error codes.
+    /// Whether a master older than 0.3.0 rejected an endpoint or parameter that it does not know.
+    ///
+    /// Such masters send no error codes, so this matches the text of the message.
     private static func isTooNew(for problem: ProblemView) -> Bool {
         problem.code.isEmpty
             && ["There is nothing at /v1/", "There is no parameter"].contains(
@@ -280,6 +282,7 @@ func ignoring<Response>(
     }
 }
 
+/// Returns the result of `request`, or `nil` if the object does not exist.
 func ifFound<Response>(_ request: () async throws -> Response) async throws(Failure) -> Response? {
     try await ignoring(.notFound, in: request)
 }

@@ -25,6 +25,7 @@ package struct RevisionCache: Sendable {
         tokenHash = .integer(Int64(StableHash.of(token) % 65_536))
     }
 
+    /// Returns the revision cached within the last minute, unless the token has changed since.
     func recall() -> String? {
         guard let entry = entries()[key], let text = entry["revision"]?.string,
             Revision(text) != nil, entry["token"] ?? tokenHash == tokenHash

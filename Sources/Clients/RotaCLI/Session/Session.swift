@@ -14,6 +14,7 @@ package struct Session: Sendable {
     package let settings: Settings
     package let api: APIClient
     package let zones: ZoneCatalog
+    /// Formats times in the zone and style that the user selected.
     package let times: TimeText
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
@@ -193,12 +194,15 @@ package struct ChangeReport {
 
     var isSingle: Bool { count == 1 }
 
+    /// Records a completed change, and prints it at once if the format is human-readable.
     mutating func add(_ change: String, revision: String? = nil, object: Value, as title: String) {
         if session.settings.format.isForPeople { session.printSuccess(change, revision: revision) }
         done.append((object == .null ? Session.stubObject(title) : object, title))
     }
 
-    /// Prints the completed changes, even if a later change failed.
+    /// Prints the recorded changes if the format is machine-readable.
+    ///
+    /// Call this after a failure too, so that the changes made before it are reported.
     package func finish() {
         let format = session.settings.format
         let titles = done.map(\.title)

@@ -70,7 +70,7 @@ package struct Settings: Sendable {
         return name.map { "context \($0)" } ?? ClusterContext.standard.urls[0]
     }
 
-    /// Returns `world` without the environment variables that would misdirect use of `rota dev`.
+    /// Returns `world` without the variables that conflict with using the local test cluster.
     private static func world(_ world: World, for invocation: Invocation) -> World {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
@@ -81,6 +81,7 @@ package struct Settings: Sendable {
         return isSetElsewhere ? world.without(clusterVariables) : world
     }
 
+    /// Returns the selected context's name, and its connection with flags and variables applied.
     private static func cluster(
         _ invocation: Invocation,
         _ file: ContextFile,

@@ -15,10 +15,10 @@ package struct Styler: Equatable, Sendable {
 
     let isOn: Bool
 
-    /// Whether text for `stream` gets colours.
+    /// Creates a styler for `stream`, deciding whether it gets colours.
     ///
-    /// The option decides; then `NO_COLOR`, `CLICOLOR_FORCE` and `FORCE_COLOR`; then whether the
-    /// stream is a terminal that is not dumb.
+    /// `option`, the value of `--color`, takes precedence; then `NO_COLOR`, `CLICOLOR_FORCE` and
+    /// `FORCE_COLOR`; then whether the stream is a terminal that is not dumb.
     ///
     /// - SeeAlso: <https://no-color.org>, <https://bixense.com/clicolors>
     package init(option: String?, world: World, stream: Terminal.Stream) {

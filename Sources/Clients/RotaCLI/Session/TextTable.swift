@@ -76,6 +76,7 @@ package struct TextTable {
         return narrower
     }
 
+    /// Returns each column's width, narrowing the widest elastic columns to approach `limit`.
     private func fittedWidths(to limit: Int?) -> [Int] {
         var widths = columns.indices.map { index in
             rows.map { $0[index].text.displayWidth }.reduce(columns[index].heading.count, max)

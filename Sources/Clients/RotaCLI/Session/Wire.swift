@@ -35,7 +35,9 @@ package enum Wire {
         return text.hasSuffix("\n") ? text : text + "\n"
     }
 
-    /// Parses `text` as the JSON value of a field, returning `nil` if it is invalid.
+    /// Parses `text` as the JSON value of a manifest field, returning `nil` if it is invalid.
+    ///
+    /// `context` says whether the field holds text, in which case `2.0` is read as a string.
     package static func value(_ text: String, as context: TextFields.Place) -> Value? {
         ifValid { try JSON.parse(Array(text.utf8), texts: .ofManifests, as: context) }
     }

@@ -24,7 +24,7 @@ extension RotaTable {
             "run mark",
             "Manually mark a run as succeeded or skipped",
             details:
-                "Downstream jobs then continue. The audit log and the run record who marked it.",
+                "Downstream jobs then continue. Your name is kept in the run and the audit log.",
             arguments: [runID, Repairs.outcome],
             options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
             examples: [Example("rota run mark etl/load succeeded --set rows=1200")]
@@ -40,7 +40,7 @@ extension RotaTable {
         ).handled(by: Backfills.show),
         Command(
             "backfill cancel",
-            "Cancel the scheduled times that have not started",
+            "Stop a backfill from starting any more scheduled times",
             details: "Scheduled times that have already started run through their whole chain.",
             arguments: [Backfills.id],
             options: [confirmed],

@@ -59,6 +59,10 @@ extension RotaTable {
         "Accept that jobs run on the host without their image; the same as --accept image"
     )
 
+    /// Returns the command `job import KIND` for one foreign scheduler.
+    ///
+    /// In its help, `what` names the things imported, `file` describes the input, and `source` is
+    /// an example shell command that prints such input.
     private static func importCommand(
         _ kind: String,
         _ what: String,
@@ -71,8 +75,8 @@ extension RotaTable {
             "Import \(what)",
             details:
                 "Reports for each field what it maps to, that it has no effect, or how the job's "
-                + "behaviour changes. Jobs with changes are imported paused. If a job cannot "
-                + "be imported, the command imports the others and exits with 1.",
+                + "behaviour changes. Jobs that would behave differently are imported paused. If a "
+                + "job cannot be imported, the command imports the others and exits with 1.",
             arguments: [Argument("FILE", file, count: .optional, from: .files)],
             options: [
                 .flag("plan", "Only show what would be imported; needs no cluster"),

@@ -117,7 +117,10 @@ extension RotaTable {
             "The time between TERM and KILL; \(JobSpec.ifNotGiven(\.killGrace))"
         ),
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
-        .duration("backoff", "The wait before the first retry; doubles each time"),
+        .duration(
+            "backoff",
+            "The delay before the first retry; doubles each time, and is shortened at random"
+        ),
         overlapOption, misfireOption,
         policy(\.nodeLoss, "What to do when a run's node dies"),
         .text(

@@ -13,7 +13,7 @@ extension RotaTable {
         tenants + users + tokens + [
             Command(
                 "console",
-                "Print a link that signs your browser in",
+                "Print a link that signs you in to the web console",
                 examples: ["rota console": "Sign in with your token's permissions."]
             ).handled(by: Users.console),
             Command(
@@ -76,8 +76,8 @@ extension RotaTable {
             details: """
                 The quotas are jobs, running (runs at once), starts and messages (in an hour), \
                 log_bytes, \(objectQuotas), users and timers. \
-                Other keys are description, and defaults for jobs: time_zone, owner, \
-                keep.runs, timeout and the policies. KEY= without a value removes one.
+                You can also set description, and these defaults for jobs: time_zone, owner, \
+                keep.runs, timeout and the policies. KEY= without a value unsets that key.
                 """,
             arguments: [
                 tenant,

@@ -38,6 +38,7 @@ package enum RotaTable {
         suggestedLines: suggestedLines
     )
 
+    /// Maps the name of a command or option to the words that users may type for it by mistake.
     private static let synonyms: [String: [String]] = [
         "add": ["create", "new"], "rm": ["delete", "del", "remove"], "list": ["ls", "ps"],
         "show": ["get", "describe", "inspect", "info", "status"], "set": ["update", "change"],
@@ -67,6 +68,7 @@ package enum RotaTable {
     }
 
     static let jobName = Noun.job.argument("The job's name")
+    /// The argument of commands that take several job names or patterns.
     static let someJobs = ObjectNoun(.job).names
     static let jobSelectors = ObjectNoun(.job).selectors.map(\.option)
     static let runID = Noun.run.argument("The run's id, or a job's name for its newest run")

@@ -32,6 +32,7 @@ struct Timers: CommandHandler {
         "Retry all timers in this state",
         among: [TimerState.failed, .expired].map(\.word)
     )
+    /// The `--timer` option of `rota why`.
     static let whyOption = Option.text("timer", "KEY", "Explain what happened to this timer")
         .excluding(
             "at"
@@ -136,6 +137,9 @@ struct Timers: CommandHandler {
         return TimerPath(key, of: job)
     }
 
+    /// Cancels or retries the timers that the command selects by key or by state.
+    ///
+    /// A conflict on one key is thrown only after the other keys have been tried.
     private func change(_ operation: TimerItem.Operation) async throws(Failure) {
         let name = given.value(Self.job)
         let chosen = given.values(Self.keys)
@@ -155,7 +159,7 @@ struct Timers: CommandHandler {
                 // Cancelling an unknown key succeeds, and blocks a timer that is set later.
                 let cancelled =
                     view.due == nil
-                    ? "does not exist; one set with this key now needs --replace"
+                    ? "does not exist; its key is now blocked, so setting it needs --replace"
                     : "is cancelled, and will never start"
                 let summary = operation == .cancel ? cancelled : "will be tried again"
                 report.add("timer \(key.sanitized) \(summary)", object: view.value, as: key)
@@ -167,7 +171,10 @@ struct Timers: CommandHandler {
         if let refusal { throw refusal }
     }
 
-    /// Applies `operation` page by page to the timers in a state, up to their initial count.
+    /// Cancels or retries the timers whose state is named `word`, page by page.
+    ///
+    /// It stops after as many timers as had that state at first, so that it ends even if more
+    /// arrive.
     private func change(_ operation: TimerItem.Operation, all word: String) async throws(Failure) {
         let job = given.job
         let request = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })

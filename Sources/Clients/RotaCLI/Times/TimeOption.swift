@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// An option whose value is parsed by ``TimeReader``.
 package struct TimeOption: Sendable {
-    /// The name kind that shell completion uses for times.
+    /// The key under which shell completion looks up its suggestions for a time.
     static let completionKind = "time"
     /// The value source that distinguishes time options from all others.
     package static let source = ValueSource.names(of: completionKind)

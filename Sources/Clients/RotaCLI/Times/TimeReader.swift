@@ -74,6 +74,7 @@ package struct TimeReader: Sendable {
         }.map(String.init)
     }
 
+    /// Rewrites times such as `9pm` and `noon` in 24-hour notation.
     private static func inTwentyFourHours(_ text: String) -> String {
         text.replacing("noon", with: "12:00").replacing(/^midnight$/, with: "0:00")
             .replacing(/(^| )(0?[1-9]|1[0-2])(:[0-9]{2})? ?([ap])m/) { match in

@@ -107,7 +107,7 @@ package struct TimeText: Sendable {
         return isAlike ? description : "\(description) (\(other))"
     }
 
-    /// The largest unit that fits: `45s`, `12m`, `26h`, `3d`.
+    /// Formats `duration` in the largest unit that fits at least twice: `45s`, `12m`, `26h`, `3d`.
     package static func short(_ duration: Duration) -> String {
         let seconds = duration.milliseconds / 1_000
         return switch seconds {

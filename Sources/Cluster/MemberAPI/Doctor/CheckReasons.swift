@@ -19,6 +19,7 @@ package final class CheckReasons: Catalogue {
         "tenant {tenant}: no policy alerts on store problems or on delayed starts"
     )
     package let ofTenant = Sentence<String, Reason>("check-of-tenant", "tenant {tenant}: {what}")
+    /// Wraps `what`, a phrase that names the time zone the member lacks.
     package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
     package let spansNotSent = Sentence<String>(
         "check-spans-not-sent",
@@ -260,6 +261,7 @@ package final class CheckReasons: Catalogue {
         "check-share-authority",
         "give all members the same tls-authority"
     )
+    /// Says that members differ in `what`; each group is a `heldBy`, a value and who has it.
     package let differs = Sentence<String, [Reason]>("check-differs", "{what} {groups/; }")
     package let heldBy = Sentence<String, [NodeName], Int?>(
         "check-held-by",

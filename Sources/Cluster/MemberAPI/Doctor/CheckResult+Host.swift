@@ -31,7 +31,9 @@ extension CheckResult {
             )
     }
 
-    /// Warns of a `release`, such as `2024b`, from before last year.
+    /// Checks the time zone data, whose `release` is a version such as `2024b`.
+    ///
+    /// Fails if `zone` names a zone that is missing, and warns of a release from before last year.
     package static func zoneData(_ release: String, lacking zone: String?, at now: Instant) -> Self
     {
         let fix = "apt update && apt install tzdata"

@@ -5,7 +5,10 @@ package import Operations
 internal import Platform
 package import Vocabulary
 
-/// A `Reason` or a plain string: a command, another program's message, or terminal-only text.
+/// A value that can serve as a check's message or fix.
+///
+/// Use a `Reason` for a message from the translatable catalogue. Use a `String` for text that needs
+/// no translation, such as a command or another program's error.
 package protocol ReasonConvertible {
     var asReason: Reason { get }
 }

@@ -47,7 +47,7 @@ package struct MemberDoctor: Sendable {
         }
     }
 
-    /// Repeats these checks and `more` until cancelled, and reports those that fail twice in a row.
+    /// Repeats these checks and `more` until cancelled, and stores those that fail twice in a row.
     package func keepChecking(_ more: () async -> [CheckResult]) async {
         var suspects: [FailedCheck] = []
         // A previous process of this member may have left a report.
@@ -72,9 +72,10 @@ package struct MemberDoctor: Sendable {
         _ = await (watching, reviewing)
     }
 
-    /// Periodically logs undecodable keys of the ledger, the store's records beside the job list.
+    /// Periodically logs the keys of the ledger entries that this member cannot decode.
     ///
-    /// Keys go only to the log, since they contain user names and ping secrets.
+    /// The ledger is the store's key-value data outside the job list. Keys go only to the log,
+    /// since they contain user names and the secrets of ping URLs.
     private func reviewLedger() async {
         var logged: [String] = []
         await monitor.loop("ledger-check", every: settings.timings.selfCheck) {

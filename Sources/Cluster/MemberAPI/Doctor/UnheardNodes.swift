@@ -8,7 +8,8 @@ internal import Vocabulary
 extension LeaseStore {
     /// Returns the nodes that have a live session but are not alive in gossip's `members`.
     ///
-    /// They are marked `suspect`. A node known only by name, such as one on 0.3.0, has no tags.
+    /// They are marked `suspect`. Tags come from the profile stored with the session, or else from
+    /// gossip; a node with neither, as one on release 0.3.0 may be, has none.
     package func unheardNodes(besides members: [Member]) async throws(StoreError) -> [Member] {
         let alive = Set(members.filter { $0.state == .alive }.map(\.name))
         let unreachable = try await sessions().filter {

@@ -47,7 +47,9 @@ package struct EditClock: EditTime {
         return now
     }
 
-    /// Throws if this master's clock is off; for operations in which the store would use it.
+    /// Throws if this master's clock differs too much from those of most members.
+    ///
+    /// Call it before a store operation that would use the local clock without ``correction``.
     package func requireAccurateClock() throws(Problem) {
         let correction = correction
         guard correction.magnitude > ClockWatch.bound else { return }

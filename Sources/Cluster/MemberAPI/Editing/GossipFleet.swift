@@ -23,6 +23,7 @@ struct GossipFleet: Fleet {
         gossip.members.lacking(feature).map(\.name).sorted()
     }
 
+    /// Whether `member` was removed from the cluster; `false` if gossip does not know it.
     func hasRemoved(_ member: NodeName) async -> Bool {
         guard let known = gossip.members.first(where: { $0.name == member }) else { return false }
         return await replica.hasRemoved(known)
@@ -34,8 +35,10 @@ struct GossipFleet: Fleet {
         await gossip.send(.kill(order), to: node)
     }
 
+    /// Tells all nodes that the store has a new outgoing message to deliver.
     func announceMessage() async { await gossip.send(.notifier, to: nil) }
 
     func announce(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
+    /// Tells all nodes that the store has new requests to start jobs.
     func announceStarts() async { await gossip.send(.triggers, to: nil) }
 }

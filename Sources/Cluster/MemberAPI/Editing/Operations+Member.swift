@@ -26,7 +26,9 @@ extension Operations {
 }
 
 extension Principal {
-    /// Whether the caller may see the secret ping URLs of `tenant`; a ping counts as a job start.
+    /// Whether the caller may see the secret URLs at which programs report runs of `tenant`.
+    ///
+    /// Calling such a URL amounts to starting a job, so seeing it requires the same role.
     package func seesPingUUIDs(in tenant: String) -> Bool {
         role(in: tenant).map { $0 >= Permission.startJob.role } ?? false
     }

@@ -81,7 +81,7 @@ package final class FeedBody: HTTPBodyStream {
         var hasEnded = false
     }
 
-    /// Lets each tenant encode one feed at a time; shared by the whole process.
+    /// Encodes only one of a tenant's feeds at a time, so that it cannot occupy every thread.
     private static let turns = TenantSerialQueue()
 
     private let cursor: FeedCursor
