@@ -116,6 +116,7 @@ package struct Master: Sendable {
         )
     }
 
+    /// The port of the HTTP API.
     package var port: Int { server.port }
     package var gossipPort: Int { context.gossip.boundPort }
 
@@ -222,7 +223,7 @@ package struct Master: Sendable {
         }
     }
 
-    /// Fetches changes that other masters have committed and gossip has not delivered.
+    /// Long-polls the store for changes that other masters committed and gossip has not delivered.
     private func followStore() async {
         var last: StorePulse?
         await context.monitor.loop("store-watch", every: .zero) {

@@ -17,24 +17,31 @@ internal import Vocabulary
 struct MasterContext: Sendable {
     let settings: MasterSettings
     let api: APISettings
+    /// Signs users in and identifies callers; unrelated to the nodes' sessions in the store.
     let sessions: Sessions
     let lastRuns: LastRuns
     let jobJSONCache = JobJSONCache()
     let nodeWatch = NodeWatch()
+    /// Checks for the metrics page, with a timeout, whether the store responds.
     let storeProbe = StoreProbe<StorePulse>()
+    /// Counts the incidents for the metrics page, with a timeout.
     let incidentProbe = StoreProbe<IncidentCounts>()
     /// Where others dial this master, `host:port`.
     let address: String
     let log: DaemonLog
     let services: MemberServices
+    /// Serves the event stream of job list changes, runs and membership.
     let events: TopicFeed
     let client: MemberClient
     let operations: Operations
+    /// This master's clock, corrected to agree with most other members.
     let clock: EditClock
     let requests = RequestCounters()
     let schedules: JobSchedules
+    /// The in-memory index of all jobs, with the time at which each is next due.
     let upcoming: UpcomingJobs
     let limiter: RateLimiter
+    /// The APIs that imitate other schedulers, for their existing clients.
     let compat: CompatAPI
 
     var store: any LeaseStore { services.store }
@@ -86,7 +93,7 @@ struct MasterContext: Sendable {
         try await Problem.translating { try await body(store) }
     }
 
-    /// The sessions that are alive, to tell open runs from lost ones.
+    /// The nodes' live sessions in the store; an open run of any other session is lost.
     func liveSessions() async throws(Problem) -> Set<SessionID> {
         let views = try await withStore { try await $0.sessions() }
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))

@@ -25,7 +25,9 @@ package struct APISettings: Sendable {
     var trustedProxies: Set<String> = []
     /// The requests per second allowed for each token; 0 means unlimited.
     var tokenRate = 2_000
+    /// The requests per second allowed for each tenant; 0 means unlimited.
     var tenantRate = 5_000
+    /// How long audit log entries are kept.
     var auditAge = Duration.seconds(365 * 86_400)
     var provider: OpenIDProvider?
 

@@ -26,7 +26,7 @@ enum StoreCommands {
             "Accepts a store that was restored or lost recent writes, so that runs start again",
             details: """
                 Members refuse a store whose data is older than what they last saw. Accepting it
-                begins a new epoch. It is unknown what ran since the restored state, so nothing
+                ends that refusal. It is unknown what ran since the restored state, so nothing
                 from that period runs again: all sessions end, open runs become lost, waiting starts
                 are dropped, and scheduled times up to now are skipped with the reason "history".
                 """,

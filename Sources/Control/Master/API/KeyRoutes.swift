@@ -43,6 +43,7 @@ struct KeyRoutes: RouteGroup {
 
     // The steps of a key rotation.
 
+    /// Adds a random key to the key ring, or returns the key that is already waiting to be used.
     private func add(
         _ request: APIRequest<Nothing, Nothing, KeyRequest>
     ) async throws(Problem) -> Reply<ChangedKeyView> {
@@ -69,6 +70,7 @@ struct KeyRoutes: RouteGroup {
         return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
     }
 
+    /// Makes a key the one that members encrypt with, provided that every live member has it.
     private func use(
         _ request: APIRequest<String, Nothing, EmptyRequest>
     ) async throws(Problem) -> ChangedKeyView {
@@ -95,6 +97,7 @@ struct KeyRoutes: RouteGroup {
         return try response(id, changed)
     }
 
+    /// Removes a key, provided that every live member confirms that it encrypts with another.
     private func remove(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> RemovedKeyView {
@@ -165,6 +168,7 @@ extension MasterContext {
         do { return try await body(keys) } catch { throw Problem(error) }
     }
 
+    /// Applies `change` to the stored key ring, and returns the resulting ring.
     func changeKeys(
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing

@@ -21,8 +21,10 @@ struct MemberSnapshot: Sendable {
     static let lagLimit: UInt64 = 10
 
     let ring: KeyRing
+    /// The position of this master's job list, against which the members' lag is measured.
     let head: Position
     private let me: NodeName
+    /// The key with which each member was last seen to encrypt its gossip.
     private let keysSeen: [NodeName: KeyID]
     /// The draining nodes, with their deadlines.
     private let draining: [NodeName: Instant?]
@@ -106,6 +108,7 @@ struct MemberSnapshot: Sendable {
         member.name == me ? ring.used : keysSeen[member.name]
     }
 
+    /// The results of the health checks that `rota doctor` shows for `member`.
     func checks(of member: Member) -> [CheckResult] {
         FleetChecks.of(member, clockOffset: clocks.offset(of: member), lag: lag(of: member))
     }
@@ -122,6 +125,7 @@ struct MemberSnapshot: Sendable {
         return theirs >= ours ? 0 : Int64(ours - theirs)
     }
 
+    /// Classifies a clock offset by comparing it with `clockWarning` and `clockLimit`.
     static func clock(_ offset: Duration?) -> MemberView.Clock {
         guard let size = offset?.magnitude else { return .unknown }
         return size > clockLimit ? .out : size > clockWarning ? .skewed : .ok

@@ -9,7 +9,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct RateBuckets {
-    /// The burst size, as the length of time whose requests a full bucket holds.
+    /// The size of a bucket: when full, it holds as many tokens as its rate adds in this time.
     static let burst = Duration.seconds(10)
 
     private var fullAt: [String: MonotonicInstant] = [:]

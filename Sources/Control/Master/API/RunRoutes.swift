@@ -9,7 +9,9 @@ internal import Vocabulary
 
 /// The routes under `/v1/runs`, except those for logs.
 struct RunRoutes: RouteGroup {
-    /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
+    /// How many runs more than `keep.runs` are read when checking whether any were pruned.
+    ///
+    /// A job can have more than `keep.runs`: old failures, and runs that are not yet pruned.
     private static let retentionMargin = 100
     /// The most runs that are read to tell whether a filtered list lacks older ones.
     private static let countLimit = 200

@@ -46,7 +46,10 @@ struct ScheduleRoutes: RouteGroup {
         return view
     }
 
-    /// The request's rules, with the anchor that saving would give the job whose uid is the seed.
+    /// The request's schedule rules, plus the anchor (the time from which intervals are counted).
+    ///
+    /// If the request's seed is the uid of one of the tenant's jobs, the anchor is the one that the
+    /// job would get if it were saved with this schedule.
     private func rules(
         of body: ScheduleRequest,
         for text: String,

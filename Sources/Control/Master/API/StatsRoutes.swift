@@ -86,6 +86,7 @@ struct StatsRoutes: RouteGroup {
         }
     }
 
+    /// One page of the run totals of `day`, with an item for each job.
     private func jobs(
         on day: CivilDate,
         of tenant: String,

@@ -77,7 +77,10 @@ struct WorkerRoutes: RouteGroup {
         return host
     }
 
-    /// The tenant's executors and workers, each worker as reported by the node that saw it last.
+    /// The tenant's workers, and the XXL-JOB executors that have registered with it.
+    ///
+    /// Every live node is asked for its workers. If several report the same one, the most recent
+    /// report is used.
     private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
         let replies = await master.client.fetchAll(
             master.members.filter { $0.role == .node && $0.isPresent },

@@ -11,7 +11,9 @@ internal import Vocabulary
 
 /// Finds open runs that have caused later runs to be skipped, or whose Pod no node is watching.
 struct BlockingRuns: Sendable {
-    /// The number of skips examined; nearly all skips during a run are caused by that run.
+    /// How many of the job's skipped times are read to find one that the open run caused.
+    ///
+    /// A few are enough, since nearly all skips during a run are caused by that run.
     private static let skipLimit = 10
 
     let master: MasterContext

@@ -52,6 +52,7 @@ struct ClusterIncidents {
             + entries.filter { !effects.contains($0.incident.topic.kind) }
     }
 
+    /// An entry for each problem of each member.
     private func members() async -> [CurrentIncidents.Entry] {
         let snapshot = await MemberSnapshot(master)
         return await master.listedMembers().flatMap { member in

@@ -28,7 +28,7 @@ struct CurrentIncidents {
     private(set) var entries: [Entry] = []
     /// How many jobs, apps and channels have an incident in each of the other tenants.
     private(set) var elsewhere: [String: Int] = [:]
-    /// Whether there may be more jobs without a node.
+    /// Whether the search for jobs that no node may run hit its limit, so that some may be missing.
     private(set) var hasMoreUnschedulable = false
 
     /// Builds the list for `tenant`, or for all tenants if it is `nil`.
@@ -124,6 +124,8 @@ struct CurrentIncidents {
     }
 
     /// Updates `alerts` with the current state of the jobs, and returns the runs that it read.
+    ///
+    /// `known` has the IDs of the failed runs that `alerts` has already counted.
     private static func bringUpToDate(
         _ alerts: inout AlertMachine,
         failures: [RunRecord],
@@ -231,7 +233,7 @@ extension CurrentIncidents.Entry {
         return values["note"].flatMap(Reason.init(decoding:))
     }
 
-    /// Failures come last, the newest first.
+    /// The sort key: problems of members, of the cluster, of jobs, then failed runs, newest first.
     fileprivate var order: (Int, Duration, Int, String) {
         let kind = incident.topic.kind
         let isFailure = AttentionView.Kind(kind) == .failing
@@ -246,9 +248,10 @@ extension CurrentIncidents.Entry {
 extension Incident {
     fileprivate var failedRun: String? { [.failed, .lost].contains(topic.kind) ? self[.run] : nil }
 
-    /// Whether the incident has recovered and only waits for its quiet period to end.
+    /// Whether the problem is gone, and the incident stays open only in case it soon returns.
     ///
-    /// False while it flaps, except for a job without a node whose cause has its own incident.
+    /// A flapping incident still counts as a problem, so this is false for it. The exception is a
+    /// job that no node could run because of another incident, which is listed itself.
     fileprivate var isAwaitingQuietPeriod: Bool {
         healthySince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }
@@ -342,6 +345,7 @@ extension CurrentIncidents {
 }
 
 extension CurrentIncidents.Entry {
+    /// The entry's view, completed with its incident's state and the `kinds` of its job's problems.
     fileprivate func view(with kinds: [Incident.Kind]) -> AttentionView {
         var view = view
         let topic = incident.topic

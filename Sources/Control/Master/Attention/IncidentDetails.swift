@@ -51,6 +51,8 @@ struct IncidentDetails {
         }
     }
 
+    /// Adds the approval that the incident's run waits for, or, if the run failed, the number of
+    /// downstream jobs that did not run.
     private func addRun(of incident: Incident, to item: inout AttentionView) async throws(Problem) {
         guard let key = incident.topic.job, let id = item.run,
             let record = try await master.replica.object(key),
@@ -70,6 +72,7 @@ struct IncidentDetails {
         }
     }
 
+    /// Who has been alerted about the incident, followed by who will be unless it is silenced.
     private mutating func notices(
         of entry: CurrentIncidents.Entry
     ) async throws(Problem) -> [AttentionView.Notice] {

@@ -9,12 +9,17 @@ internal import Vocabulary
 
 /// Where a master looks up the last runs of failing jobs.
 enum LastFailures {
-    /// One query whose cost grows with the jobs; for one-off requests, as it waits for no index.
+    /// Queries the store, at a cost that grows with the number of jobs.
+    ///
+    /// This suits one-off requests, because it does not wait for the cache to be filled. Sharded
+    /// jobs, and requests for all tenants, still use the cache.
     case store
     /// The master's cache, which is kept current from events; for callers that poll.
     case memory
 
-    /// The last failed runs of `tenant`, or of all tenants; `known` runs may be left out.
+    /// Returns each job's last run if that run failed, for `tenant` or, if `nil`, for all tenants.
+    ///
+    /// `known` has the IDs of runs that the caller does not need, which may be left out.
     func runs(
         of tenant: String?,
         besides known: Set<String>,
@@ -31,6 +36,8 @@ enum LastFailures {
         return try await master.withStore { try await $0.lastFailures(in: tenant) + shards }
     }
 
+    /// Finds in the cache which `jobs` failed in their last run, and reads those runs from the
+    /// store.
     private func cachedFailures(
         among jobs: [[String: JobSummary]],
         besides known: Set<String>,
@@ -56,5 +63,6 @@ enum LastFailures {
 }
 
 extension MasterContext {
+    /// Looks up what alerts are based on, such as how the last runs of jobs ended.
     var facts: FactFinder { FactFinder(store: store, replica: replica, schedules: schedules) }
 }

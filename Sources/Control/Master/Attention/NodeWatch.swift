@@ -100,9 +100,13 @@ extension MasterContext: SendingHost {
         await delivery.sendFromHere(reaching: api.addresses ?? "")
     }
 
+    /// Always empty, because the alerts that a master sends quote no run's output.
     func output(of run: RunRecord, limit: Int) -> String { "" }
 
-    /// The tenants to alert; non-default ones only if an admin has set this master's address rules.
+    /// The tenants that this master must alert; empty unless it is the first live master by name.
+    ///
+    /// Tenants other than the default one are included only if an admin has configured which
+    /// network addresses this master may connect to.
     fileprivate func tenants(toAlertUnder rules: MessageRules) -> [String] {
         let first = members.filter { $0.role == .master && $0.isPresent }.map(\.name).min()
         guard first ?? name == name else { return [] }

@@ -18,6 +18,7 @@ struct TenantSnapshot {
 
     private(set) var entries: [CurrentIncidents.Entry] = []
     private(set) var running: [(run: RunRecord, job: JobSpec?)] = []
+    /// Whether the search for jobs that no node may run hit its limit, so that some may be missing.
     private(set) var hasMoreUnschedulable = false
     private let master: MasterContext
     private let tenant: String
@@ -49,6 +50,7 @@ struct TenantSnapshot {
         )
     }
 
+    /// Updates the master's index of jobs, and reports the jobs that it could not decode.
     private mutating func findUnreadable() async {
         let deadline = SystemClock.monotonic + Self.timeout
         _ = await master.upcoming.order(of: tenant, after: master.clock.now, until: deadline)

@@ -6,7 +6,9 @@ internal import Vocabulary
 
 /// A position in a backup, which the client sends back as a string.
 enum BackupCursor: Equatable {
+    /// In the job list; `since` is its revision when the backup began.
     case objects(after: ObjectKey?, since: Revision)
+    /// In the ledger, the store's key-value table for data such as the audit log and run totals.
     case ledger(after: String)
     case timers(after: TimerID?)
     case skips(Backup.SkipCursor)

@@ -18,6 +18,7 @@ struct RunPage {
     private static let byteLimit = 1 << 20
     private static let timeLimit = Duration.seconds(3)
 
+    /// Fetches logs from the nodes that hold them.
     private let origin: LogProxy
     private let begunAt = SystemClock.monotonic
     private var runs: [RunRecord] = []

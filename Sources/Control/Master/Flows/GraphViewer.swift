@@ -94,6 +94,7 @@ struct GraphViewer {
         return (chain, jobs, scheduledTimes)
     }
 
+    /// Reads the step of each of `jobs` at `scheduledTime`, and whether the chain is still running.
     private func steps(
         of jobs: [UID],
         at scheduledTime: Instant

@@ -26,7 +26,8 @@ struct DoctorRoutes: RouteGroup {
         }
     }
 
-    /// Checks the members and the store's disk from this master's view, without contacting them.
+    /// Checks the members from their gossip and sessions, without contacting them, and the free
+    /// disk space of a SQLite store.
     func checkOtherMembers() async -> [CheckResult] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)

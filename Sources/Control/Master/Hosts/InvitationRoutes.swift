@@ -31,6 +31,7 @@ struct InvitationRoutes: RouteGroup {
         }
     }
 
+    /// The certificate of the cluster's certificate authority, in PEM format.
     private func trustedCertificate() throws(Problem) -> String {
         guard let pem = master.client.certificates?.trusted.pem else {
             throw Problems.hosts.noAuthority()
@@ -86,6 +87,9 @@ struct InvitationRoutes: RouteGroup {
         return view
     }
 
+    /// Verifies a joining host's ticket, and returns the cluster's keys and the store's URL.
+    ///
+    /// A joining master also gets the private key of the certificate authority.
     private func admit(_ call: Call) async throws(Problem) -> AdmissionView {
         guard call.request.body.count <= 4_096 else {
             throw Problems.hosts.joinTooLarge()

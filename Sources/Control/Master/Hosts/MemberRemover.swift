@@ -64,7 +64,9 @@ struct MemberRemover: Sendable {
 
     // MARK: Runs
 
-    /// Takes over the node's runs, as no other node may remain; returns how many were lost.
+    /// Expires the node's sessions, records its open runs as lost, and returns their number.
+    ///
+    /// Another node would normally do this, but the cluster may have none left.
     private func closeRuns() async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
             // Wait until the node must consider its session expired, in case it is only cut off.
@@ -133,6 +135,7 @@ struct MemberRemover: Sendable {
         }
     }
 
+    /// Polls the members for their keys until `late` returns no names; throws after `timeout`.
     private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws(Problem) {
         let deadline = SystemClock.monotonic + Self.timeout
         while case let holders = await KeyHolders.fetch(master), !late(holders).isEmpty {

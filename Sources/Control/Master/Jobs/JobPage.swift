@@ -19,7 +19,9 @@ internal import Vocabulary
 struct JobPage {
     private typealias Found = (page: ListPage<ObjectRecord>, total: Int?)
 
-    /// The most jobs scanned for one page of `q`; if few match, the page is short and has a `next`.
+    /// The most jobs scanned for one page of a text search (the query parameter `q`).
+    ///
+    /// If few of them match, the page is short but still has a cursor to the next one.
     private static let scanLimit = 5_000
     private static let fields = JobView.table.names.filter { $0 != TrialQuery.name }
 
@@ -145,6 +147,7 @@ extension MasterContext {
         try await withStore { try await $0.recentRuns(of: jobs.map(\.uid), count: max(1, count)) }
     }
 
+    /// Each job's last run, from the cache or else the store; `jobs` has a dictionary per tenant.
     func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
         try await withStore { _ in
             try await lastRuns.all(

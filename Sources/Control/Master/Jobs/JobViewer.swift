@@ -15,6 +15,7 @@ internal import Vocabulary
 /// Adds to a job's record what the master knows of its runs and its schedule.
 struct JobViewer {
     let master: MasterContext
+    /// The caller, whose role decides whether the secret UUIDs of ping jobs are shown.
     let viewer: Principal
     var detail = JobDetailQuery()
     private let defaults = TenantDefaults()

@@ -10,6 +10,7 @@ enum ListCursor {
         call.isForAllTenants ? "\(key.tenant):\(key.name)" : key.name
     }
 
+    /// Parses the cursor of `page` into the key to continue after; `nil` for the first page.
     static func key(_ page: PageQuery, _ call: Call, _ kind: ObjectKind) -> ObjectKey? {
         guard let text = page.cursor else { return nil }
         // No name has a colon.

@@ -43,6 +43,7 @@ extension MasterContext {
         }
     }
 
+    /// `job` and all jobs downstream of it.
     private func chain(from job: UID) async throws -> [UID] {
         var found: Set<UID> = []
         var next: Set = [job]

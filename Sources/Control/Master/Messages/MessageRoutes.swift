@@ -81,6 +81,7 @@ struct MessageRoutes: RouteGroup {
         )
     }
 
+    /// Waits up to `wait` for the messages to reach a final state, and returns their states.
     private func response(
         _ ids: [String],
         within wait: Duration,

@@ -56,6 +56,7 @@ struct MessageRuleRoutes: RouteGroup {
         }
     }
 
+    /// Renders an unsaved template for the given run, or else for an example incident.
     private func previewDraft(
         _ request: APIRequest<Nothing, Nothing, FillingRequest>
     ) async throws(Problem) -> FilledView {

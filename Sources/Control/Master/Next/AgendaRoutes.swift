@@ -13,7 +13,9 @@ internal import Vocabulary
 /// `GET /v1/agenda`.
 struct AgendaRoutes: RouteGroup {
     private static let dayLimit = 31
-    /// The time limit for each of the three steps, after which the response is marked incomplete.
+    /// The time limit for each step: refreshing the index, listing starts, and adding details.
+    ///
+    /// If a step exceeds it, the response is marked incomplete.
     private static let timeout = Duration.seconds(2)
 
     let master: MasterContext

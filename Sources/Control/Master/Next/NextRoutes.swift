@@ -67,6 +67,7 @@ struct NextRoutes: RouteGroup {
         var number = 1
     }
 
+    /// The matching starts, soonest first; `isAll` is false if `scanLimit` cut the search short.
     private func items(
         _ order: UpcomingTable.Order,
         _ filter: Filter,

@@ -9,6 +9,7 @@ struct ZoneManager {
     private static let settlingTime = Duration.seconds(3)
 
     let zones: ZoneCatalog
+    /// A newly installed release that is not in use yet, and when it was first seen.
     private var installed: (release: String, since: MonotonicInstant)?
 
     init(_ zones: ZoneCatalog) {

@@ -9,10 +9,12 @@ internal import Vocabulary
 
 /// `GET /v1/runs/{id}/diff`.
 struct RunDiffRoutes: RouteGroup {
+    /// The most log lines returned of those that the other run's log lacks.
     private static let lineLimit = 50
-    /// The bytes read from the end of the run's log.
+    /// The number of bytes read from the end of the run's log.
     ///
-    /// Four times as many are read for the other run, which got further.
+    /// Four times as many are read for the run it is compared with, since a successful run goes on
+    /// writing past the point where a failed one stops.
     private static let logBytes = 256 << 10
 
     let master: MasterContext

@@ -8,7 +8,9 @@ internal import Vocabulary
 
 /// Reads the runs of a ``RunsQuery`` from its cursor on, newest first.
 struct RunFinder {
-    /// The most jobs that are queried one by one, which finds runs of any age.
+    /// The most matching jobs for which the store is queried job by job.
+    ///
+    /// With more, only the next `scanLimit` runs of all jobs are read and filtered for each page.
     private static let perJobQueryLimit = 20
     /// The most runs scanned for one page when more jobs match.
     private static let scanLimit = 5_000

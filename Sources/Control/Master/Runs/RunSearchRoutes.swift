@@ -62,7 +62,9 @@ struct SearchTally {
     private var bytes = 0
     private(set) var found: [(run: RunRecord, lines: LogHitsView)] = []
     private(set) var searched = 0
+    /// The number of runs whose log could not be read.
     private(set) var unread = 0
+    /// The number of runs whose log was searched with parts missing.
     private(set) var partial = 0
     private(set) var last: RunRecord?
 

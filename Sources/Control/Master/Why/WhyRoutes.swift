@@ -14,6 +14,7 @@ internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/why`: gathers the facts for ``WhyReport``.
 struct WhyRoutes: RouteGroup {
+    /// The most newer runs that are counted to tell whether the run in question was pruned.
     private static let countLimit = 1_000
 
     let master: MasterContext
@@ -205,6 +206,7 @@ struct WhyRoutes: RouteGroup {
         }
     }
 
+    /// Adds the stored runs and skip of the time `facts.at`, and the nodes that may run the job.
     private func addRecords(
         of record: ObjectRecord,
         to facts: inout WhyFacts
@@ -261,7 +263,9 @@ struct WhyRoutes: RouteGroup {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// The retained run that was running at the scheduled time, or else one that had yet to begin.
+    /// The earlier run because of which the time `facts.at` was skipped, if it is still stored.
+    ///
+    /// This is a run that was running at that time, or else one that was waiting to start.
     private func overlappingRun(
         of job: UID,
         _ facts: WhyFacts

@@ -13,6 +13,7 @@ package struct AppRegistry: OperationService {
         package let address: String
         /// When the executor last registered; `nil` if it has not.
         package let seen: Instant?
+        /// The access token that Rota must send when it calls the executor.
         let token: String
         package fileprivate(set) var isDrained = false
     }
@@ -55,6 +56,7 @@ package struct AppRegistry: OperationService {
         try await ledger.post(removals + [.setting(prefix + address, to: entry)])
     }
 
+    /// Whether a registration expired so long ago that it may be deleted.
     private static func isStale(_ executor: Value, at now: Instant) -> Bool {
         (executor["seen"]?.instant ?? .epoch).duration(to: now) > registrationLifetime * 10
     }

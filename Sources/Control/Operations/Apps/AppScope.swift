@@ -4,11 +4,12 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The fields that an app may change, and what each may refer to.
+/// The job fields that an app's code or token may change, and what each may refer to.
 ///
-/// A field without one of the required traits is refused, so apps cannot write a new job field
-/// until its table allows it. Only the changes in an edit are checked. What a tenant's editor wrote
-/// into an app's job may stay, and references to jobs or pools outside the app must stay.
+/// Only fields marked `declarableByCode` are allowed, plus `writableInApp` for tokens with a user's
+/// role, so a newly added field is refused by default. Only what an edit changes is checked: values
+/// that a tenant's editor wrote into the app's job may stay. The app can neither add nor remove
+/// references to jobs or pools outside it.
 struct AppScope {
     /// What a field may be changed to.
     private enum Rule {
@@ -17,7 +18,7 @@ struct AppScope {
         case ownJobs
         /// Anything, as long as the job is in no pool or in one of the app.
         case inOwnPool
-        /// Files, and secrets of the app.
+        /// References to secret files, or to stored secrets whose names begin with `APP/`.
         case ownSecrets
         /// A task for the app itself, in which only the fields in `members` may change.
         case ownTask(members: Set<String>)
@@ -47,6 +48,7 @@ struct AppScope {
     }
 
     private let app: String
+    /// Whether the edit comes from the app's code, rather than from a token with a user's role.
     private let isCode: Bool
 
     /// Returns `nil` if the caller is not restricted to an app.

@@ -60,6 +60,9 @@ package struct AppService: OperationService {
         let isOnlyWorker: Bool
     }
 
+    /// Makes one attempt to apply a declaration to the app's jobs, and to store what was declared.
+    ///
+    /// If a newer build of the app is active, the jobs stay unchanged.
     private func commit(
         _ code: Code,
         beside newestLiveBuild: Int,
@@ -120,6 +123,7 @@ package struct AppService: OperationService {
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
 
+    /// Stores `sets` if they differ from `old`; fails if the stored value is no longer `old`.
     private func post(_ sets: DeclaredSets, over old: Value?, at key: String) async throws(Problem)
     {
         if sets != DeclaredSets(old) { try await ledger.replace(key, old, by: sets.value) }

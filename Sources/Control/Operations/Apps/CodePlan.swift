@@ -15,13 +15,17 @@ struct CodePlan {
     let app: String
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
     var jobs: [String: Value]
+    /// The time at which the edits take effect.
     let moment: Instant
     let editor: Editor
     let caller: Caller
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
 
-    /// The results, listing each field whose `declared` value lost to a conflicting `kept` spec.
+    /// Returns `results`, with the declared fields that were not applied added to each `kept` list.
+    ///
+    /// When workers declare a job differently, its earlier spec stays in force. `kept` has those
+    /// earlier specs by job name, and `declared` has the specs that this worker sent.
     func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
         results.map { result in
             guard let old = kept[result.name], let new = declared[result.name] else {
@@ -32,7 +36,10 @@ struct CodePlan {
         }
     }
 
-    /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
+    /// Plans to create or update the jobs in `specs`, and to pause those that are no longer
+    /// declared.
+    ///
+    /// `named` has the jobs that any process of the app still declares, which are not paused.
     mutating func planEdits(
         _ specs: [String: Value],
         sparing named: Set<String>
@@ -66,6 +73,7 @@ struct CodePlan {
         }
     }
 
+    /// Plans to merge `spec` into an existing job, keeping users' changes, or to pause it if `nil`.
     private mutating func planChange(of stored: StoredJob, to spec: Value?) async throws(Problem) {
         let (record, job) = stored
         let name = record.key.name

@@ -87,7 +87,12 @@ struct DeclaredSets: Equatable {
         }
     }
 
-    /// Returns the `present` specs that must stay, although the same build now declares `specs`.
+    /// Records conflicts between processes of one build, and returns the specs that must not
+    /// change.
+    ///
+    /// `present` has the specs in force and `specs` the ones just declared, by job name. While
+    /// processes disagree about a job, its present spec is kept so that it does not flip back and
+    /// forth.
     mutating func specsToKeep(
         _ present: [String: Value],
         against specs: [String: Value],
@@ -108,7 +113,9 @@ struct DeclaredSets: Equatable {
         Set(conflicts.filter { $1.since <= time }.keys)
     }
 
-    /// The set that shares the most names with `names`, if it is unique and from another build.
+    /// The index of the set that this kind of process declared in an earlier deployment.
+    ///
+    /// That is the one set that shares the most names with `names`, if it is from another build.
     private func predecessor(of names: Set<String>) -> Int? {
         let shared = entries.map { $0.names.intersection(names).count }
         guard let most = shared.max(), most > 0, shared.count(where: { $0 == most }) == 1,

@@ -6,7 +6,7 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Manages the jobs that come from other schedulers.
+/// Manages the jobs that clients write through Rota's imitations of other schedulers' APIs.
 package struct ForeignJobService: OperationService {
     package let editor: Editor
 
@@ -16,7 +16,9 @@ package struct ForeignJobService: OperationService {
     package static let ignoredBytesLimit = 64 << 10
     private static let leftOutKey = "left_out"
 
-    /// Creates or replaces a job together with its pause, in one commit.
+    /// Creates or replaces a job, and pauses or resumes it in the same commit.
+    ///
+    /// Other schedulers have a disabled flag in a job's definition, which Rota stores as a pause.
     ///
     /// - Parameters:
     ///   - name: The job's name.

@@ -13,7 +13,9 @@ package import Vocabulary
 package struct PingService: OperationService {
     package let editor: Editor
 
-    /// The job whose ping URL ends in these 32 digits: its `uuid`, or its uid if it has none.
+    /// Finds the job whose ping URL ends in these 32 hexadecimal digits.
+    ///
+    /// They are the job's `ping.uuid`, or its uid if that field is not set.
     package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
         if let record = try await editor.job(withUUID: digits) { return record }
         if try await editor.replica.object(uid: UID(digits)) == nil {
@@ -27,9 +29,11 @@ package struct PingService: OperationService {
         return record
     }
 
-    /// Records a ping of `job`; an end starts a run in the same commit.
+    /// Records a ping of `job`; one that reports the end of the work also triggers a run to show
+    /// it.
     ///
-    /// `id` pairs a start with its end, and makes a repeated end count once; it may be empty.
+    /// `id` pairs a start ping with its end ping, and makes a repeated end count once; it may be
+    /// empty.
     package func ping(
         _ job: ObjectRecord,
         _ signal: PingState.Signal,

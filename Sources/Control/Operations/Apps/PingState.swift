@@ -9,6 +9,7 @@ package import Vocabulary
 /// - SeeAlso: Healthchecks, "Pinging API".
 package struct PingState: Equatable, Sendable {
     package static let prefix = LedgerKind.ping.prefix
+    /// The most bytes of ping bodies that are kept for one run; older text is dropped.
     package static let textBytes = 10_000
     /// The longest time after a start ping within which an end ping is paired with it.
     private static let longestWork = Duration.seconds(3 * 86_400)
@@ -33,10 +34,11 @@ package struct PingState: Equatable, Sendable {
     private var ended: Instant?
     /// The time of the start ping that has no end ping yet.
     package private(set) var started: Instant?
-    /// The time of that start ping once the job is marked down, since its end may still arrive.
+    /// The former value of `started` after the job was marked down, to time a late end ping.
     private var measuredFrom: Instant?
-    /// The sender's run id (`rid`) of the pending start, and that of the last end with its outcome.
+    /// The id (`rid`) that the sender gave to the last start ping.
     private var startID = ""
+    /// The id and outcome of the last end ping, by which a duplicate is recognized.
     private var lastEnd = ""
     /// What was logged since the last end.
     private var text = ""

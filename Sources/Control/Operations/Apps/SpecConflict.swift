@@ -13,7 +13,7 @@ struct SpecConflict: Equatable {
     private static let silenceTimeout = Duration.seconds(100)
     /// The one-minute interval between declarations, plus some time for the request.
     private static let declarationInterval = Duration.seconds(75)
-    /// The most competing specs that count as new; more can occur if each host has its own.
+    /// The most competing specs that are remembered; further ones cannot replace the earlier spec.
     private static let rivalLimit = 8
 
     /// The hashes of the job's spec before the conflict, and of the other specs sent since.
@@ -34,6 +34,7 @@ struct SpecConflict: Equatable {
         (since, earlierSeen, rivalSeen) = (now, now, now)
     }
 
+    /// Whether the conflict has ended, because one side has stopped sending its spec.
     func isOver(at now: Instant) -> Bool {
         max(resumed, min(earlierSeen, rivalSeen)).duration(to: now) >= Self.silenceTimeout
     }

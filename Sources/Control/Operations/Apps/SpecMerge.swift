@@ -8,9 +8,10 @@ struct SpecMerge: Equatable {
     /// The fields in which the job differs from the code because a user has changed them.
     private(set) var kept: [String] = []
 
-    /// Merges three specs in stored form, where `former` is the code's previous declaration.
+    /// Applies the code's changes from `former` to `next` to the job's `present` spec.
     ///
-    /// `granted` names jobs outside the app that a user added to `after`; they are not a change.
+    /// All three are in stored form. `granted` names jobs outside the app that a user added to
+    /// `after`; adding them does not stop the code from changing the rest of that field.
     init(former: Value, next: Value, present: Value, granted: Set<String> = []) {
         func own(_ spec: Value) -> [String: Value] {
             Self.outcomes(in: spec["after"]).filter { !granted.contains($0.key) }

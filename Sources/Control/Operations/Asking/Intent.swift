@@ -10,7 +10,7 @@ package enum Intent: Equatable, Sendable {
     /// Compute the result as a dry run, without changing anything.
     case dryRun
 
-    /// Commit the change under a new request id.
+    /// Commit the change under a new random id, so that a retry is not recognized as one.
     package static var once: Self { .change(.random) }
 }
 

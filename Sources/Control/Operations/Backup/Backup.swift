@@ -142,7 +142,10 @@ package struct Backup: OperationService {
         return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
     }
 
-    /// Entries for the new cluster's ledger that name what this backup leaves out.
+    /// Entries for the restored cluster that name the jobs with waiting starts or failure
+    /// incidents.
+    ///
+    /// A backup contains neither, so these entries tell the operator what the restore has lost.
     package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
         let waiting = try await convertingErrors {
             // One job's backlog could fill the capped first list, so also get one start per job.

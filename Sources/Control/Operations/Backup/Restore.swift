@@ -11,15 +11,18 @@ package import Vocabulary
 /// Add the ledger, runs and skips first, and then the objects in the order of the backup, since a
 /// job starts as soon as it exists. Timers come last.
 package struct Restore: OperationService {
-    /// The key of the marker that exists during a restore.
+    /// The key of the marker object that exists during a restore.
     ///
-    /// Every release can read its kind, and no backup includes it.
+    /// It borrows the kind `keyring`, because every release can read that and backups leave it out.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
 
     package let editor: Editor
     let caller: Caller
 
-    /// Begins or resumes the restore of `backup`, with revisions beyond all of its old cluster's.
+    /// Begins or resumes the restore of `backup`.
+    ///
+    /// The store moves to a new epoch, so that its revisions are higher than any in the cluster
+    /// that was backed up.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
     package func begin(_ backup: BackupIdentity) async throws(Problem) {
@@ -131,7 +134,10 @@ package struct Restore: OperationService {
         return taken
     }
 
-    /// When `job` was restored: the end of the skip that its commit has recorded.
+    /// When `job` was restored; `nil` if that is not recorded.
+    ///
+    /// Restoring a job marks the time between the backup and the restore as skipped, so this is the
+    /// end of that skipped range.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
         let first = job.cursor + .milliseconds(1)
         let skips = try await withStore {

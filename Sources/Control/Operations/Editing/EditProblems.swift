@@ -47,7 +47,7 @@ package final class EditProblems: Catalogue {
     package let releaseLacksFeature = ProblemType<String, String, [NodeName], String>(
         "release-lacks-feature",
         .conflict,
-        "{job} has {feature}, which the release of {members} cannot {verb}.",
+        "{job} has {feature}, which the Rota release on {members} cannot {verb}.",
         hint: "Update {members} first"
     )
     package let poolMissing = ProblemType<String>(

@@ -32,6 +32,8 @@ package struct EditTrail {
         return ObjectDocument.value(of: job).with(planned.map { [name: $0] } ?? [:])
     }
 
+    /// The audit entry for `edit`, plus writes that archive a job's `old` version, or clear a
+    /// token's usage and sign-in records.
     package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {
         let key = edit.key
         let before = old.flatMap { JSON.parseIfValid($0.body) } ?? [:]

@@ -70,6 +70,11 @@ extension Editor {
         guard old.isEmpty else { throw Problems.edits.releaseLacksFeature(name, what, old, "read") }
     }
 
+    /// Validates the dependency graph that `edits` would produce, and updates each job's stored
+    /// links.
+    ///
+    /// Returns `edits` with the new links, followed by an edit for every other job whose links
+    /// change.
     private func link(
         _ edits: [ObjectEdit],
         in tenant: String
@@ -160,7 +165,10 @@ extension Editor {
         return try await linkedJobs(to: named, in: tenant, knowing: known, count: count)
     }
 
-    /// The ledger writes of pool limits, which claims read; throws if a job's pool would not exist.
+    /// The writes that copy the edited pools' limits to the ledger, where claims of runs check
+    /// them.
+    ///
+    /// Throws if an edited job names a pool that does not exist.
     private func poolWrites(
         for edits: [ObjectEdit],
         in tenant: String

@@ -5,7 +5,10 @@ internal import LockLease
 internal import Vocabulary
 
 extension Editor {
-    /// The most entries of a job's schedule history for jitter edits; the rest are kept for pauses.
+    /// The most jitter edits that may still affect a job's delayed runs.
+    ///
+    /// Each takes an entry in the job's schedule history, which has a fixed size; two entries are
+    /// left free for pauses.
     private static let pendingJitterLimit = JobSpec.eraLimit - 2
 
     /// Refuses a jitter edit while a pending run's delay depends on too many earlier jitter edits.

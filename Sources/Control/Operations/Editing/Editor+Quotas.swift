@@ -117,6 +117,8 @@ extension Quota {
     }
 
     /// How much of this quota the object with `body` uses.
+    ///
+    /// For log space, this is the most that the job's retention allows, not what its logs take now.
     fileprivate func use(by body: [UInt8]?) -> Int {
         guard let body, !body.isEmpty else { return 0 }
         guard self == .logBytes else { return 1 }

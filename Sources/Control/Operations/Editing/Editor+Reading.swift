@@ -20,7 +20,9 @@ extension Editor {
         try await convertingErrors { try await store.object(key) }
     }
 
-    /// The record at `key`, whether or not it can be decoded; if missing, suggests a name.
+    /// Reads the record at `key` from the store, without decoding it.
+    ///
+    /// If it is missing or deleted, throws an error that suggests a similar name.
     package func record(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
         if let record = try await current(key) { return record }
         let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
@@ -99,7 +101,10 @@ extension Editor {
         return try await reader.read(value, replacing: present, at: pointer)
     }
 
-    /// Chooses the anchor, the time that intervals count from, unless a member is too old for it.
+    /// Sets the anchor of `spec`, the time from which its schedule's intervals are counted.
+    ///
+    /// While some member's release cannot read anchors, none is added to a job that has not used
+    /// them.
     package func chooseAnchor(of spec: inout JobSpec, replacing present: ObjectRecord?) {
         guard spec.canBeAnchored else { return }
         let former = present?.jobSpec

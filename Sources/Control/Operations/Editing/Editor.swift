@@ -15,6 +15,7 @@ package struct Editor: Sendable {
     package let zones: ZoneCatalog
     /// The time that edits are stamped with.
     package let clock: any EditTime
+    /// The cluster's members: tells which features they support, and announces commits to them.
     let fleet: any Fleet
     let calendarCache: CalendarCache
 
@@ -64,6 +65,11 @@ package struct Editor: Sendable {
         }
     }
 
+    /// Checks quotas, then commits the validated `steps` with their audit entries, or dry-runs
+    /// them.
+    ///
+    /// `ownGuards` are further ledger writes for the same commit, which fails if their conditions
+    /// no longer hold.
     private func change(
         _ steps: [Replacement],
         guarded ownGuards: [LedgerWrite],

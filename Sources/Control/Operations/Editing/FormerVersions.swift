@@ -20,9 +20,10 @@ struct FormerVersions {
         self.read = read
     }
 
-    /// The latest versions before `end`, oldest first: one page of `limit`, plus one more.
+    /// Returns the latest versions numbered below `end`, oldest first, and whether none is older.
     ///
-    /// Keys can be read only in ascending order, so this steps down through the version numbers.
+    /// It returns up to `limit + 1` versions, or fewer if they exceed the size of a page. Keys can
+    /// be read only in ascending order, so this steps down through the version numbers.
     ///
     /// - Complexity: O(versions returned), unless numbers are missing.
     func newest(
