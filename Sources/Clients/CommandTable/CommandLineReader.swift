@@ -119,6 +119,8 @@ struct CommandLineReader {
         }
     }
 
+    /// Throws a usage error if the table suggests a command line to use instead of the unknown
+    /// command or option `word`.
     private func stopIfSuggestionExists(_ word: String) throws(Stop) {
         guard let line = table.suggestedLines[(path + [word]).joined(separator: " ")] else {
             return
@@ -130,6 +132,7 @@ struct CommandLineReader {
 
     private var known: [Option] { (command?.options ?? []) + table.globalOptions }
 
+    /// Consumes the next word as the value of `option`.
     private mutating func value(of option: Option) throws(Stop) -> String {
         guard let value = rest.popFirst() else {
             throw .invalid(.valueMissing(option: option.name, value: option.valueName))

@@ -151,6 +151,7 @@ private struct CompletionState {
         return nil
     }
 
+    /// Returns the candidates for `typed`, the partial word at the cursor.
     func finish(_ typed: String, names lookUp: (String) -> [CompletionWord]) -> Completion {
         func matching(_ all: [CompletionWord], _ prefix: String, lead: String = "") -> Completion {
             let found = all.filter { $0.word.hasPrefix(prefix) }

@@ -62,6 +62,7 @@ extension CommandTable {
         return words.joined(separator: " ")
     }
 
+    /// The label and summary of each global option, followed by `--help` and `--version`.
     package var globalRows: [(left: String, right: String)] {
         globalOptions.map { (left: $0.usage, right: Self.summary(of: $0)) } + [
             (left: "-h, --help", right: "Show this help"),

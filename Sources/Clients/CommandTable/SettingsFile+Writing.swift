@@ -7,7 +7,7 @@ extension SettingsFile {
     package static func blank(of program: String, options: [Option]) -> String {
         let head = """
             # The settings of \(program). Each has the name of its flag, and a flag wins over it.
-            # Standard values stand in brackets. After a change:
+            # Defaults are shown in parentheses. After a change:
             #   systemctl restart \(program); rota doctor --local
 
             """

@@ -5,9 +5,11 @@ internal import Vocabulary
 /// The reason a command line is invalid; programs exit with 2 on this error.
 package struct UsageError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
+        /// No command was given; carries the commands to choose from.
         case commandMissing([String])
         case unknownCommand(String, known: [String], nearest: String? = nil)
         case unknownOption(String, nearest: String?)
+        /// An option lacks its value; `value` is the placeholder from the help, such as `FILE`.
         case valueMissing(option: String, value: String)
         case valueUnexpected(option: String, value: String)
         case badValue(of: String, value: String, expected: String)

@@ -110,6 +110,7 @@ struct ForeignImport: CommandHandler {
         }
     }
 
+    /// Reads the `FILE` argument or standard input, and converts its entries to Rota jobs.
     private func read() throws(Failure) -> ImportKind.Plan {
         let path = given.argument("FILE") ?? "-"
         let shown = path == "-" ? "standard input" : path.sanitized

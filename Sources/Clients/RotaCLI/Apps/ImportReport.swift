@@ -35,6 +35,7 @@ struct ImportReport {
 
     private var importable: [ImportedJob] { plan.jobs.filter { $0.refusal == nil } }
 
+    /// Advice to let the nodes run jobs as the Unix users that the jobs name; empty if none do.
     private var usersHint: String {
         let names = Set(importable.compactMap { $0.spec.text(at: "shell.user") }).sorted()
         guard !names.isEmpty else { return "" }

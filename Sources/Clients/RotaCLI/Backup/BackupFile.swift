@@ -61,6 +61,8 @@ struct BackupWriter {
 /// Reads a verified backup, keeping one page in memory at a time.
 struct BackupReader {
     /// The first page, with the backup's id and creation time.
+    ///
+    /// A page is the data from one response of the backup endpoint, stored as one line.
     private(set) var head = Encoded<BackupHead>(reading: .null)
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.

@@ -52,7 +52,7 @@ struct BackupSummary {
             + more
     }
 
-    /// A note on how timers are restored; `nil` if the backup has none.
+    /// A note that overdue timers are restored as failed; `nil` if the backup has no timers.
     var noteOnTimers: String? {
         guard counts["timers", default: 0] > 0 else { return nil }
         return

@@ -66,6 +66,7 @@ struct CalendarImport: CommandHandler {
         return try await ManifestCommands(session: session).apply([calendar.encoded])
     }
 
+    /// Sorts the events into days to include and days to exclude, as the options direct.
     private func classify(_ source: ICalendar) throws(Failure) -> EventClassifier {
         let (texts, daysOff) = (given.texts("include-matching"), given.texts("exclude-matching"))
         let defaultMode = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"

@@ -28,6 +28,7 @@ struct Doctor: CommandHandler {
         }
     }
 
+    /// Runs `rota-master doctor` and `rota-node doctor` on this host and collects their findings.
     private func checkThisHost() throws(Failure) -> [Encoded<FindingView>] {
         let results = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
             var words = ["doctor"]

@@ -94,6 +94,7 @@ struct Status: CommandHandler {
         }.joined()
     }
 
+    /// Returns the remarks shown in parentheses after an incident, such as who silenced it.
     private func annotations(of item: AttentionView) -> [String] {
         let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [

@@ -53,6 +53,7 @@ struct CrontabRequests: CommandHandler {
         return found
     }
 
+    /// Creates or updates the jobs of `plan`, then prints the totals and how to undo the import.
     func add(_ plan: CrontabPlan) async throws(Failure) {
         var all = AppliedView()
         var last: Changed<AppliedView>?

@@ -35,8 +35,9 @@ struct DevCluster {
         try Failure.wrapping { try FileStore.replace(path, with: printed) }
     }
 
-    /// Records the alert URL, and clears the revision cached for a previous cluster at this
-    /// address.
+    /// Saves the URL at which `rota dev` receives alerts, and clears the CLI's cached revision.
+    ///
+    /// That store revision may come from an earlier cluster that had the same master URL.
     func record(alertsAt url: String) throws(Failure) {
         try Failure.wrapping { try FileStore.replace(plan.alertsFile, with: Array(url.utf8)) }
         RevisionCache(settings: try Settings(reaching: plan.context, in: world), world: world)
@@ -66,6 +67,7 @@ struct DevCluster {
         try Failure.wrapping { try FileStore.replace(plan.examplesFile, with: bytes) }
     }
 
+    /// Asks the master for a link that signs a browser in to the web console.
     func consoleLink() async throws(Failure) -> String {
         try await api.change(Endpoints.linkSession()).response.link
     }

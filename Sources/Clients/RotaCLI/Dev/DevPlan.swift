@@ -56,6 +56,7 @@ package struct DevPlan: Sendable {
     package var members: [Member] { [master] + nodes }
 
     var storeURL: String { "sqlite://\(folder)/store.db" }
+    /// An empty file whose presence shows that `rota dev` created the folder.
     var markerFile: String { "\(folder)/\(Self.markerName)" }
     var keyFile: String { folder + "/cluster.key" }
     var tokenFile: String { folder + "/token" }

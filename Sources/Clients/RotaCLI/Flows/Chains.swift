@@ -38,6 +38,8 @@ struct Chains: CommandHandler {
         return try await sendAndReport(request, to: "kill", done: "kill requested")
     }
 
+    /// Sends `request` and lists the affected jobs or, with `--wait`, waits for the chain to
+    /// finish.
     private func sendAndReport(
         _ request: EndpointRequest<SteeredView>,
         to verb: String,
@@ -77,7 +79,9 @@ struct Chains: CommandHandler {
         }
     }
 
-    /// Reads from `graph` how a start of `job` ended that produced no run, as with zero shards.
+    /// Returns the outcome of a request to start `job` that never produced a run.
+    ///
+    /// This happens, for example, when the job turns out to have zero shards.
     ///
     /// - Returns: `nil` while `graph` shows the job as unfinished.
     /// - Throws: If the job failed without a run, or its start was cancelled.

@@ -37,6 +37,7 @@ extension PoolSpec: CommandCustomizingSpec {
         }
     }
 
+    /// Runs `pool set`, where a bare number sets the limit and creates the pool if necessary.
     private static func set(_ session: Session) async throws(Failure) {
         let noun = ObjectNoun(.pool)
         let arguments = session.invocation.values(noun.edits)

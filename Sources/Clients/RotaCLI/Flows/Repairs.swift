@@ -8,7 +8,7 @@ internal import Vocabulary
 struct Repairs: CommandHandler {
     static let again = Option.flag(
         "again",
-        "Rerun even if the run succeeded, along with its downstream jobs"
+        "Rerun the job, all its shards and its downstream jobs, even those that succeeded"
     )
     static let plan = Option.flag("plan", "Only show which jobs would run again, without retrying")
     static let outcome = Argument(

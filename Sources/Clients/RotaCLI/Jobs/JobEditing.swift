@@ -32,6 +32,8 @@ struct JobEditing: CommandHandler {
         await NodeNotice.warnIfUnknown(spec[JobSpec.name(of: \.selector)], session)
     }
 
+    /// Warns if the new job may not use the time zone that the user meant, or `--at` is in the
+    /// past.
     private func warnAboutTimes(of job: JobView, named name: String) {
         let jobZone = job.spec.read().timeZone
         if let zone = given.text(GlobalOption.zone), zone != jobZone,
@@ -83,6 +85,7 @@ struct JobEditing: CommandHandler {
         return !text.contains("TZ=") && !cron.trimmed.hasPrefix("@every")
     }
 
+    /// Deletes the selected jobs after confirmation, each before the jobs that it depends on.
     func remove() async throws(Failure) {
         let jobs = try await Self.noun.objects(calledBy: given.values(Self.noun.names), session)
         let names = jobs.map(\.name)

@@ -42,8 +42,8 @@ extension JobSpec: CommandCustomizingSpec {
             "job add",
             "Add a job",
             details:
-                "A job without a schedule runs only on demand. Policies that take a number are "
-                + "written like allow:3.",
+                "A job without a schedule runs only on demand. If an option's value includes a "
+                + "number, write it after a colon, as in --overlap allow:3.",
             arguments: [noun.newName],
             options: [noun.file] + RotaTable.jobOptions,
             examples: [

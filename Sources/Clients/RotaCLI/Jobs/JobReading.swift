@@ -117,7 +117,9 @@ extension JobView {
         return session.times.schedule(status.scheduleText, in: zone)
     }
 
-    /// One word: paused, running, or how the last run ended.
+    /// One word for the job's state: paused, awaiting approval, running, or how its last run ended.
+    ///
+    /// A job without a last run shows `new`, or `timers` if timers start it.
     fileprivate var state: String {
         if status.pause != nil { return "paused" }
         if status.last?.approval != nil { return RunView.approvalWord }

@@ -12,6 +12,7 @@ internal import Vocabulary
 /// serial chain processes only one scheduled time at once.
 struct PauseCommands: CommandHandler {
     static let reason = Option.reason("The reason for the pause, shown to other users")
+    /// The options `--from`, `--until` and `--for`, which set when the pause starts and ends.
     static let term = PeriodOptions(allowsLaterStart: true)
     static let onlyReason = Option.reason(
         "End only the pause with this reason, and keep any others"
@@ -151,8 +152,10 @@ struct PauseCommands: CommandHandler {
         if let failure { throw failure }
     }
 
-    /// Returns whether the serial chain has run for another time since it stopped at `time`, and if
-    /// so prints how to rerun it.
+    /// Returns whether it is too late to continue the chain that stopped at `job` for `time`.
+    ///
+    /// It is too late if the chain is serial and has since run for another scheduled time, which
+    /// may have overwritten its data. In that case, prints how to rerun it from its first job.
     private func adviseIfOvertaken(_ time: Instant, at job: String) async -> Bool {
         let graph = await ifAvailable {
             try await api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
@@ -192,8 +195,8 @@ struct PauseCommands: CommandHandler {
                 if !hasPrinted {
                     session.printNote(
                         """
-                        \(times.iso(time)) cannot continue until its serial chain is free; \
-                        waiting
+                        \(times.iso(time)) must wait until its chain finishes running for \
+                        another scheduled time
                         """
                     )
                 }

@@ -126,7 +126,8 @@ struct LogReading: CommandHandler {
 
     /// Follows the log of `run` to its end, reconnecting if the connection drops.
     ///
-    /// It gives up after too many consecutive attempts with no new line.
+    /// It gives up after too many consecutive attempts with no new line. `wasReached` says whether
+    /// a master has already answered this command; until one has, failures are not retried.
     func follow(
         _ run: String,
         to writer: LogWriter,

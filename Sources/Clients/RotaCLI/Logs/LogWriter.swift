@@ -74,8 +74,10 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// Returns a note, if needed, on a search that returned `hits` of `count` matches on any
-    /// stream.
+    /// Returns a note if a search found nothing or was cut short; otherwise `nil`.
+    ///
+    /// `count` lines matched and the master returned `hits` of them. Both numbers cover all
+    /// streams, including those that are not printed.
     func summary(ofHits hits: Int, of count: Int) -> String? {
         if count == 0 { return "No log line contains this text." }
         guard let selectedStream else {
@@ -92,11 +94,15 @@ final class LogWriter: Sendable {
         return shown > 0 ? nil : "No line of \(name) contains this text; \(others)."
     }
 
+    /// The number of distinct lines received, including those that were not printed.
     var count: Int { state.withLock { $0.count } }
+    /// Whether the master has reported that the followed log is complete.
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
     var trailer: LogTrailer? { state.withLock { $0.trailer } }
 
-    /// The offset to resume from; the lines already printed at that offset will be skipped.
+    /// The offset from which to request the log after a reconnect.
+    ///
+    /// Reading this also prepares the writer to skip the lines it already has at that offset.
     var resumeOffset: Int64 {
         state.withLock { state in
             state.skipped = 0

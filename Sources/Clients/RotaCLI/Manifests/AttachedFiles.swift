@@ -19,7 +19,9 @@ struct AttachedFiles {
     /// The paths of the files read, with the same folder prefix as the manifest's path.
     private(set) var paths: Set<String> = []
 
-    /// Resolves file references and collects all errors; after any, the spec may only be validated.
+    /// Returns `spec` with each `{file: PATH}` replaced by that file's text, along with all errors.
+    ///
+    /// If there are errors, the spec is incomplete: it can be validated but must not be applied.
     mutating func resolve(_ spec: Value) -> (spec: Value, failures: [Failure]) {
         var remainingBytes = TaskFile.Limits.bytes
         var failures: [Failure] = []

@@ -24,8 +24,7 @@ struct ManifestFiles {
     /// The file in which each manifest first appeared, keyed by the manifest's title.
     private var sources: [String: String] = [:]
 
-    /// Returns the manifests of every `-f`, each checked for the fields that identify it to the
-    /// API.
+    /// Returns the manifests of every `-f`, or throws the first error found while reading them.
     static func read(_ session: Session) throws(Failure) -> [Value] {
         let files = try load(session)
         if let first = files.refusals.first { throw first.failure }
@@ -125,9 +124,10 @@ struct ManifestFiles {
         }
     }
 
-    /// Drops the errors for attached files that were read only because of their extension.
+    /// Drops the errors from trying to read a job's attached YAML or JSON files as manifests.
     ///
-    /// Each is still reported, since it may be a broken manifest. `given` holds the paths of `-f`.
+    /// A note still names them, since one may be a broken manifest. Errors are kept for the paths
+    /// in `given`, which the user passed directly to `-f`.
     private mutating func dropAttachedFileErrors(except given: [String]) {
         let excused = attached.subtracting(sources.values).subtracting(given)
         let unread = excused.intersection(refusals.map(\.path)).sorted()
@@ -162,7 +162,7 @@ struct ManifestFiles {
             throw Failure(
                 "The folder \(path.sanitized) cannot be read",
                 why:
-                    "The folder is not skipped, because any manifests in it would count as "
+                    "Every folder must be readable, or the manifests in it would seem to have been "
                     + "removed.",
                 next: "ls -ld \(path.sanitized)"
             )

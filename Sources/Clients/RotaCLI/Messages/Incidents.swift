@@ -12,6 +12,7 @@ struct Incidents: CommandHandler {
         "The incident's id, or the name of a job or node for all of its incidents"
     )
     static let start = TimeOption.since("Only incidents that began since this time, such as 2h")
+    /// The options `--for` and `--until`, which set how long an acknowledgement lasts.
     static let term = PeriodOptions(defaultValue: "1d")
 
     let session: Session
@@ -78,6 +79,7 @@ struct Incidents: CommandHandler {
         }
     }
 
+    /// Returns the open incidents whose id, or the name of whose job or node, is `word`.
     private func incidents(calledBy word: String) async throws(Failure) -> [Encoded<IncidentView>] {
         try await api.list(Endpoints.incidents()).filter { [$0.id, $0.subject].contains(word) }
     }

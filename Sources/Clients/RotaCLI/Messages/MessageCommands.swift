@@ -45,6 +45,7 @@ struct MessageCommands: CommandHandler {
         return try await report(sending.response.items, isWaiting: given.has(Self.wait))
     }
 
+    /// Runs `channel test`, which sends a test message and waits for the outcome.
     func test() async throws(Failure) -> ExitCode {
         let name = given.argument("NAME") ?? ""
         let body = ChannelTestRequest { $0.recipients = given.texts(RotaTable.recipients) }
@@ -52,6 +53,9 @@ struct MessageCommands: CommandHandler {
         return try await report(sending.response.items, isWaiting: true)
     }
 
+    /// Prints the queued messages, after waiting for their delivery to end if `isWaiting` is set.
+    ///
+    /// The exit code is a failure only if it waited and a message was not sent.
     private func report(
         _ sent: [Encoded<MessageView>],
         isWaiting: Bool

@@ -9,6 +9,7 @@ internal import Vocabulary
 struct Silences: CommandHandler {
     static let id = Noun.silence.argument("The silence's id, as shown by silence list")
     static let subject = Noun.job.argument("A job or node name; a trailing * matches any suffix")
+    /// The options `--from`, `--until` and `--for`, which set when the silence starts and ends.
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
     static let reason = Option.reason("The reason for silencing the alerts")
 

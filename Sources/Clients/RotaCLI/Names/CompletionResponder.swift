@@ -5,7 +5,8 @@ internal import Vocabulary
 
 /// Prints the completion candidates for a partial command line.
 enum CompletionResponder {
-    /// The name kind for a tenant's field names, which are completed without contacting a master.
+    /// Marks an argument as completing to the field names of a tenant's spec, which needs no
+    /// master.
     static let tenantKeys = "tenant key"
 
     private static let limit = 200

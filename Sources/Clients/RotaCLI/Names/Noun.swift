@@ -72,7 +72,9 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// Whether users choose the names, so that a name may itself begin with one of the prefixes.
+    /// Whether users choose the names of this kind, rather than Rota generating them.
+    ///
+    /// Such a name may itself begin with one of ``prefixes``, like a job named `job/cleanup`.
     var hasChosenNames: Bool {
         switch self {
         case .object, .node, .app, .tenant, .user, .context: true

@@ -7,6 +7,9 @@ internal import Vocabulary
 package enum RunChoice: CaseIterable, Sendable {
     case newest
     /// For `run retry`: the newest run, unless it succeeded and a later scheduled time failed.
+    ///
+    /// In that case the failed run is chosen. The newest run can be for an earlier scheduled time
+    /// after a retry or a backfill.
     case retried
     /// For `run kill`: the newest unfinished run if any, since newer ones may have been skipped.
     case running

@@ -57,7 +57,7 @@ struct ObjectSelector: Sendable {
 }
 
 extension ObjectNoun {
-    /// Returns the names that ``names`` and the ``selectors`` select.
+    /// Returns the object names that the command's arguments and options such as `--label` select.
     ///
     /// - Throws: If any of several objects does not exist, so that a command does all or nothing.
     func chosenNames(_ session: Session) async throws(Failure) -> [String] {

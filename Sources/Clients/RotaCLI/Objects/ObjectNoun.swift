@@ -8,6 +8,7 @@ internal import Vocabulary
 
 /// A spec type that customizes the commands generated from its field table.
 protocol CommandCustomizingSpec: Document {
+    /// Customizes `noun`, which arrives with the default help, list columns and verbs.
     static func describe(_ noun: inout ObjectNoun)
 }
 

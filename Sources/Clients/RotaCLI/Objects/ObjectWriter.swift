@@ -35,7 +35,9 @@ struct ObjectWriter {
         try await create { version async throws(Failure) in try await save(spec, basedOn: version) }
     }
 
-    /// Calls `send` to create the object with version 0, which requires that it not exist.
+    /// Creates the object by calling `send` with version 0, which means that it must not exist yet.
+    ///
+    /// If an older master rejects that although the name is free, calls `send` again with `nil`.
     func create<Response>(
         by send: (Version?) async throws(Failure) -> Response
     ) async throws(Failure) -> Response {
@@ -52,7 +54,8 @@ struct ObjectWriter {
 
     /// Applies `spec` as a manifest; without a `version`, it overwrites unconditionally.
     ///
-    /// Returns the master's view of the object, never `spec`, which may contain secrets.
+    /// For machine-readable output, the response is the object as read back from the master, never
+    /// `spec`, which may contain secrets. Otherwise the response is null.
     func save(_ spec: Value, basedOn version: Version?) async throws(Failure) -> Change {
         var manifest = Manifest(.object(kind), name: name, spec: spec)
         manifest.version = version

@@ -109,6 +109,7 @@ extension SecretSpec: CommandCustomizingSpec {
         return arguments
     }
 
+    /// Reads the secret's value from standard input, and saves it with the other fields in `spec`.
     private static func store(
         _ spec: Value,
         as secret: String,
@@ -123,6 +124,7 @@ extension SecretSpec: CommandCustomizingSpec {
         session.report(ObjectNoun(.secret).title(secret), done, change)
     }
 
+    /// Reads a secret's value from standard input, prompting without echo in a terminal.
     private static func value(for secret: String, _ session: Session) throws(Failure) -> String {
         let terminal = session.world.terminal
         let fromFile = "rota secret set \(secret) < FILE"

@@ -115,10 +115,12 @@ struct SpecPatch {
     /// Returns the shorthand that the field `name` accepts in place of its mapping, if any.
     func shortForm(of name: String) -> ShortForm? { fields.first { $0.name == name }?.shortForm }
 
-    /// Adjusts `patch` for fields that the spec `present` writes in shorthand, as in `retries: 3`.
+    /// Returns `patch` extended to preserve values that the current spec, `present`, has in
+    /// shorthand.
     ///
-    /// Masters of release 0.2.0 drop a shorthand value when a patch sets a key inside it, so the
-    /// client expands it too. `after.b=failed` adds to a name or list; `after={…}` replaces it.
+    /// If the spec has `retries: 3`, the edit `retries.backoff=5s` must also send `retries.limit`,
+    /// or a master of release 0.2.0 would drop the 3. Likewise, `after.b=failed` keeps the jobs
+    /// that `after` gives as a name or a list, whereas `after={…}` replaces them.
     func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
         let whole = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
         return Shape.mapping(fields).completing(

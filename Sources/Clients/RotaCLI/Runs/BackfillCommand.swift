@@ -16,7 +16,7 @@ struct BackfillCommand: CommandHandler {
     )
     static let parallel = Option.flag(
         "parallel",
-        "Let the job's chain run for several scheduled times at once"
+        "Let the job and its downstream jobs run for several scheduled times at once"
     )
 
     /// The number of scheduled times per request, limited so that progress can be reported.
@@ -56,8 +56,10 @@ struct BackfillCommand: CommandHandler {
         return try await submit(options, timeCount: plan.items.count, for: name)
     }
 
-    /// Submits `all` scheduled times in batches; if one fails, the earlier ones stay, and rerunning
-    /// the command continues from there.
+    /// Requests the backfill in batches, until it covers the `all` scheduled times of the plan.
+    ///
+    /// If a batch fails, the earlier ones stay, and rerunning the command continues from there.
+    /// With `--wait`, this also waits for the backfill to finish.
     private func submit(
         _ options: BackfillRequest,
         timeCount all: Int,

@@ -115,6 +115,7 @@ struct KillCommands: CommandHandler {
         )
     }
 
+    /// Runs `job cancel`, which cancels every pending start of the selected jobs.
     func cancel() async throws(Failure) {
         let names = try await ObjectNoun(.job).chosenNames(session)
         var report = ChangeReport(of: names.count, session)

@@ -30,6 +30,7 @@ struct StartCommands: CommandHandler {
         case finished(StartOutcome)
     }
 
+    /// How many polls to wait for another node to close a run whose node has died.
     private static let lostPollLimit = 120
     /// While polling for a run, every Nth poll also checks that its start is still pending.
     private static let pollsPerCheck = 8

@@ -49,6 +49,8 @@ struct RetryingPoller {
     }
 
     /// Sleeps until the next poll, for longer after a failure.
+    ///
+    /// If the deadline has passed, throws a timeout error in which `why` says what is unfinished.
     func pause(_ interval: Duration = .milliseconds(250), while why: String) async throws(Failure) {
         try await deadline.pause(hasFailed ? RetryBudget.pause : interval, while: why)
     }

@@ -158,6 +158,7 @@ struct Upcoming: CommandHandler {
 }
 
 extension TimeText {
+    /// Formats `time` with its weekday if the session shows relative times, or else as ISO 8601.
     fileprivate func inList(_ time: Instant) -> String {
         isRelative ? withWeekday(time) : iso(time)
     }
