@@ -15,13 +15,17 @@ package struct RunOrder: Equatable, Sendable {
     package let session: SessionID
     /// The values of the tenant secrets that the job uses; omitted from its JSON and the journal.
     package var secrets = DecryptedSecrets()
-    /// The name of the Pod that an earlier run has created for this one.
+    /// The name of the existing Kubernetes Pod that this run takes over instead of creating one.
     package var adoptedPod: String?
     /// The earliest time at which a run that must not overlap with this one could begin elsewhere.
     ///
-    /// A past time means: as soon as this run is taken over.
+    /// A task may continue through a store outage until shortly before this time. A past time, like
+    /// the default, grants no extra time: such a run could begin as soon as the other nodes
+    /// consider this one lost.
     package var successorAt = Instant.epoch
-    /// The run's local time; `nil` from nodes before 0.4.0, or if the host lacks the zone.
+    /// The scheduled time in the job's time zone.
+    ///
+    /// It is `nil` from nodes before 0.4.0, or if the host lacks the zone.
     package var localTime: LocalTime?
 
     package init(

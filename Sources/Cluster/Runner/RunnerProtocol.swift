@@ -9,8 +9,8 @@ package import Vocabulary
 package enum RunnerRequest: Equatable, Sendable {
     /// The first message; the runner responds with its state, ending in ``RunnerEvent/ready``.
     case hello(ProtocolVersions, address: String)
-    /// Keep this file locked while there are runs, so that the session does not appear dead while
-    /// its node restarts.
+    /// Keep this file locked while there are runs, so that the node's store session does not appear
+    /// dead while the node restarts.
     case hold(path: String)
     /// The session whose runs may start and continue; `nil` ends all runs.
     case trust(SessionTrust?)
@@ -22,7 +22,9 @@ package enum RunnerRequest: Equatable, Sendable {
     ///
     /// The response is ``RunnerEvent/callback(_:isKnown:)`` with the same number.
     case callback(Int64, RunID, token: String, CallbackOutcome)
-    /// One delivery attempt; the response is ``RunnerEvent/tried(_:_:)`` with the same number.
+    /// Try once to send a message, such as a mail or a webhook call.
+    ///
+    /// The response is ``RunnerEvent/tried(_:_:)`` with the same number.
     case deliver(Int64, Delivery)
     /// The delivery outcome of a run's messages.
     case settled(RunID, CallbackOutcome)
@@ -30,7 +32,7 @@ package enum RunnerRequest: Equatable, Sendable {
     case work(Int64, Value)
     /// Give the run up for another attempt, since no worker has taken it.
     case giveBack(RunID)
-    /// Stop watching the Pod of this run; since version 3.
+    /// Leave this run's Pod running for another node to take over; since version 3.
     case handOver(RunID)
     /// The new earliest start of a run that must not overlap with this one; since version 4.
     case successor(of: RunID, at: Instant)

@@ -24,7 +24,7 @@ package actor RunnerServer: EventLoopActor {
     let decoder: SideThread
     /// The hold: a file kept locked during runs, so that a restarting node does not appear dead.
     private var hold: (path: String, lock: FileLock)?
-    /// The expiry that was last written next to the hold file.
+    /// The time until which the hold counts even without its lock, as last written beside the file.
     private var heldUntil: MonotonicInstant?
     private(set) var isStopping = false
     /// Whether a stop has finished, so that every run is reported.
@@ -91,7 +91,9 @@ package actor RunnerServer: EventLoopActor {
         hold = nil
     }
 
-    /// Sends a report if a node is connected; the next node to connect requests it again.
+    /// Sends a report if a node is connected, and extends or releases the hold as needed.
+    ///
+    /// The report is sent again on each new connection until the store has recorded it.
     func send(_ report: RunReport) {
         if hasGreeted { node?.sendBatched(RunnerEvent.report(report).line) }
         // If runner and node both died now, another node would repeat this finished run.
@@ -199,6 +201,8 @@ package actor RunnerServer: EventLoopActor {
         }
     }
 
+    /// Answers the node's `hello` with all runs, unrecorded reports and unsent messages, or
+    /// disconnects a node that shares no protocol version.
     private func greet(_ versions: ProtocolVersions, _ manager: RunManager) {
         guard let node else { return }
         node.send(RunnerEvent.hello(settings.protocolVersions).line)
@@ -241,7 +245,8 @@ package actor RunnerServer: EventLoopActor {
         }
     }
 
-    /// Extends the hold beyond this process's lifetime, until the workers' leases have expired.
+    /// Keeps the node from appearing dead, even if this process dies, until remote workers would
+    /// have cancelled their handlers for lack of a response.
     private func prolongHold() {
         if let end = manager?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
     }

@@ -87,7 +87,7 @@ package struct RunnerService: Sendable {
 
 /// The host owner's settings for tasks, as given on the command line.
 package struct RunnerHost: Equatable, Sendable {
-    /// The default path of the host rule, where the file is optional.
+    /// The default path of the host rule, an optional file that restricts what tasks may do here.
     package static let standardRulePath = "/etc/rota/host.rule"
 
     /// The host rule's file, which must exist; `nil` uses the default one if present.

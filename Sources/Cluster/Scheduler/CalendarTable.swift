@@ -65,9 +65,10 @@ struct CalendarTable: Sendable {
 }
 
 extension PlanLibrary {
-    /// Compiles the periods of a job's schedule history, split where its calendars changed.
+    /// Compiles a job's schedule history into `plan.spans`, each a time range with one schedule.
     ///
-    /// Acquires a shared schedule for every span; those of the plan's former spans stay retained.
+    /// A new span begins where the job or one of its calendars changed. Schedules are
+    /// reference-counted, and the caller must release those of the plan's former spans.
     mutating func compile(_ outline: JobOutline, into plan: inout JobPlan) {
         plan.spans = []
         plan.compileError = nil

@@ -67,6 +67,7 @@ struct JobPlan: Sendable {
     var lastEraEnd: Instant?
     /// The time up to which the schedule is uncertain, because older eras were dropped.
     var uncertainThrough: Instant?
+    /// The kind of worker process that must be connected to run the job; `nil` if it needs none.
     var worker: WorkerRequirement?
     /// The calendar versions that scheduled times are computed from, which claims include.
     var calendars: [CalendarVersion] = []

@@ -15,7 +15,7 @@ struct JobState: Equatable, Sendable {
         case dormant
         /// Waits for the next scheduled time.
         case resting
-        /// Waits for its cursor or its first scheduled time on this node, whichever comes first.
+        /// The cursor is not known yet; waits until it is read or a scheduled time comes.
         case unread
         /// A run is due, and higher-ranked nodes try first.
         case turn
@@ -25,7 +25,8 @@ struct JobState: Equatable, Sendable {
         /// Something is due, and a claim may be made.
         case ready
         case claiming
-        /// A run is still due after a refused claim; waits briefly, or for a newer revision.
+        /// The store refused a claim, but the run is still due; waits briefly before retrying, or
+        /// until a newer revision of the job arrives.
         case held
         /// Waits as in `held`, but the store has reported that the job may not run.
         case aside

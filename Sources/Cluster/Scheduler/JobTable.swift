@@ -69,10 +69,12 @@ struct JobTable: Sendable {
         table.find(hash) { self[record: $0].key == key }
     }
 
-    /// Begins a search early; see ``UIDTable/prefetchSegment(_:)``.
+    /// Loads the header of the hash table segment for `hash` into the CPU cache.
     func prefetchSegment(_ hash: UInt64) -> UInt32 { table.prefetchSegment(hash) }
 
-    /// Begins a search early; see ``UIDTable/prefetch(_:)``.
+    /// Loads the first entry that a lookup of `hash` will read into the CPU cache.
+    ///
+    /// As with ``prefetchSegment(_:)``, the result only keeps the read from being optimized away.
     func prefetch(_ hash: UInt64) -> UInt32 { table.prefetch(hash) }
 
     func uid(of slot: JobSlot) -> UID { uids.uid(of: self[record: slot].key) }

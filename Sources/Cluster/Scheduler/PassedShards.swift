@@ -33,6 +33,7 @@ struct PassedShards: Sendable {
         return known.filter { $0.through >= time }.map(\.node)
     }
 
+    /// Queues this node's own pass on the shard's runs up to `through`, to be announced later.
     mutating func pass(_ shard: VirtualShard, through: Instant) {
         ownPasses[shard] = max(ownPasses[shard] ?? through, through)
     }

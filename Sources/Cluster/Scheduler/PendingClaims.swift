@@ -30,7 +30,11 @@ struct Backoff: Sendable {
 /// A claim that was sent and has no final response yet.
 struct ClaimRequest: Sendable {
     enum Subject: Sendable {
+        /// A job's scheduled times up to `to`.
+        ///
+        /// If more due times remain for a later claim, `caughtUp` counts the catch-up runs so far.
         case job(JobSlot, JobKey, to: Instant, caughtUp: Int?)
+        /// A stored request to start a run outside the schedule, such as a manual start or a retry.
         case trigger(TriggerID)
     }
 
@@ -71,7 +75,7 @@ struct PendingClaims: Sendable {
     /// The node's last reported capacity for more runs, minus the runs started since.
     var free = 0
     var backoff = Backoff()
-    /// Whether the first claim of the current burst has been sent.
+    /// Whether the last claim left ready work behind, so that the next may be a full-size batch.
     var isInBurst = false
 
     /// How many more runs may be planned; negative if there are fewer slots than reservations.
@@ -84,6 +88,7 @@ struct PendingClaims: Sendable {
         requests.reduce(0) { $0 + ($1.lane == tenant ? $1.runs : 0) }
     }
 
+    /// The number of runs in all requests that need each kind of worker.
     var workers: [WorkerRequirement: Int] {
         requests.reduce([:]) { $0.merging($1.workers, uniquingKeysWith: +) }
     }

@@ -4,9 +4,10 @@ internal import Vocabulary
 
 /// This node's clock, corrected for a short while after it was found to be wrong.
 ///
-/// The store refuses a whole claim that reaches past its own clock, and returns its time. A node
-/// whose clock is ahead could then never claim a due run, since its claims would always include one
-/// that is not due yet. So for a while, plans end at the store's time and are judged by it.
+/// The store refuses a whole claim (a request to start a job's due runs) that reaches past its own
+/// clock, and returns its time. A node whose clock is ahead could then never claim a due run, since
+/// its claims would always include one that is not due yet. So for a while, the store's time
+/// decides which runs are due or missed.
 ///
 /// A clock that jumped forward may also be wrong. Until it has been compared with the other nodes'
 /// clocks, it causes no run to count as missed.

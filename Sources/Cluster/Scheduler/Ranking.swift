@@ -17,7 +17,9 @@ struct Ranking: Sendable {
         var referenceCount: Int
         /// The eligible nodes as of `membership`; empty if unused or this node is ineligible.
         var eligible: [Candidate] = []
+        /// This node's rank in each shard (a fixed group of jobs), computed on first use.
         var ranks: [Int16] = []
+        /// The value of the ranking's change counter for which this cache is valid.
         var membership = 0
         /// Whether the eligible nodes are the same as for a job that any node may run.
         var usesDefaultOrder = false

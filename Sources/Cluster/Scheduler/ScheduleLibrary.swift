@@ -70,6 +70,7 @@ struct ScheduleLibrary: Sendable {
     struct RuleKey: Hashable {
         let digests: [Digest]
         let versions: [Int]
+        /// Whether the job restricts its runs to the days of a calendar, with `only`.
         let hasOnly: Bool
         let shift: CalendarShift?
     }
@@ -88,7 +89,7 @@ struct ScheduleLibrary: Sendable {
         self.zones = zones
     }
 
-    /// Recompiles all schedules with the current time zones, keeping those that no longer compile.
+    /// Recompiles all schedules with the current time zones; one that fails keeps its old form.
     mutating func recompileAll() {
         for index in caches.indices {
             guard var cache = caches[index],

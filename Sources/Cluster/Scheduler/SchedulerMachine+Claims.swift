@@ -11,7 +11,9 @@ extension SchedulerMachine {
 
     /// The next claim, if one may be sent: a repeat of one with an unknown outcome, or a new one.
     ///
-    /// See ``SchedulerMachine`` for cursors, ranks and staggers, and ``Lanes`` for lanes.
+    /// A claim advances each job's cursor, the time up to which its runs are started or skipped. A
+    /// lane is a tenant's separate queue to the store. A `JobSlot` is a job's row in the job table,
+    /// whereas a free slot is capacity for one more run.
     mutating func nextClaim(at now: Moment) -> [SchedulerAction] {
         guard pendingClaims.isTrusted(at: now.monotonic),
             pendingClaims.backoff.isOver(at: now.monotonic)
@@ -51,6 +53,7 @@ extension SchedulerMachine {
         return [.claim(batch.request.id, batch.request.items)]
     }
 
+    /// Adds a ready job's due runs and skips to `batch`, or makes the job wait if it cannot.
     private mutating func plan(
         _ slot: JobSlot,
         as item: ReadyItem,
@@ -138,14 +141,14 @@ extension SchedulerMachine {
         return min(batch.capacity, workerWaits.capacity(for: worker, besides: reserved))
     }
 
-    /// Makes a job wait for its next run, even one that only this node's clock shows as due.
+    /// Makes a job wait until its next run is due by `clock`, which may be behind this node's own.
     private mutating func waitForNextRun(_ slot: JobSlot, by clock: Instant, at now: Moment) {
         guard clock < now.wall, let due = dueTime(slot, at: now), clock < due
         else { return waitUntilDue(slot, at: now) }
         hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
     }
 
-    /// Queues `item` until a slot is free, and passes its shard to the next nodes in the ranking.
+    /// Queues `item` until there is capacity to run it, and lets other nodes claim it at once.
     private mutating func waitForSlot(
         _ item: ReadyItem,
         _ slot: JobSlot,
@@ -157,6 +160,7 @@ extension SchedulerMachine {
         }
     }
 
+    /// Adds a trigger (a pending unscheduled start) to `batch`, or makes it wait if it cannot.
     private mutating func plan(
         _ id: TriggerID,
         as item: ReadyItem,

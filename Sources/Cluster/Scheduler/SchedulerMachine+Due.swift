@@ -61,7 +61,7 @@ struct ReadyItem: Comparable, Sendable {
 extension SchedulerMachine {
     // MARK: The clock
 
-    /// Detects the first call, an expired session, and a jump of the wall clock.
+    /// Records the time without a valid store session as an outage, and adapts to clock jumps.
     mutating func checkClocks(at now: Moment) {
         if startedAt == nil {
             startedAt = now.wall
@@ -149,7 +149,9 @@ extension SchedulerMachine {
         self.fires.requeue(fires, &jobs)
     }
 
-    /// Handles a due job: claims it if this node ranks first, passes if ineligible, or else waits.
+    /// Queues a due job for claiming if this node ranks first, or else waits for this node's turn.
+    ///
+    /// The run is left to others if this node may not run it, or if a peer reports it as decided.
     private mutating func handleDue(_ slot: JobSlot, due: Instant, at now: Moment) {
         guard let rank = rank(slot, due: due) else {
             return pass(slot, through: now.wall, at: now)
@@ -299,6 +301,7 @@ extension SchedulerMachine {
         makeReady(entry.trigger)
     }
 
+    /// Queues `trigger` for the next claim.
     mutating func makeReady(_ trigger: Trigger) {
         triggers.enter(trigger.id, .ready)
         let rank = jobs.slot(of: trigger.key.job).flatMap { self.rank($0, due: trigger.notBefore) }

@@ -78,7 +78,9 @@ extension SchedulerMachine {
         jobs.slot(of: job).flatMap(timeline)?.periods ?? []
     }
 
-    /// Handles a shard meant for node `owner`; other nodes claim it only after its start deadline.
+    /// Handles the due part (shard) of a run that is meant for the node `owner`.
+    ///
+    /// Other nodes claim it only after its start deadline, and only to abandon it.
     mutating func handleDue(
         _ entry: TriggerTable.Entry,
         of owner: NodeName,

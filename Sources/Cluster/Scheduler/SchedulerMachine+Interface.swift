@@ -131,7 +131,7 @@ package enum SchedulerEvent: Equatable, Sendable {
     case trusted(until: MonotonicInstant?)
     /// The number of additional runs this node can take.
     case slots(free: Int)
-    /// The workers with open polls on this node, after all started runs have been offered.
+    /// The free capacity of the workers that poll this node, after deducting the runs started.
     case workers([WorkerSlots])
     /// The pending starts that no schedule caused, such as retries and manual starts.
     case triggers([Trigger])
@@ -147,6 +147,7 @@ package enum SchedulerEvent: Equatable, Sendable {
     ///
     /// The caller must report this only once, before the claim reaches the store.
     case withdrawn(RequestID, [UID])
+    /// Another node reports that all due runs of these job groups are claimed or skipped.
     case settled([SettledNote])
     /// A node has no slot for the runs that these notes cover, so the next may claim at once.
     case passed([SettledNote], by: NodeName)
@@ -170,6 +171,6 @@ package enum SchedulerAction: Equatable, Sendable {
     case ran([LastNode])
     /// Ask to be woken at this wall time, with ``SchedulerEvent/deadlineReached``.
     case wake(at: Instant)
-    /// The replica of these jobs is behind the store.
+    /// Reread these jobs from the store, because this node's copies are out of date.
     case refresh([UID])
 }

@@ -131,6 +131,7 @@ extension SchedulerMachine {
         }
     }
 
+    /// Reranks the nodes and, if they changed, schedules a check for runs that nobody has claimed.
     mutating func update(_ members: [Candidate], at now: Moment) {
         let hasChanged = ranking.update(members)
         measureStagger()
@@ -153,7 +154,10 @@ extension SchedulerMachine {
         turnCount += (phase == .turn ? 1 : 0) - (old == .turn ? 1 : 0)
     }
 
-    /// Makes a job wait for the next scheduled time after its position, whether past or future.
+    /// Makes a job wait for its first scheduled time that is not yet claimed, skipped or left to
+    /// other nodes, which may already have passed.
+    ///
+    /// If that time is not known for certain, the job's cursor is read from the store first.
     mutating func waitUntilDue(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
         guard jobs[slot].knowsCursor, !isPassedIntoFuture(slot, at: now) else {
@@ -246,7 +250,10 @@ extension SchedulerMachine {
         nextDueTime(slot).flatMap { $0 <= now.wall ? $0 : nil }
     }
 
-    /// The next scheduled time after the job's position, or its last schedule change if earlier.
+    /// The job's first scheduled time that this node has yet to handle.
+    ///
+    /// An unhandled schedule change counts as such a time, so that a claim moves the cursor past
+    /// it.
     mutating func nextDueTime(_ slot: JobSlot) -> Instant? {
         let instant = jobs[slot].position
         guard let plan = jobs.plan(of: slot) else { return nil }

@@ -3,11 +3,14 @@
 internal import LockLease
 package import Vocabulary
 
-/// The state of the lanes: per-tenant queues to the store for claims of chains, shards and pools.
+/// The state of the lanes, which are per-tenant queues for slow claims (requests to start runs).
+///
+/// Claims take the store longer if a job depends on others, is split into shards, or shares a
+/// concurrency pool.
 struct Lanes: Sendable {
     /// The jobs whose last claim went to a lane, which the index does not record.
     var jobs: Set<JobSlot> = []
-    /// Each tenant's items that wait for its lane to reserve fewer slots; no heap is empty.
+    /// Each tenant's due items that are held back because its lane has reserved its share of slots.
     var waiting: [String: BinaryHeap<ReadyItem>] = [:]
     var latency = ClaimLatency()
     /// The delay between successive nodes' attempts, derived from the claim latency in lanes.
@@ -71,7 +74,7 @@ extension SchedulerMachine {
         return slot.map(lanes.jobs.contains) ?? false
     }
 
-    /// How many more slots a tenant's lane may reserve, while leaving as many free as it holds.
+    /// How many more run slots a tenant's lane may reserve; it gets about half of the idle ones.
     ///
     /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
     func laneCapacity(of tenant: String, free: Int, planned: [String: Int] = [:]) -> Int {

@@ -41,7 +41,9 @@ struct Loading: Sendable {
         var seed: StableHash
     }
 
-    /// The number of references taken on each plan up front, which exceeds the job limit.
+    /// The number of references taken on each plan up front, so that rows need not retain it.
+    ///
+    /// It exceeds the job limit; the unused references are released when the load ends.
     static let reservedReferences = UIDTable.limit + 1
 
     /// The value of ``JobRecord/loadMarker`` for jobs in the latest load; it flips with each load.
@@ -199,6 +201,7 @@ extension SchedulerMachine {
         }
     }
 
+    /// Fills in the `seed` of each prepared row, hashing four uids at a time.
     private func hash(_ rows: ArraySlice<JobPage.Row>, _ prepared: inout [Loading.Row]) {
         let start = rows.startIndex
         var index = 0

@@ -8,7 +8,7 @@ extension SchedulerMachine {
         pendingReads.append(JobHandle(slot: slot, key: jobs[record: slot].key))
     }
 
-    /// Takes this node's turn, but reads the cursor first in case another node has claimed the run.
+    /// Queues a read of the job's cursor, after which any run that is still due is claimed at once.
     mutating func rereadAndClaim(_ slot: JobSlot) {
         jobs[record: slot].hasTurn = true
         requestRead(slot)

@@ -43,6 +43,7 @@ package struct SchedulerMachine: Sendable {
     var jobs = JobTable()
     var plans: PlanLibrary
     var loading = Loading()
+    /// The jobs, ordered by when each next needs attention.
     var fires = FireQueue()
     var triggers = TriggerTable()
 
@@ -83,11 +84,12 @@ package struct SchedulerMachine: Sendable {
     var readBackoff = Backoff()
     /// The slot at which cursors are reread next after a membership change; `nil` if finished.
     var auditSlot: JobSlot?
+    /// When the rereading at `auditSlot` continues.
     var auditAt: MonotonicInstant?
 
     /// The jitter of each rank's turn, shared by all jobs due at the same time.
     var jitters: (base: Instant, delays: [Duration])?
-    /// Jobs to refresh, collected during one call.
+    /// The jobs whose definitions the shell should reread, collected during one call.
     var jobsToRefresh: [UID] = []
 
     /// - Parameters:
@@ -199,7 +201,7 @@ package struct SchedulerStatus: Equatable, Sendable {
     /// Jobs and triggers that could be claimed, those that wait for slots included.
     package let due: Int
     package let waitingForSlots: Int
-    /// Jobs with missed runs that wait for on-time work.
+    /// Jobs with missed runs that wait for the catch-up rate limit.
     package let catchingUp: Int
     /// The measured delay between the attempts of successive nodes in the ranking.
     package let stagger: Duration

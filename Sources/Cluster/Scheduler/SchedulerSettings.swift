@@ -19,8 +19,8 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// The age up to which a run is on time even though a newer one is also due; 0 to 60 s.
     ///
     /// Older runs, except the newest, are missed: after a stall, a job that is due every second
-    /// runs for the last few seconds, not for all of them at once. Only older runs can be skipped
-    /// as `store`, so a short store outage costs nothing.
+    /// runs for the last few seconds, not for all of them at once. Likewise, `store_loss: skip`
+    /// applies only to older runs, so a shorter store outage causes no skips.
     package let lateAfter = Duration.seconds(5)
     /// The retry delay after a claim was refused as stale, disabled or gone; at least `stagger`.
     package let holdBack = Duration.seconds(5)

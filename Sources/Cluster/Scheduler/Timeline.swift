@@ -25,7 +25,7 @@ struct Timeline: Sendable {
     /// The job's cursor (last decided time) must move past it even if nothing was due. Old eras are
     /// discarded, so a cursor left in one would produce runs from the wrong schedule.
     let lastEraEnd: Instant?
-    /// The time up to which the oldest era may be standing in for discarded ones.
+    /// The time up to which computed due times may be wrong, because older eras were discarded.
     var uncertainThrough: Instant?
 
     /// Numbers a scheduled time statelessly: its Unix time divided by the gap to the previous one.
@@ -40,8 +40,9 @@ struct Timeline: Sendable {
 
     /// The newest scheduled time that would be no later than `limit` without its jitter.
     ///
-    /// Times in a pause or after the schedule's last day count, so that no older success can stand
-    /// in for them. Up to `creation`, the current schedule applies, as in a backfill.
+    /// A dependent job uses this to find the run of this job that it must wait for. Times in a
+    /// pause or after the schedule's last day count, so that an older success does not satisfy the
+    /// dependency. For times before the job's `creation`, the current schedule applies.
     func newest(dueBeforeJitterBy limit: Instant, createdAt creation: Instant?) -> Instant? {
         let found = newest(dueBeforeJitterBy: limit)
         guard let creation, found ?? creation <= creation, let present = periods.last?.schedule

@@ -18,8 +18,9 @@ struct TriggerTable: Sendable {
         var step: Step
         /// When a waiting trigger is next examined.
         var at: Instant
-        /// Whether the store's latest list has the trigger, and whether any had since the claim.
+        /// Whether the store's latest list has the trigger.
         var isListed = true
+        /// Whether a list with the trigger has arrived since this node began to claim it.
         var isListedSinceClaim = false
     }
 

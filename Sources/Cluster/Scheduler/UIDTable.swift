@@ -67,7 +67,9 @@ struct UIDTable: Sendable {
         UInt32(truncatingIfNeeded: segments[Self.segment(of: hash)].count)
     }
 
-    /// Prefetches the entry at which a search for `hash` would begin.
+    /// Loads the entry at which a search for `hash` would begin into the CPU cache.
+    ///
+    /// The result is meaningless, but must be used so that the read is not optimized away.
     func prefetch(_ hash: UInt64) -> UInt32 {
         let segment = Self.segment(of: hash)
         let size = segments[segment].count

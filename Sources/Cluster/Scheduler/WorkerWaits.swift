@@ -16,6 +16,7 @@ struct WorkerWaits: Sendable {
         (slots, won) = (Dictionary(grouping: all, by: \.app), [:])
     }
 
+    /// Deducts newly claimed runs from the free slots, until the next ``update(_:)``.
     mutating func count(won runs: Int, of need: WorkerRequirement) { won[need, default: 0] += runs }
 
     mutating func hold(_ item: ReadyItem, for need: WorkerRequirement) {

@@ -9,6 +9,7 @@ package import Vocabulary
 
 /// Caches the JSON of each job, with the inputs that it was built from.
 package final class JobJSONCache: Sendable {
+    /// The inputs of a job's JSON; a cached entry is valid only while all of them are unchanged.
     package struct Source: Equatable, Sendable {
         let revision: Revision
         let runs: [RunRecord]

@@ -21,6 +21,7 @@ package struct JobQuery: Sendable {
     private let now: Instant
     private var tests: [Test] = []
     package private(set) var needsRuns = false
+    /// Whether a term tests the next due time, so that the caller must bring it up to date.
     package private(set) var needsNext = false
 
     /// Parses `text`, in which quotation marks protect spaces and colons.

@@ -38,6 +38,7 @@ package struct JobSelection {
         first.prefix(limit).map { "\(sort):\($0.time):\($0.key.name):\($0.key.tenant)" }
     }
 
+    /// The cursor of the next page; `nil` if this is the last.
     package var next: String? { first.count > limit ? cursors.last : nil }
 
     /// Adds a job; jobs that lack the time being sorted on come last, in both directions.

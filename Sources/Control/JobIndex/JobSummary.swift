@@ -9,6 +9,7 @@ package final class JobSummary: Sendable {
     package let key: ObjectKey
     package let uid: UID
     package let updated: Instant
+    /// The job's next due time as of when this summary was made.
     package let next: Instant?
     package let pause: Pause?
     let plannedPauses: [Pause]

@@ -6,6 +6,7 @@ package import Vocabulary
 
 /// Caches each job's last run: queries the store once per job, then follows the event feed.
 package actor LastRuns {
+    /// A job's last outcome: its newest ended run, or a failed shard of the same scheduled time.
     package struct Run: Sendable {
         /// The newest run, which differs from `id` if an earlier shard failed.
         package let newest: RunID

@@ -50,7 +50,9 @@ package actor UpcomingJobs {
         return (table.inOrder(after: now), table.count, isComplete)
     }
 
-    /// The jobs of `tenant`, or of all tenants; their next times are current only `withNext`.
+    /// Returns one dictionary of jobs by name for `tenant`, or for each tenant if that is `nil`.
+    ///
+    /// The jobs' next due times may be outdated unless `withNext` is set.
     ///
     /// - Throws: If the index is not up to date within ten seconds.
     package func summaries(
@@ -88,6 +90,7 @@ package actor UpcomingJobs {
         return (Dictionary(uniqueKeysWithValues: jobs.map { ($0.key.name, $0) }), isComplete)
     }
 
+    /// Indexes changes for at most `time`, and returns whether the index has caught up.
     private func advance(at now: Instant, for time: Duration) async -> Bool {
         await update(
             refreshing: { _ in false },

@@ -96,6 +96,7 @@ package struct UpcomingTable: Sendable {
         return Set(used.map { terms[Int($0)].terms.zone }).subtracting([""])
     }
 
+    /// Returns the index of `wanted` in `terms`, adding it if it is new.
     private mutating func number(of wanted: JobRequirements) -> Int32 {
         if let known = termIndexes[wanted] { return known }
         if terms.count > 2 * slots.count + 64 { pruneTerms() }

@@ -7,9 +7,11 @@ internal import Vocabulary
 
 /// The controls of a started task, which ``RunManager`` calls on its event loop only.
 protocol RunningTask: Sendable {
-    /// The process that leads the run's session; `nil` for a task without one.
+    /// The process that leads the task's Unix session; `nil` for a task without one.
     var processID: Int32? { get }
-    /// Ends the task, and signals its processes in `snapshot`, which must be from this loop turn.
+    /// Asks the task to stop; it reports its actual end later, as an event.
+    ///
+    /// Its processes are looked up in `snapshot`, which must be from this turn of the event loop.
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot)
     /// Whether nothing of the task is left, by a snapshot taken after it ended.
     func isGone(in snapshot: ProcessSnapshot) -> Bool

@@ -20,7 +20,8 @@ extension TaskVariables {
         return own.merging(order.grant.inputs) { mine, _ in mine }
     }
 
-    /// Like `filling`, and also passes a timer's payload as standard input unless `task` has some.
+    /// Returns `task` with the variables of ``filling(_:of:with:)``, and with a timer's payload as
+    /// standard input unless the task has its own input.
     ///
     /// The host rule checks the added variables afterwards, like all others.
     static func applying<Process: ProcessTask>(

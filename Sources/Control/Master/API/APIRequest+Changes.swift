@@ -28,7 +28,8 @@ extension APIRequest {
 
     /// Validates a PUT of an object, and calls `write` with its precondition.
     ///
-    /// That is `If-Match`, or else the `version` that a GET returned.
+    /// The precondition comes from `If-Match` or `If-None-Match`, or else from the body's `version`
+    /// field. A request with none of them is refused.
     func replace<Spec>(
         _ kind: ObjectKind,
         _ write: (ObjectExpectation) async throws -> WrittenObject

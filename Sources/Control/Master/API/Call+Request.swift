@@ -30,7 +30,9 @@ extension Call {
 
     var idempotencyKey: String? { request.header("idempotency-key") }
 
-    /// Caller, route and `Idempotency-Key`; `nil` without a key.
+    /// The bytes that identify a request across retries, apart from its body.
+    ///
+    /// They cover the caller, tenant, route and `Idempotency-Key`; `nil` without that header.
     func idempotencyScope() throws(Problem) -> [UInt8]? {
         guard let key = idempotencyKey else { return nil }
         guard (1...Self.keyLimit).contains(key.utf8.count) else {

@@ -57,6 +57,7 @@ struct ImportRoutes: RouteGroup {
         )
     }
 
+    /// The existing jobs that an earlier import of this crontab may have created.
     private func jobs(like plan: CrontabPlan, _ call: Call) async throws(Problem) -> [Value] {
         let matches = EarlierImport.matcher(for: plan.jobs)
         var jobs: [Value] = []

@@ -4,11 +4,12 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Owns podman's processes; called only on the event loop of ``RunManager``.
+/// Runs podman commands; called only on the event loop of ``RunManager``.
 ///
-/// They have a cgroup separate from the runs', so a kill never hits the process that records a
-/// container's exit, or the one that a user's containers share. A marker file in the data folder
-/// names each container and its user, so that the next runner process can remove leftovers.
+/// Podman's processes have a cgroup separate from the runs', so killing a run never hits the
+/// process that records a container's exit, or the one that a user's containers share. A marker
+/// file in the data folder names each container and its user, so that the next runner process can
+/// remove leftovers.
 final class ContainerEngine: Sendable {
     /// The number of trailing bytes kept from each output stream of a call.
     private static let keptBytes = 8_192
@@ -23,6 +24,7 @@ final class ContainerEngine: Sendable {
     }
 
     private struct Repair {
+        /// When the last repair finished.
         var end: MonotonicInstant?
         var waiting: [@Sendable () -> Void] = []
     }

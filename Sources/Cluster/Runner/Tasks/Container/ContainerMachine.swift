@@ -42,6 +42,7 @@ struct ContainerMachine: Equatable, Sendable {
         case confine(Int32)
         /// Sends a signal to the container's first process.
         case signal(EndSignal)
+        /// Writes a line to the run's log.
         case note(String)
         case recordImage(String)
         case end(RunMachine.Ending)
@@ -55,6 +56,7 @@ struct ContainerMachine: Equatable, Sendable {
     private var step: Step?
     private var isRepaired = false
     private var isPulled = false
+    /// Whether creation was attempted, so that a container may exist.
     private var isCreated = false
     private var isStopped = false
 

@@ -15,7 +15,7 @@ struct ContainerPlan: Sendable {
     /// The task with all its variables and its effective limits.
     let task: ContainerTask
     let user: HostUser
-    /// The limits that no cgroup enforces.
+    /// The limits that are passed as `--ulimit` options, because no cgroup enforces them.
     var processLimits = TaskLimits()
     var allowsNewPrivileges = true
 

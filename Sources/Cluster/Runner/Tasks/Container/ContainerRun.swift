@@ -71,6 +71,7 @@ final class ContainerRun: RunningTask {
         cgroup?.remove()
     }
 
+    /// The container's first process, if it is still running.
     private var livingProcess: ProcessEntry? {
         guard let known = state.withLock(\.firstProcess),
             let now = ProcessTable.entry(of: known.processID)
@@ -122,6 +123,8 @@ final class ContainerRun: RunningTask {
     }
 
     /// Makes `process` the only member of the run's cgroup, so that limits exclude podman.
+    ///
+    /// Returns the reason if that fails, and `nil` on success.
     private func failure(ofConfining process: Int32) -> String? {
         let members = cgroup?.processIDs ?? []
         // The task's user can make podman report any pid, and the runner could kill any process.

@@ -16,7 +16,7 @@ package enum SubordinateIDs {
         }
     }
 
-    /// Whether the user of this name is not root, and has its ranges.
+    /// Whether the user can run rootless containers: it is not root, and has a range in both files.
     package static func areReady(for name: String) -> Bool {
         guard let user = ifSuccessful({ try HostUser.named(name) }) else { return false }
         return user.userID != 0 && missing(for: user, in: tables) == nil

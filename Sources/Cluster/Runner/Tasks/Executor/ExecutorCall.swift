@@ -19,7 +19,9 @@ struct ExecutorCall: Sendable {
     let executors: [Executor]
     private let shard: Shard
     private let param: Value
+    /// The number by which XXL-JOB identifies the job.
     private let job: Value
+    /// The number by which XXL-JOB identifies the run and its log.
     private let log: Value
     private let time = Value.integer(SystemClock.wall.unixMilliseconds)
     private let addresses: AddressRule?

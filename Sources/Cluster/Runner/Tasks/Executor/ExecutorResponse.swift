@@ -48,7 +48,9 @@ struct ExecutorResponse: Sendable {
         )
     }
 
-    /// The text in a response to `log` that starts at `line`; `nil` if there is none yet.
+    /// Returns the text of a response to `log`, and the number of the line to request next.
+    ///
+    /// `line` is the first line that was requested. The result is `nil` if there is no new text.
     func page(from line: Int) -> (text: String, next: Int)? {
         let candidates = ["content", "data"].compactMap { body[$0] }
         guard let page = candidates.first(where: { $0.object != nil }),

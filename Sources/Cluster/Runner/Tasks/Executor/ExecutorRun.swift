@@ -46,6 +46,7 @@ final class ExecutorRun: ProcesslessTask {
     }
     func release() { change { $0.isReleased = true } }
 
+    /// Updates the state and wakes the polling loop.
     private func change(_ body: (inout State) -> Void) {
         state.withLock {
             body(&$0)
@@ -65,6 +66,7 @@ final class ExecutorRun: ProcesslessTask {
         return await follow(at: executor)
     }
 
+    /// Polls the executor until the run ends, copying its log and passing on a kill request.
     private func follow(at executor: ExecutorCall.Executor) async -> RunMachine.Ending {
         var copy = Copy()
         defer {

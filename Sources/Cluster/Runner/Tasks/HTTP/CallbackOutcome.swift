@@ -46,7 +46,9 @@ package struct CallbackOutcome: Equatable, Sendable {
 
 /// The URL and token with which the end of one run's asynchronous work is reported.
 package struct CallbackAddress: Equatable, Sendable {
-    /// Replaces the token when a member has authenticated the caller; no URL path can contain it.
+    /// Stands in for the token when a Rota server has already authenticated the caller.
+    ///
+    /// An outside caller cannot present it, because a token in a URL path is never empty.
     package static let preauthenticated = ""
 
     /// The URL sent to the server in `Rota-Callback`, which includes the token.

@@ -77,7 +77,9 @@ struct HTTPPlan {
         call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
     }
 
-    /// Switches to the next fallback and returns it; `nil` if the request may have been sent.
+    /// Directs the request to the task's next fallback server, and returns that server's origin.
+    ///
+    /// Returns `nil` if none is left, or if a server may already have received the request.
     mutating func fallBack(after problem: HTTPClientError.Kind) -> String? {
         guard problem.isBeforeSending, redirectsLeft == redirectLimit,
             let origin = fallbacks.popFirst()

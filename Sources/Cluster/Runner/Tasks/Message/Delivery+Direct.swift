@@ -7,7 +7,7 @@ internal import Vocabulary
 extension Delivery {
     /// Makes one attempt from this process, without reading secret files or starting programs.
     ///
-    /// `addresses` has the format of `--task-addresses`.
+    /// `addresses` lists the denied and allowed networks, in the format of `--task-addresses`.
     package func sendFromHere(reaching addresses: String) async -> Attempt {
         guard let rule = ifValid({ try AddressRule(addresses) }) else {
             return Attempt(.later, "--task-addresses is invalid")

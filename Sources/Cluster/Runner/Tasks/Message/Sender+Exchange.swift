@@ -45,6 +45,7 @@ extension Sender {
             }
         }
 
+        /// Sends `request` to all of the channel's servers at once, and combines the outcomes.
         private func sendToReplicas(_ request: ChannelRequest) async -> Attempt {
             let attempts = await withTaskGroup(of: Attempt?.self) { group in
                 let urls = [request.url] + channel.replicaURLs
@@ -97,6 +98,7 @@ extension Sender {
             )
         }
 
+        /// Builds the HTTP client's call for `request`, without sending it.
         private func call(_ request: ChannelRequest) -> HTTPCall {
             var call = HTTPCall(
                 method: request.method,

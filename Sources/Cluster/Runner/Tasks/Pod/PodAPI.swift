@@ -11,7 +11,9 @@ enum PodResponse: Equatable, Sendable {
     case exists, missing
     /// The request had no effect, and would be rejected again.
     case refused(String)
-    /// The request may have taken effect, or may do so later.
+    /// The request is worth retrying, as after a timeout or an exceeded quota.
+    ///
+    /// It may nevertheless have taken effect, or may do so later.
     case unanswered(String)
 
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.

@@ -33,6 +33,7 @@ struct PodDocument: Equatable, Sendable {
     struct Spec {
         let value: Value
 
+        /// How long the Pod may be active before Kubernetes stops it.
         var deadline: Duration? { value.seconds("activeDeadlineSeconds") }
         var gates: [String] { value.items("schedulingGates").map { $0.text("name") } }
         var grace: Duration { value.seconds("terminationGracePeriodSeconds") ?? .seconds(30) }
@@ -55,7 +56,7 @@ struct PodDocument: Equatable, Sendable {
         var containers: [Container] { value.items("containerStatuses").map(Container.init) }
         /// Why the Pod has not been scheduled.
         var unscheduled: StatusReason? { condition("PodScheduled", "False").map(StatusReason.init) }
-        /// Why the Pod is being evicted, and since when.
+        /// Why the Pod is being evicted.
         var eviction: StatusReason? { disruption.map(StatusReason.init) }
         var evictedAt: Instant? { disruption?["lastTransitionTime"]?.instant }
         private var disruption: Value? { condition("DisruptionTarget", "True") }

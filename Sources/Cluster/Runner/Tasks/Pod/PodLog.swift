@@ -28,6 +28,7 @@ struct PodLog {
     private var unfinished: [UInt8] = []
     /// Whether the long line in progress is new; `nil` between lines.
     private var isRestKept: Bool?
+    /// Whether a read ended inside a long line, whose lost rest is yet to be reported as a gap.
     private var isLineCut = false
     /// The message that the kubelet sent instead of a log line.
     private(set) var kubeletError: String?
@@ -71,6 +72,7 @@ struct PodLog {
             + (text.isEmpty ? [] : [.text(text)])
     }
 
+    /// Whether a resumed read has yielded no line yet, so that a gap is still possible.
     private var isAtGap: Bool { repeats != nil && !overlaps }
 
     private mutating func flush(into text: inout [UInt8]) {
@@ -88,6 +90,7 @@ struct PodLog {
         if isRestKept == true { text += line }
     }
 
+    /// Records a line's timestamp, and returns `false` if an earlier read already had the line.
     private mutating func isNew(_ time: String) -> Bool {
         if repeats != nil, time < oldest || repeats?[time] ?? 0 > 0 {
             repeats?[time]? -= 1

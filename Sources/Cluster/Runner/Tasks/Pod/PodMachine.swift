@@ -50,6 +50,7 @@ struct PodMachine: Sendable {
     /// The Pod from the last response, if that contained one.
     private var pod: PodState?
     private var waitingSince: MonotonicInstant
+    /// The text last reported with ``Action/wait(_:)``.
     private var wait = ""
     /// The reason for which the Pod was waiting when its start timed out.
     private var startTimeoutReason: String?
@@ -70,6 +71,7 @@ struct PodMachine: Sendable {
     /// The deadline that the kubelet failed to enforce.
     private var missedDeadline: Duration?
     private var isStuck = false
+    /// Whether the run has been asked to stop; the Pod may still be running.
     var isKilled = false
     /// The grace period that a kill requested.
     var grace: Duration?
@@ -208,6 +210,7 @@ struct PodMachine: Sendable {
         reportWait("") + (isStuck ? [.stuck(on: "")] : []) + [.end(ending)]
     }
 
+    /// Whether the Pod has waited too long to start.
     private func isOverdue(at now: MonotonicInstant) -> Bool {
         waitingSince.duration(to: now) >= startWithin
     }

@@ -21,10 +21,12 @@ final class PodRun: ProcesslessTask {
 
     private let plan: PodPlan
     private let api: PodAPI
+    /// Returns whether this node certainly still owns the run, and so may let the Pod start.
     private let mayStart: @Sendable () async -> Bool
     private let emit: TaskReceiver
     private let state: Mutex<State>
     private let log = Mutex(PodLog())
+    /// The HTTP status of the current log request; 0 until its response arrives.
     private let logStatus = Atomic(0)
     private let flowControl = TransferFlowControl()
 

@@ -34,8 +34,10 @@ package struct PodState: Equatable, Sendable {
 
     var namespace: String { pod.metadata.namespace }
     var uid: String { pod.metadata.uid }
+    /// Whether deletion has been requested; the Pod may still be running.
     var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
+    /// The name of the container whose exit decides the run's outcome.
     var container: String { pod.metadata.annotation(PodLabel.container) }
     var image: String { mainContainer?.image ?? "" }
     var hasStarted: Bool { mainContainer?.isRunning == true || mainContainer?.end != nil }
@@ -64,7 +66,7 @@ package struct PodState: Equatable, Sendable {
         !isPreparing && [.creating, .initializing].contains(waitReason?.code)
     }
 
-    /// Kubernetes' reason why it has not started.
+    /// Why the Pod has not started, in Kubernetes' words.
     var wait: String { waitReason?.text ?? "Pending" }
 
     private var waitReason: PodDocument.StatusReason? {

@@ -76,7 +76,9 @@ struct GuardRow: Equatable {
         )
     }
 
-    /// Deletes a row that the database committed without the effect.
+    /// Deletes this run's row, and commits.
+    ///
+    /// This is needed when the database committed the row although the task's statement failed.
     func remove(on connection: Connection) throws(ODBCError) {
         try connection.statement().run(
             "DELETE FROM rota_guard WHERE job = ? AND instant = ? AND run = ?",

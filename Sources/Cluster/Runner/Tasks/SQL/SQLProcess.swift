@@ -50,8 +50,9 @@ package enum SQLProcess {
         return JSON.parseIfValid(line, limit: line.count).map { SQLRequest($0) }
     }
 
-    /// Forwards the statement thread's output to the runner, blocking while the runner is not
-    /// reading.
+    /// Lets the statement's thread send output to the runner, and lets TERM cancel its work.
+    ///
+    /// Sending blocks while the runner is not reading.
     final class Hooks: Sendable {
         private struct State {
             var canceller: Canceller?

@@ -15,6 +15,7 @@ struct SQLRequest: Equatable, Sendable {
 
     /// The task, with all templates already filled in.
     let task: SQLTask
+    /// The row written in the same transaction to prevent a second commit; `nil` without `once`.
     let guardRow: GuardRow?
     /// Whether the rows are returned as a table instead of being logged.
     var wantsTable = false

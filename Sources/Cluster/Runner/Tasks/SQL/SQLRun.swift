@@ -132,7 +132,7 @@ final class SQLRun: RunningTask {
             case .signal(let number): ExitStatus.signal(number).description
             case .unknown(let error): "\(error)"
             }
-        return "its driver's process has ended (\(how))"
+        return "the database driver exited unexpectedly (\(how))"
             + (limit.map { ", with a memory limit of \($0)" } ?? "")
     }
 }

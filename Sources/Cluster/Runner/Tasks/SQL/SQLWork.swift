@@ -191,6 +191,7 @@ struct SQLWork {
         }
     }
 
+    /// Commits; if the connection breaks, reconnects to learn the outcome from the guard row.
     private func commit(_ session: Connection) throws {
         do throws(ODBCError) {
             try session.commit()

@@ -19,8 +19,8 @@ final class RunFolders: Sendable {
     private let removals = Atomic(0)
     private let lastRoot = Mutex<String?>(nil)
 
-    /// Creates the parent folder in `baseFolder` when needed; every task user must be able to reach
-    /// it.
+    /// Prepares to keep run folders below `baseFolder`, which every task user must be able to
+    /// reach.
     init(in baseFolder: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
         self.baseFolder = baseFolder
         markerFolder = dataFolder + "/run-folders"
