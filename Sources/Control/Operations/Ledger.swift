@@ -76,7 +76,10 @@ extension LedgerWrite {
         [.expect(key, old.map { JSON.bytes($0) }), .setting(key, to: new)]
     }
 
-    /// The writes that change a guard entry, so that other commits that read it as `old` fail.
+    /// The writes that replace `old` at `key` with a random value, as an optimistic lock.
+    ///
+    /// Of several commits that have read the same `old` and include these writes, only one
+    /// succeeds.
     static func renew(_ key: String, _ old: Value?) -> [Self] {
         replace(key, old, by: .string(RequestID.random.text))
     }

@@ -12,7 +12,7 @@ package final class StartProblems: Catalogue {
         "only-approvers-start",
         .notAllowed,
         "{job} comes after the approval {approval}, so only {approvers} may start it manually.",
-        hint: "Ask one of them, or start its chain: rota job graph {job}"
+        hint: "Ask one of them, or start the chain's first job. To find it: rota job graph {job}"
     )
     package let noScheduleToBackfill = ProblemType<String>(
         "no-schedule-to-backfill",
@@ -89,7 +89,7 @@ package final class StartProblems: Catalogue {
         "chain-busy",
         .conflict,
         "The chain of {job} runs one scheduled time at a time, and is busy with {instant}.",
-        hint: "Wait for it: rota job graph {job} --at {instant}"
+        hint: "Wait for it to finish. To see its progress: rota job graph {job} --at {instant}"
     )
     package let timeOvertaken = ProblemType<Instant, String>(
         "instant-overtaken",
@@ -148,7 +148,7 @@ package final class StartProblems: Catalogue {
         .tooLarge,
         """
         The schedule parameters of {job} are copied to every job in its chain. They total {bytes} \
-        bytes, which is more than the store accepts in one commit.
+        bytes, which is more than the store accepts in one write.
         """,
         hint: "use shorter values, or start every etcd server with a larger --max-request-bytes"
     )

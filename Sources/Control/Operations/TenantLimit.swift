@@ -8,6 +8,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     case silences
     case windows
     case drains = "drained hosts and workers"
+    /// The application servers that have registered to receive runs.
     case executors
     case apps = "apps that have declared jobs"
 

@@ -75,7 +75,8 @@ struct Claims {
 
     /// The user's groups, or `nil` if the claim is missing.
     ///
-    /// An address counts as a group only if it is verified.
+    /// If ``groupsClaim`` is `email`, the user's only group is their mail address, provided that it
+    /// is verified. An address known to be unverified never counts as a group.
     var groups: [String]? {
         if groupsClaim == "email" {
             return address?.isVerified == nil ? nil : verifiedAddress.map { [$0] } ?? []

@@ -90,9 +90,12 @@ struct Page {
         )
     }
 
-    /// An intermediate page, because browsers withhold strict cookies after a cross-site redirect.
+    /// The page shown after a single sign-on, which forwards the browser to the console.
+    ///
+    /// An HTTP redirect would not do: browsers withhold `SameSite=Strict` cookies, such as the new
+    /// session's, throughout a redirect chain that began on another site.
     func redirectPage() -> HTTPResponse {
-        let link: HTML = "<a href=\"\(request.prefix)/\">\(localized("Go on", "继续"))</a>"
+        let link: HTML = "<a href=\"\(request.prefix)/\">\(localized("Continue", "继续"))</a>"
         var page = page(localized("Signed in", "已登录"), link)
         page.headers.append(("Refresh", "0; url=\(request.prefix)/"))
         return page

@@ -15,6 +15,7 @@ internal import Vocabulary
 package final class Sessions: Sendable {
     /// How browsers reach this master.
     package struct Site: Sendable {
+        /// The name of this master, for the audit log.
         let master: String
         /// The master's listening address, as in `https://10.0.0.1:8470`.
         let ownURL: String
@@ -149,6 +150,7 @@ package final class Sessions: Sendable {
         }
     }
 
+    /// The name of the user or token; throws if the token is not valid.
     func name(of account: Account, _ request: HTTPRequest) async throws(Problem) -> String {
         switch account {
         case .user(let name): name

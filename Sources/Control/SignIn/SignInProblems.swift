@@ -23,7 +23,7 @@ package final class SignInProblems: Catalogue {
         "None of the groups of {user} has a role here. The provider sent {sent}.",
         hint: "Ask an admin to check the masters' oidc-role and oidc-groups-claim settings"
     )
-    package let sentNoAddress = PlainSentence("sent-no-address", "no verified address")
+    package let sentNoAddress = PlainSentence("sent-no-address", "no verified email address")
     package let sentGroups = Sentence<[String]>("sent-groups", "{groups}")
     package let sentNoGroups = Sentence<String>("sent-no-groups", "no groups in the claim {claim}")
     package let foreignOrigin = PlainProblemType(
@@ -108,7 +108,7 @@ package final class SignInProblems: Catalogue {
         You cannot sign in over plain HTTP: browsers keep the session cookie only over HTTPS, or \
         on 127.0.0.1.
         """,
-        hint: "rota-master authority generate --help"
+        hint: "Use HTTPS. To set it up, see: rota-master authority generate --help"
     )
     package let credentialsMissing = PlainProblemType(
         "credentials-missing",

@@ -37,6 +37,8 @@ package struct BlockerFinder {
     }
 
     /// The reason why a job's due timers are waiting, or the error that prevented finding it.
+    ///
+    /// Pass `nil` to ask about now. For a future time `later`, only a pause is reported.
     package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason?
     {
         do throws(Problem) {
@@ -66,6 +68,7 @@ package struct BlockerFinder {
         return found
     }
 
+    /// The rate limit of the job's pool, if it has one, whether or not it is currently exhausted.
     private func rateBlocker(of spec: JobSpec, in tenant: String) async throws(Problem) -> Blocker?
     {
         guard let name = spec.flow.pool else { return nil }
@@ -107,6 +110,7 @@ package struct BlockerFinder {
         return .noNode(placement.ineligibleSummary)
     }
 
+    /// The reason to wait if timer runs fill their share of the tenant's quota of concurrent runs.
     private func timerQuotaWait(of tenant: String) async throws(Problem) -> Reason? {
         guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil

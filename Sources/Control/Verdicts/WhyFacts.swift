@@ -25,7 +25,8 @@ package struct WhyFacts: Sendable {
         package var summary: String
         /// The time when an edit replaced this schedule, or `nil` if it is current.
         package var until: Instant?
-        /// Whether an older edit that is no longer retained may have intervened.
+        /// Whether the job's retained edits do not reach back this far, so the schedule may be
+        /// wrong.
         package var isGuessed: Bool
         package var isPaused: Bool
 
@@ -76,7 +77,7 @@ package struct WhyFacts: Sendable {
     package var refusals: [Reason] = []
     /// The time up to which all of the job's scheduled times have been run or skipped.
     package var cursor: Instant?
-    /// The number of later run records, set only if nothing is recorded for this time.
+    /// How many later runs are on record, to tell if this one was pruned; `nil` if it has a record.
     package var newerRuns: Int?
     /// Whether the time has no run record, but may have run in a backfill.
     package var mayBeBackfilled = false

@@ -147,7 +147,10 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
-    /// Decides the verdict for a chain's past scheduled time for which this job has no record.
+    /// Explains a scheduled time for which a job that runs after others has no run or skip.
+    ///
+    /// Returns whether it has set the verdict; `false` if the job's chain does not explain the
+    /// time.
     private mutating func explainDownstream(_ facts: WhyFacts) -> Bool {
         guard let first = facts.chainRoot,
             facts.step != nil
@@ -199,6 +202,7 @@ package struct WhyReport: Equatable, Sendable {
         remedies.append(facts.backfillAgain)
     }
 
+    /// Explains a time that is on the schedule but has no run, skip or pending start on record.
     private mutating func explainUndecided(_ facts: WhyFacts) {
         if facts.at > facts.now {
             verdict = .toCome
@@ -229,6 +233,10 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
+    /// Explains a time that the scheduler has passed but that has no record.
+    ///
+    /// Usually the record was pruned. If it would still be retained, the time is reported as
+    /// missed.
     private mutating func explainPruned(_ facts: WhyFacts) {
         let keep = facts.job.spec.keep
         let prunedAt = facts.at + keep.age
@@ -334,6 +342,7 @@ package struct WhyReport: Equatable, Sendable {
         return Reasons.why.otherGoesFirst(first, placement.ineligibility(of: first))
     }
 
+    /// Adds to `why` how many runs `skip` covers, and when they were due.
     private static func range(_ skip: SkipRange, _ why: Reason) -> Reason {
         guard skip.count != 1 else { return Reasons.skips.skippedOne(why, skip.through) }
         let count = skip.count == 0 ? nil : skip.count

@@ -28,6 +28,7 @@ package enum CalendarDays: Hashable, Sendable {
         }
     }
 
+    /// Calls `body` with the entry's dates: once, or for a yearly entry once per supported year.
     func forEachRange(_ body: (ClosedRange<CivilDate>) -> Void) {
         switch self {
         case .once(let dates):

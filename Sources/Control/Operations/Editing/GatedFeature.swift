@@ -42,13 +42,15 @@ struct GatedFeature: Sendable {
         ) { JSON.parseIfValid($0)?["spec"].flatMap { Channel($0) }?.needsRelease3 == true },
     ]
 
+    /// A pool's rate limit, which is checked separately, with the other rules for timers.
     static let poolRate = Self(feature: .timers, name: "a rate", verb: "obey", kind: .pool) {
         PoolSpec(body: $0)?.rate != nil
     }
 
     let feature: ClusterFeature
+    /// How the error message refers to the feature.
     let name: String
-    /// What an earlier release cannot do with it.
+    /// The verb with which the error message says what an earlier release cannot do with it.
     var verb = "read"
     /// The kind of object that can have it; `nil` for any.
     var kind: ObjectKind?

@@ -6,7 +6,8 @@ internal import Vocabulary
 
 /// Reads job specs, loading each of a tenant's calendars once, however many jobs name it.
 ///
-/// The calendars of the first job that names any are exempt from the size limit.
+/// The total size of the loaded calendars is limited. The first job that loads any may exceed the
+/// limit, so that a request with a single job never fails for this reason.
 struct JobSpecReader {
     private let editor: Editor
     private let tenant: String

@@ -6,7 +6,10 @@ internal import Vocabulary
 
 /// JSON merge patch.
 enum MergePatch {
-    /// Applies `patch` to the encoded `document`, expanding short forms first.
+    /// Returns the encoded `document` with `patch` applied, taking shorthand values into account.
+    ///
+    /// For example, patching `retries: 3` with `retries: {backoff: 5s}` keeps the limit of 3, which
+    /// plain RFC 7396 would discard.
     static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
         let target = document.encoded
         let shape = Spec.format.shape

@@ -7,6 +7,7 @@ internal import Vocabulary
 /// A tenant's settings, split over two entries because release 0.2.0 refuses unknown quotas.
 struct StoredTenant {
     private static let settings = LedgerKind.settings.prefix
+    /// The key prefix of the entry with the quotas that were introduced after release 0.2.0.
     private static let laterQuotas = LedgerKind.laterQuotas.prefix
 
     let name: String

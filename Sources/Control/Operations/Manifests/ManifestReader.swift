@@ -26,6 +26,7 @@ struct ManifestReader {
     let caller: Caller
     /// The tenant's settings, which supply the defaults for jobs.
     private(set) var settings: SettingsChange
+    /// Decides which apply set (the objects that one source applies and prunes) each object joins.
     let marking: SetAssignment
     /// The time at which the manifests take effect.
     let moment: Instant

@@ -16,6 +16,7 @@ package struct ManifestStep: Equatable, Sendable {
     package internal(set) var warnings: [Reason]
     /// The schedule preview, for a job that changes and has a schedule.
     package internal(set) var preview: ScheduleView?
+    /// The write to commit; `nil` for an unchanged object and for tenant settings.
     var edit: ObjectEdit?
 
     init(_ kind: ManifestKind, _ name: String, _ action: Manifest.Action, warnings: [Reason] = []) {

@@ -15,10 +15,11 @@ struct SettingsChange {
 
     var isEmpty: Bool { new == stored.spec }
 
-    /// Applies the settings `written` in a manifest.
+    /// Sets ``new`` to the settings `written` in a manifest, keeping the quotas if it omits them.
     ///
-    /// `rota export` prints a nameless tenant manifest beside the jobs, and editors may apply
-    /// exports. For an editor, such a manifest changes nothing and gives a warning.
+    /// `rota export` prints a nameless tenant manifest beside the jobs. So that a caller who may
+    /// edit jobs but not the tenant can apply an export, such a manifest then changes nothing and
+    /// gives a warning.
     mutating func apply(
         _ written: TenantSpec,
         from manifest: Manifest,

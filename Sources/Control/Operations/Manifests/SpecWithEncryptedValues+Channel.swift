@@ -8,10 +8,12 @@ internal import Sealing
 internal import Vocabulary
 
 extension SpecWithEncryptedValues {
-    /// Splits a channel's spec; `encrypted:` in `written` keeps the stored value.
+    /// Encrypts the secret fields of a channel's spec, leaving `encrypted:` placeholders in it.
     ///
-    /// A channel with only such placeholders is accepted without its secrets, unless it would lose
-    /// a value that works or is still encrypted.
+    /// A placeholder in `written`, as in an export, keeps the stored secret if the destination is
+    /// unchanged. A placeholder that cannot be resolved is an error. It is only a warning if
+    /// `written` supplies no other secret and nothing is lost: the channel is new, already lacks
+    /// its secrets, or keeps its destination and a ciphertext that this node cannot decrypt.
     init(channel written: Value, of target: ManifestTarget, _ vault: Vault) throws(Problem) {
         let (key, present, pointer) = (target.key, target.present, target.pointer)
         self.init(spec: written)

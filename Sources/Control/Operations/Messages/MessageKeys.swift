@@ -14,9 +14,11 @@ package import Vocabulary
 package enum MessageKeys {
     /// The key that records which node sends messages (the notifier), and which events it has read.
     package static let notifier = LedgerKind.notifier.prefix
-    /// The key parts for messages that the notifier has not seen yet, must send, or must withdraw.
+    /// The key prefix of new messages and requests that the notifier has not seen yet.
     package static let inbox = LedgerKind.inbox.prefix
+    /// The key prefix of the messages that the notifier has accepted and must still send.
     package static let outbox = LedgerKind.outbox.prefix
+    /// The suffix of an inbox key that asks the notifier to cancel a message.
     package static let withdrawal = " withdrawn"
     private static let unansweredSuffix = " unanswered"
     package static let incidents = LedgerKind.incident.prefix
@@ -32,6 +34,7 @@ package enum MessageKeys {
     package static func document(_ id: String) -> String { prefix(id) + "document" }
     /// The key prefix of a message's tries, which the time of each try follows.
     static func tries(_ id: String) -> String { prefix(id) + "try/" }
+    /// The key of the delivery status that the provider has reported for a message.
     static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
     static func log(of tenant: String) -> String { LedgerKind.messageLog.key(in: tenant) }
 
@@ -76,6 +79,8 @@ package enum MessageKeys {
     }
 
     /// The writes that store a message's new state.
+    ///
+    /// A final state also removes it from the outbox and, if it is private, deletes its content.
     package static func writes(changing message: Message) -> [LedgerWrite] {
         let gone =
             message.state.isFinal

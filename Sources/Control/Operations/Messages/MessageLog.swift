@@ -94,7 +94,9 @@ package struct MessageLog: Sendable {
         }
     }
 
-    /// A message with its text, delivery attempts and receipt, but only the length of its table.
+    /// A message with its text, delivery attempts and the provider's delivery status.
+    ///
+    /// If the message contains a table, the view has only the number of its rows.
     package func entry(_ id: String, in tenant: String) async throws(Problem) -> MessageView? {
         guard id.allSatisfy(\.isHexDigit) else { return nil }
         let prefix = MessageKeys.prefix(id)
@@ -112,8 +114,9 @@ package struct MessageLog: Sendable {
 
     /// A page of the entries of `tenant` that satisfy `isWanted`, newest first.
     ///
-    /// It scans at most a thousand, and unwanted ones count towards its size. It skips entries from
-    /// before `start`, and reads the text and tries only of messages that satisfy `fit`.
+    /// One call scans at most a thousand messages, none from before `start`. `fit` is a cheap first
+    /// filter, applied before a message's text and delivery attempts are read. Entries that
+    /// `isWanted` then rejects still count towards the page's byte limit, so a page may be short.
     package func page(
         of tenant: String,
         after cursor: String?,

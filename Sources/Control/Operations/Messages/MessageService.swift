@@ -14,7 +14,8 @@ package struct MessageService: OperationService {
 
     var runs: RunService { RunService(editor: editor) }
 
-    /// The channels, templates and policies of the caller's tenant, with every committed edit.
+    /// Brings the local replica up to date, and returns the tenant's channels, templates and
+    /// policies.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
@@ -118,7 +119,9 @@ package struct MessageService: OperationService {
 
     /// Stops the reminders and the escalation of one incident for `time`.
     ///
-    /// `seen` has the open incidents of the caller's tenant, which may not be stored.
+    /// If the incident is about refused requests or dropped work, their stored counts are cleared
+    /// too. It is looked up among the stored incidents and in `seen`: the tenant's open incidents
+    /// as the caller has computed them, including any that the notifier has not stored.
     package func acknowledge(
         _ id: String,
         among seen: [Incident] = [],

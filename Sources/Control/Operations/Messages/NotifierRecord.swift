@@ -26,7 +26,7 @@ package struct NotifierRecord: Sendable {
     /// How long a failure is shown to the tenant that it affected.
     private static let tenantFailureLifetime = Duration.seconds(3_600)
     private static let tenantFailureLimit = 20
-    /// How long a node is not given a channel on which it has failed.
+    /// How long a node's failure on a channel counts against handing it the notifier role.
     private static let hostFailureLifetime = Duration.seconds(6 * 3_600)
     /// The most channels with recorded errors, in total and for one tenant.
     private static let hostFailureLimit = 100
@@ -43,13 +43,13 @@ package struct NotifierRecord: Sendable {
 
     package var node = ""
     package var checkpoint = Checkpoint(position: nil, readUntil: .epoch)
-    /// How fast each channel was written to.
+    /// The state of each channel's rate limiter, so that the next notifier keeps to the limits.
     package var sendRates: [String: Value] = [:]
     /// When the notifier last read the store and then committed; release 0.2.0 does not set it.
     package var lastActive: Instant?
     /// When a notifier last found that the store had removed unread events.
     package var lostEventsAt: Instant?
-    /// The time of each node's recent handover of the notifier role.
+    /// When each node last gave up the notifier role, by node name; only recent times are kept.
     package var handOvers: [String: Instant] = [:]
     /// When each node failed on a channel because of its own host, keyed by the channel's hash.
     private var hostFailures: [String: [String: Instant]] = [:]
@@ -80,7 +80,7 @@ package struct NotifierRecord: Sendable {
         tenantFailures[oldest.key] = nil
     }
 
-    /// Records that ``node`` has failed on `channel` because of its own host.
+    /// Records that ``node`` could not send to `channel` for a reason local to its machine.
     package mutating func recordHostFailure(at channel: ObjectKey, at now: Instant) {
         hostFailures = hostFailures.mapValues {
             $0.filter { $1.duration(to: now) < Self.hostFailureLifetime }
@@ -135,7 +135,9 @@ package struct NotifierRecord: Sendable {
     /// The message that events were lost, until the loss is acknowledged.
     package var eventLoss: Reason? { lostEventsAt.map { Reasons.notifier.eventsLost($0) } }
 
-    /// The notifier's problems, given the time `since` which a notifier has been needed.
+    /// The notifier's current problems: a stall, and each tenant's failure in the last hour.
+    ///
+    /// `since` is when the cluster began to need a notifier; inactivity before then is no stall.
     package func incidents(since: Instant, at now: Instant) -> [NotifierIncident] {
         let recent = tenantFailures.mapValues(NotifierFailure.init(lenient:))
             .filter { $1.time.duration(to: now) < Self.tenantFailureLifetime }

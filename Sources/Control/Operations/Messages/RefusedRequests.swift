@@ -11,6 +11,7 @@ package struct RefusedRequests: Equatable, Sendable {
         case webhook
         /// A webhook request without valid credentials; anyone can send one, so it never alerts.
         case unverifiedWebhook = "unverified-webhook"
+        /// A request in which an externally run job reports its start or result.
         case ping
         /// A request in which an application's code defines its jobs.
         case declaration
@@ -63,6 +64,7 @@ package struct RefusedRequests: Equatable, Sendable {
         source == .declaration ? nil : ObjectKey(tenant: tenant, kind: .job, name: subject)
     }
 
+    /// Adds up both counts, keeping the reason and time of the newer refusal.
     func adding(_ other: Self?) -> Self {
         guard let other else { return self }
         var sum = other.at > at ? other : self
@@ -91,6 +93,7 @@ final class RejectionTally: Sendable {
         let requests: RefusedRequests
         let id = Value.integer(.random(in: 0..<1 << 40))
 
+        /// The `stored` count with this batch added; unchanged if it already includes the batch.
         func added(to stored: Value?) -> Value? {
             let ids = stored?.items("batches") ?? []
             guard !ids.contains(id) else { return stored }

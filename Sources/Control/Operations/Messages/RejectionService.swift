@@ -98,7 +98,7 @@ package struct RejectionService: OperationService {
         if !writes.isEmpty { try await ledger.post(writes) }
     }
 
-    /// The refused requests that belong in the list of problems.
+    /// The refusal counts of all tenants, except those of webhooks without valid credentials.
     package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
         try await refusals(of: .refusedRequests)
     }

@@ -72,7 +72,9 @@ extension JobService {
         return edits
     }
 
-    /// The versions that two runs were claimed under, if kept, and how the specs differ.
+    /// The job's version numbers at the time of two runs, and the diff between those specs.
+    ///
+    /// A version that is no longer retained has a `nil` number, and the diff is then empty.
     ///
     /// - Returns: `nil` if both are known to have run the same spec.
     package func edits(

@@ -35,9 +35,10 @@ package struct JobService: OperationService {
         return try await putJob(name, spec, .absent, as: caller, intent)
     }
 
-    /// Replaces the spec of the job `name`, or creates the job if it is expected to be absent.
+    /// Replaces the spec of the job `name`, or creates the job if `expectation` allows that.
     ///
-    /// Its pause stays, and scheduled times up to now keep the schedule they were due under.
+    /// A paused job stays paused. A new schedule applies from now on; earlier times that have not
+    /// been handled yet still follow the old one.
     ///
     /// - Throws: As ``add(_:_:as:_:)``, or if the job does not meet `expectation`.
     /// - Complexity: As ``add(_:_:as:_:)``, and up to ten times that under concurrent edits,

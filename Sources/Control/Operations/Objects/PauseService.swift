@@ -85,7 +85,10 @@ package struct PauseService: OperationService {
         }
     }
 
-    /// Adds or removes the pause that belongs to clients of other schedulers; other pauses stay.
+    /// Disables or enables a job for a client that uses another scheduler's API, which Rota
+    /// emulates.
+    ///
+    /// Disabling is stored as a pause with a reserved reason. Enabling removes only that pause.
     ///
     /// - Returns: The pause that holds the job afterwards, if any.
     @discardableResult
@@ -121,7 +124,10 @@ package struct PauseService: OperationService {
         }
     }
 
-    /// The scheduled times at which the job's last pause stopped its chain of jobs, if not retried.
+    /// The scheduled times that a downstream job skipped during its latest pause, unless retried.
+    ///
+    /// For these times, the chain of dependent jobs stopped at this job. The result is empty for a
+    /// job that is not started by other jobs.
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
     package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
@@ -136,7 +142,9 @@ package struct PauseService: OperationService {
         return try await stoppedTimes(of: record, in: (since ?? .startOfTime)..<Instant.endOfTime)
     }
 
-    /// The scheduled times whose chain a pause of `job` stopped during `span`, oldest first.
+    /// The scheduled times for which a chain stopped at `job` because it was paused, oldest first.
+    ///
+    /// Only skips that happened during `span`, and outside all of `others`, are included.
     func stoppedTimes(
         of job: ObjectRecord,
         in span: Range<Instant>,
@@ -188,7 +196,7 @@ package struct PauseService: OperationService {
 }
 
 extension Job {
-    /// The job called `name` with one more planned pause, unless it has too many.
+    /// Returns this job with the future `pause` added; throws, citing `name`, if it has too many.
     func admitting(_ pause: Pause, as name: String, at moment: Instant) throws(Problem) -> Job {
         let planned = planning(pause, at: moment)
         guard planned.plannedPauses.count <= Self.plannedPauseLimit else {

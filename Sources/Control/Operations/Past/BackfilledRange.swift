@@ -16,7 +16,7 @@ struct BackfilledRange {
 
     let scheduledTimes: ClosedRange<Instant>
     let requestedAt: Instant
-    /// The job's retention at the time of the request; a later increase restores nothing.
+    /// How many runs the job kept, and for how long, when the backfill was requested.
     let keep: Retention
     /// The jitter of the first scheduled time, as of the request.
     let delay: Duration
@@ -42,7 +42,9 @@ struct BackfilledRange {
     /// A lower bound on the claim time of the backfill's runs, by the store's clock.
     private var start: Instant { requestedAt - Self.slack }
 
-    /// How many runs are certainly kept, given the job's `least` retention since the request.
+    /// How many of the job's newest runs cannot have been pruned for exceeding the count limit.
+    ///
+    /// `least` is the lowest retention that the job has had since the backfill was requested.
     func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }
 
     /// Whether a backfilled run may have been pruned; `claims` are the newest runs' claim times.

@@ -145,7 +145,9 @@ package struct JobTimeline: Sendable {
         first(after: instant, in: spans.lazy.filter { !$0.period.isPaused })
     }
 
-    /// The latest start scheduled by `limit` and due by `end` that an edit cancelled, if any.
+    /// The latest start that an edit cancelled while it was waiting out its jitter, if any.
+    ///
+    /// Its time without jitter is at most `limit`, and its time with jitter at most `end`.
     package func withdrawnStart(
         scheduledBy limit: Instant,
         startingBy end: Instant = .endOfTime

@@ -11,12 +11,15 @@ package struct MarkOptions: Equatable, Sendable {
     package var job: String?
     package var why = ""
     package var results: [String: String] = [:]
-    /// Whether to mark even if the chain has since run for another time, overwriting shared data.
+    /// Whether to mark even if the chain of dependent jobs has since run for another scheduled
+    /// time.
+    ///
+    /// The downstream jobs that the mark starts may then overwrite the data of those runs.
     package var isForced = false
 
     package init(_ state: RunState) { self.state = state }
 
-    /// Rejects unsuccessful states, and values that a task could not set either.
+    /// Throws if the state is not a successful one, the reason is too long, or a result is invalid.
     func check() throws(Problem) {
         guard state.isSuccessful else { throw .field("state", Problems.starts.markStateWrong()) }
         guard why.utf8.count <= Self.reasonBytes else {

@@ -26,6 +26,9 @@ extension Accounts {
         }
     }
 
+    /// Verifies the password of the user in `source`, and returns its stored hash.
+    ///
+    /// A mismatch is written to the audit log and thrown.
     private func check(_ password: String, of source: AuditSource) async throws(Problem) -> String {
         let state = User.isValid(name: source.name) ? try await state(of: .user(source.name)) : nil
         if await PasswordHasher.shared.matches(password, state?.login.password),

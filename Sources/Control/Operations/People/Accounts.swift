@@ -20,8 +20,7 @@ package struct Accounts: Sendable {
             }
         }
         package internal(set) var login: Login
-        /// The credentials revoked by changes to `user`, as named by
-        /// ``Login/restrict(to:formerly:)``.
+        /// The names of the credentials that changes to `user` have revoked, for the audit log.
         var revoked: [String] = []
     }
 
@@ -117,6 +116,7 @@ package struct Accounts: Sendable {
         }
     }
 
+    /// Replaces the sign-in link in `state` and returns its code; throws for a single sign-on user.
     func addLink(
         to state: inout State,
         of account: Account,

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// A link's creator can use it themselves. So a password set through a link, and the sessions
 /// opened by either, inherit the link's issuer.
 enum Issuer: Equatable, Sendable {
-    /// An admin of the cluster, a command on a master's host, a token, or the provider.
+    /// A fully trusted source: a cluster admin, a command on a master, a token or single sign-on.
     case cluster
     /// An admin of that tenant alone.
     case tenant(String)

@@ -56,8 +56,9 @@ package struct Login: Sendable {
         private(set) var created: Instant
         private(set) var expires: Instant
         private(set) var issuer: Issuer
-        /// The IP address and user agent that signed in.
+        /// The IP address from which the session was opened.
         var address = ""
+        /// The user agent that opened the session.
         var browser = ""
 
         package var view: SessionView {
@@ -114,6 +115,7 @@ package struct Login: Sendable {
         return revoked
     }
 
+    /// The stored form, which keeps only the newest ``sessionLimit`` sessions.
     var value: Value { modified(self) { $0.sessions = sessions.suffix(Self.sessionLimit) }.encoded }
 }
 

@@ -5,7 +5,10 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// The stored object that `manifest` targets, and a warning if one of its names may be stale.
+    /// Finds the stored object that `manifest` changes, under its name or else its former name.
+    ///
+    /// There is a warning if the manifest reuses a name that a rename has freed, or if it asks for
+    /// a rename and both names exist, or neither does.
     func target(
         of manifest: Manifest,
         _ key: ObjectKey,

@@ -82,7 +82,8 @@ package struct RenameService: OperationService {
         }
     }
 
-    /// Rejects a job whose external source would recreate it under the old name.
+    /// Throws if an app's code or another scheduler's client defines `job`, and would undo the
+    /// edit.
     private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {

@@ -105,7 +105,10 @@ package struct BackfillService: OperationService {
         try await editor.timeline(of: record, job)
     }
 
-    /// The previously backfilled ranges overlapping `range` whose run records may be gone.
+    /// The previously backfilled ranges overlapping `range` in which a missing run proves nothing.
+    ///
+    /// Their run records may have been pruned or lost in a restore, or be stored under other times
+    /// because the job's jitter has changed since.
     ///
     /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `range`.
     package func prunedBackfillRanges(

@@ -52,10 +52,11 @@ package struct DrainService: OperationService {
         return try await editor.change(edit, as: caller, intent)
     }
 
-    /// Moves approvals off draining nodes, and kills their other runs after the drain deadline.
+    /// Kills the runs left on draining nodes after the deadline, except runs in Kubernetes Pods.
     ///
-    /// Both are attributed to the drain's author. Any number of masters may do this concurrently,
-    /// because a run's first kill order wins.
+    /// Runs that wait for a person's approval are instead moved to another node, without waiting
+    /// for the deadline. Both actions are attributed to the drain's author. Any number of masters
+    /// may do this concurrently, because a run's first kill order wins.
     package func enforceDrainDeadlines() async throws {
         // The replica only supplies candidates. Each drain is confirmed against the store.
         var drained: [ObjectKey] = []

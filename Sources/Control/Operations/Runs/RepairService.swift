@@ -133,7 +133,7 @@ package struct RepairService: OperationService {
         throw Problems.timers.runOfTimer(run.id, run.name.name, key.text)
     }
 
-    /// Builds the store command that retries `run`, after checking that `caller` may issue it.
+    /// Checks that `caller` may retry `run`, and returns the store command and its dry-run result.
     private func planRerun(
         of run: RunRecord,
         isAgain: Bool,
@@ -177,7 +177,7 @@ package struct RepairService: OperationService {
         return job
     }
 
-    /// The pending start of `attempt`, or a placeholder with id 0 if a node has claimed it.
+    /// Looks up the queued trigger of `attempt`; a placeholder with id 0 if a node has claimed it.
     private func start(
         ofAttempt attempt: Int,
         after run: RunRecord,

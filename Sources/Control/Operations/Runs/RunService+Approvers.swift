@@ -36,8 +36,8 @@ extension RunService {
         }
     }
 
-    /// Checks the approvals for all jobs that a retry of `scheduledTime` would start, from `first`
-    /// on.
+    /// Throws if retrying a chain from the job `first` would bypass an approval `caller` may not
+    /// give.
     ///
     /// Anyone may request a refused approval again if all earlier approvals were given, because the
     /// downstream jobs still wait for the decision.
@@ -73,10 +73,10 @@ extension RunService {
         try await requireApprover(toRepeatAfter: plan, in: graph, at: scheduledTime, caller)
     }
 
-    /// Checks the approvals for the jobs after `names` that ran at `scheduledTime` and would run
-    /// again.
+    /// Throws if jobs downstream of `names` would run a second time without the needed approval.
     ///
-    /// An approval that was given once does not cover a second run, unless it is asked again too.
+    /// An approval given for `scheduledTime` covers one run. For another, `caller` must be one of
+    /// its approvers, or the approval must itself be among the jobs that run again.
     func requireApprover(
         toRepeatAfter names: [String],
         in graph: JobGraph,

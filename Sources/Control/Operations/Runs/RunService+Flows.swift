@@ -86,7 +86,9 @@ extension RunService {
         await freeSlot(of: run, as: caller)
     }
 
-    /// Has the node free an approval's slot; if this order is lost, it does so at the deadline.
+    /// Sends a kill order so that the node stops waiting for an approval that is already closed.
+    ///
+    /// If the order is lost, the run occupies its slot on the node until the approval times out.
     private func freeSlot(of run: RunRecord, as caller: Caller) async {
         let order = KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now)
         await fleet.send(order, to: run.node)

@@ -7,7 +7,10 @@ package import Vocabulary
 extension RunService {
     /// Kills a run and cancels its next attempt: it gets TERM, its grace period, then KILL.
     ///
-    /// The order is recorded in the store, so it applies even if the run's node is unavailable.
+    /// The order is recorded in the store, so it applies even if the run's node is unavailable. If
+    /// a later run has taken over the run's Kubernetes Pod, that run is killed too, and returned.
+    /// If the Pod is unreachable, repeating the kill after 30 seconds closes the run without
+    /// confirmation that the Pod has stopped.
     ///
     /// - Parameters:
     ///   - id: The run. If it has finished, only its next attempt is cancelled.

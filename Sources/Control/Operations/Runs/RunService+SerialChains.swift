@@ -33,10 +33,11 @@ extension RunService {
         throw Problems.starts.timeOvertaken(later, next)
     }
 
-    /// The scheduled time that last entered the serial chain of `name`, if it is not
-    /// `scheduledTime`.
+    /// Another scheduled time that may have overwritten the data of `scheduledTime`, if any.
     ///
-    /// The store normally detects this itself. This covers restores, which lose chain progress.
+    /// This applies only if the job `name` is in a serial chain. The store normally detects the
+    /// conflict itself, from the chain's stored progress. A restore loses that progress, so this
+    /// looks at the runs and skips of the chain's first job instead.
     func overtakingTime(
         of name: String,
         at scheduledTime: Instant,

@@ -8,34 +8,46 @@
 package enum LedgerKind: String, CaseIterable, Sendable {
     case incident = "local/incident/"
     case silence = "local/silence/"
+    /// A new message or request that the notifier, the node that sends alerts, has not seen yet.
     case inbox = "local/inbox/"
+    /// A message that the notifier must still send.
     case outbox = "local/outbox/"
     case message = "local/message/"
+    /// The index of a tenant's messages, newest first.
     case messageLog = "local/messages/"
 
+    /// An earlier version of a job.
     case version = "version/"
     /// The progress of one scheduled time of a job in a chain.
     case flowStep = "local/flow/"
+    /// The index of the timers that are being retried.
     case timerRetry = "local/timer-retry/"
     case backfill = "local/backfill/"
     /// A range of times that a backfill covered; unlike `backfill`, it is included in backups.
     case backfilled = "backfilled/"
     case refusedRequests = "local/refused/"
+    /// A count of webhook requests that were refused for lack of valid credentials.
     case unverifiedRequests = "local/unverified/"
     /// The jobs that lost work in a restore.
     case droppedWork = "dropped/"
+    /// A maintenance window.
     case window = "window/"
+    /// The state of a job that runs elsewhere and reports by pings.
     case ping = "ping/"
+    /// Maps the UUID in a ping URL to its job.
     case pingUUID = "ping-uuid/"
     /// A job's document as another scheduler's client sent it.
     case origin = "origin/"
+    /// A tenant's run statistics for one day.
     case totals = "totals/"
     case poolLimit = "pool/"
     case poolRate = "pool-rate/"
     case poolUse = "local/pool/"
     /// The state of a pool's rate limiter.
     case poolPace = "local/pool-pace/"
+    /// The time of a pool's last edit, which may have freed slots.
     case poolEdit = "local/pool-edit/"
+    /// How much of a pool is occupied by runs that timers started.
     case poolTimers = "local/pool-timers/"
 
     /// An app's last declaration, which has the jobs by name under `jobs`.
@@ -43,8 +55,11 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     /// The sets of job names that an app's workers have recently declared.
     case workerSets = "worker-sets/"
     case workerDrain = "worker-drain/"
+    /// An application server that has registered to receive runs.
     case executor = "local/executor/"
+    /// The numeric id of each app's group of executors.
     case executorGroups = "executor-groups/"
+    /// The settings that a client has saved for an app's group of executors.
     case savedGroup = "saved-group/"
 
     case settings = "tenant/"
@@ -52,10 +67,12 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case addition = "tenant-added/"
     /// The quotas that release 0.2.0 cannot parse, and that are therefore stored separately.
     case laterQuotas = "tenant-quotas/"
+    /// A tenant's messages per minute in the last hour, for its quota.
     case postedMessages = "local/posted/"
     /// Marks messages as counted against a quota, so that a retry is not counted twice.
     case quotaReceipt = "local/counted/"
     case runQuota = "quota/"
+    /// A tenant's starts per minute in the last hour, for its quota.
     case starts = "local/starts/"
     case runningTimers = "local/running-timers/"
     /// Changes with each edit that a quota limits, so that concurrent ones conflict.
@@ -84,7 +101,9 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case notifier = "local/courier"
     case failedChecks = "local/failed-checks/"
     case nodeProfile = "local/node/"
+    /// The outcome of a recent request, kept so that repeating it has no further effect.
     case request = "local/request/"
+    /// Schedules the removal of other entries.
     case expiry = "expiry/"
     /// A temporary entry with which a restore probes the store's size limit.
     case sizeProbe = "local/size-probe"

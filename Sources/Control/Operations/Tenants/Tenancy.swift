@@ -28,9 +28,11 @@ package struct Tenancy: Sendable {
 
     // MARK: Adding
 
-    /// The writes for a commit that gives each tenant of `names` an object, a user or settings.
+    /// The writes that must accompany adding an object, a user or settings to the tenants `names`.
     ///
-    /// This also finishes any interrupted removal, and notifies ``NewTenants``.
+    /// They record that the tenants exist, and make the commit conflict with a concurrent removal.
+    /// The call itself finishes any interrupted removal of these tenants, and reports new ones to
+    /// ``NewTenants``.
     ///
     /// - Complexity: One read of the store, except for a tenant's first addition.
     package func admit(to names: Set<String>) async throws(Problem) -> [LedgerWrite] {

@@ -10,6 +10,7 @@ package import Vocabulary
 package struct TenantRemoval: Equatable, Sendable {
     /// The revision of the job list.
     package let revision: Revision
+    /// The position in the store's event feed.
     package let events: EventPosition
     /// The number of the audit log's newest entry.
     let auditNumber: Int64

@@ -132,6 +132,9 @@ struct TenantSweep {
     }
 
     /// Commits `writes`, provided that this removal is still in progress.
+    ///
+    /// If the notifier caches entries of `kind`, the commit also removes the tenant from the
+    /// notifier's record and makes it reload, even if `writes` is empty.
     private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
         try await Ledger.retrying {
             let found = try await ledger.values([removalKey, MessageKeys.notifier])

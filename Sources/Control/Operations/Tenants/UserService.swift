@@ -10,8 +10,10 @@ package struct ChangedUser: Sendable {
     package let user: User
     /// Whether the change left the user as they were.
     package let isUnchanged: Bool
-    /// Which of `password`, `link` and `sessions` were revoked because their issuer has fewer
-    /// rights.
+    /// Which of `password`, `link` and `sessions` the change revoked.
+    ///
+    /// They are revoked if they stem from a sign-in link created by a tenant's admin, who could
+    /// otherwise use them to gain the user's new rights outside that tenant.
     package let revoked: [String]
     /// The code of the sign-in link that replaces a revoked password or link.
     package let code: LoginSecret?
@@ -145,6 +147,9 @@ package struct UserService: OperationService {
         }
     }
 
+    /// Applies `edit` to the user `name` if the caller may do so, and audits it as `action`.
+    ///
+    /// With `isRoleOnly`, a tenant's admin may also edit a user who has rights in other tenants.
     private func change<Answer>(
         _ name: String,
         _ action: String,

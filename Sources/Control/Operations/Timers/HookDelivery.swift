@@ -105,6 +105,7 @@ package struct HookDelivery: Sendable {
         return Array(PercentCoding.decode(text.replacing("+", with: " ")).utf8)
     }
 
+    /// The timer key that deduplicates redeliveries: the value at `part`, or else the body's hash.
     private func key(at part: HookSelector?, _ document: Value) throws(Problem) -> TimerKey {
         guard let part else { return TimerKey(Hashing.sha256(body).hexadecimal) }
         guard let name = text(of: part, document), !name.isEmpty else {

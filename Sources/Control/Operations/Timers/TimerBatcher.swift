@@ -31,6 +31,7 @@ final class TimerBatcher: OperationService {
     let editor: Editor
     /// The queued requests; a key is present as long as its commits are being sent.
     private let queues = Mutex<[QueueKey: [Request]]>([:])
+    /// How many more timers each tenant may set, and until when that number is cached.
     private let capacities = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
     private let lastRefresh = Mutex<MonotonicInstant?>(nil)
@@ -48,7 +49,9 @@ final class TimerBatcher: OperationService {
         return job
     }
 
-    /// Whether the rate limit lets an unauthenticated request refresh the job list from the store.
+    /// Whether an unauthenticated request may refresh the job list from the store now.
+    ///
+    /// Returning `true` counts as a refresh, and blocks further ones for ``refreshInterval``.
     func allowsRefresh(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
         lastRefresh.withLock { last in
             if let last, last.duration(to: now) < Self.refreshInterval { return false }

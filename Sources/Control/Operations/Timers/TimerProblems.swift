@@ -180,7 +180,7 @@ package final class TimerProblems: Catalogue {
         "hook-body-too-large",
         .tooLarge,
         "The body is {count} bytes; the limit for this webhook is {limit}.",
-        hint: "Set payload: false in the hook to raise the limit to 1 MiB"
+        hint: "Send a smaller body. A hook with payload: false accepts up to 1 MiB"
     )
     package let hookBodyNotText = PlainProblemType(
         "hook-body-not-text",

@@ -10,7 +10,9 @@ extension LeaseStore {
         try await Ledger(self).tenant(tenant).spec.quotas[.timers] ?? timerLimit
     }
 
-    /// The quota of each tenant that has used it up, keyed by its job with the most timers.
+    /// Finds the tenants that have reached their timer quota, and returns each one's limit.
+    ///
+    /// The key is the tenant's job with the most timers, so that the problem is reported only once.
     ///
     /// - Complexity: One read of the store for each tenant that has timers; with `tenant`, only
     ///   that one is checked.

@@ -75,8 +75,10 @@ extension TimerRequest {
 }
 
 extension TimerItem {
-    /// Converts the item to a store change; `stamp` identifies repeats of the request, and
-    /// `isKeyed` says that it comes from the client's idempotency key.
+    /// Validates the item and converts it to a store change.
+    ///
+    /// `stamp` is a number by which the store recognizes a repeated request. `isKeyed` is true if
+    /// it is derived from the client's idempotency key, and false if it is random.
     func change(
         in context: TimerContext,
         stamp: UInt64,

@@ -90,6 +90,8 @@ package struct TimerService: OperationService {
 
     /// Passes a job's timers in `state` to `accept` in time order, until it returns `false`.
     ///
+    /// `count` only sets the size of each read from the store; it is not a limit.
+    ///
     /// - Returns: Whether `accept` accepted all timers.
     package func readTimers(
         of job: UID,

@@ -20,7 +20,7 @@ extension Editor {
         guard start <= clock.now + .seconds(366 * 86_400) else {
             throw .field("from", Problems.starts.plannedTooFar(start))
         }
-        try requireSupport(for: .scheduledPauses, "a later beginning", of: subject)
+        try requireSupport(for: .scheduledPauses, "a future start time", of: subject)
     }
 
     func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {

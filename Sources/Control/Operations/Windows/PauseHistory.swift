@@ -29,7 +29,7 @@ struct PauseHistory {
         }
     }
 
-    /// The ranges of the pauses without catch-up, ordered by start.
+    /// The periods of the pauses whose skipped runs are not to be made up later, ordered by start.
     var skippedSpans: [Range<Instant>] {
         periods.filter { $0.from < $0.until && !$0.part.catchesUp }
             .map { $0.from..<$0.until }

@@ -54,7 +54,7 @@ package final class WindowProblems: Catalogue {
     package let awaitsPause = ProblemType<String>(
         "window-awaits-pause",
         .conflict,
-        "The catch-up waits while {job} is paused."
+        "The runs that the window skipped cannot be caught up while {job} is paused."
     )
     package let overtaken = ProblemType<String, Instant>(
         "window-overtaken",
@@ -68,8 +68,8 @@ package final class WindowProblems: Catalogue {
         "window-in-doubt",
         .conflict,
         """
-        It is unknown whether {job} has already run. If it has not: rota job backfill {job} --from \
-        {from} --to {to} --again
+        It is unknown whether {job} has already run for the times to catch up. If it has not: \
+        rota job backfill {job} --from {from} --to {to} --again
         """
     )
     package let skipsUnexplained = ProblemType<String, Instant, Instant>(

@@ -163,7 +163,7 @@ private struct JobCatchUp: OperationService {
         }
     }
 
-    /// Throws while the job is paused, or a temporary pause would stop its chain.
+    /// Throws while the job is paused, or a later job of its chain has a pause with an end time.
     private func requireUnpaused() async throws(Problem) {
         if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(name) }
         guard !job.links.followers.isEmpty else { return }
@@ -196,10 +196,10 @@ private struct JobCatchUp: OperationService {
         }
     }
 
-    /// Backfills the times that `window` skipped for a job.
+    /// Backfills the times that `window` skipped for the job, and returns whether that is done.
     ///
-    /// Returns `false` while upstream jobs are in `behind`, the jobs not yet caught up, or no node
-    /// has recorded the skips yet.
+    /// It starts nothing and returns `false` while an upstream job is still working on the window's
+    /// times or is in `behind` (the jobs not yet caught up), or no node has recorded the skips yet.
     func backfill(behind: Set<String>) async throws(Problem) -> Bool {
         let timeline = try await editor.timeline(of: record, job)
         let history = try await windows.history(of: record, in: window)

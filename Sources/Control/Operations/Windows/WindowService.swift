@@ -91,6 +91,7 @@ package struct WindowService: OperationService {
         return names
     }
 
+    /// Validates the window and, unless it is a dry run, stores it with its pauses and silences.
     private func commit(
         _ wanted: MaintenanceWindow,
         as caller: Caller,
