@@ -78,7 +78,7 @@ struct ChangeRelay: Equatable, Sendable {
     var mustAnnounce = false
     /// The last head revision that was announced widely.
     var announcedThrough = Revision.zero
-    /// The number of consecutive failures.
+    /// How many times in a row applying batches to the replica has failed.
     var failures = 0
     /// Sorted revisions beyond `applied` that are accepted only from the store, not from members.
     var quarantined: [Revision] = []
@@ -89,7 +89,7 @@ struct ChangeRelay: Equatable, Sendable {
     /// How many more times to repeat the announcement of the head, and when to do so next.
     var tailLeft = 0
     var tailDue: MonotonicInstant?
-    /// The last head whose history was reported as a problem.
+    /// The last peer position reported as diverging from ours, so that it is not reported twice.
     var reportedHead: Position?
 
     init(applied: Position) {
@@ -114,6 +114,7 @@ struct ChangeRelay: Equatable, Sendable {
     /// Whether the next changes must come from the store.
     var hasQuarantined: Bool { !quarantined.isEmpty }
 
+    /// Stops accepting `revision` from members, so that it must be read from the store.
     mutating func quarantine(_ revision: Revision) {
         guard revision > applied.revision, !quarantined.contains(revision) else { return }
         quarantined.append(revision)

@@ -29,7 +29,7 @@ package struct Release: Comparable, Sendable, CustomStringConvertible {
 package enum ClusterFeature: CaseIterable, Sendable {
     /// The outcome of every run is reported to the store.
     case runEvents
-    /// Claims obey a tenant's quotas, and skips may have them as their reason.
+    /// A tenant's quotas limit the runs that start, and can cause scheduled times to be skipped.
     case runQuotas
     /// Edits and messages obey the quotas of channels, users, messages and the like.
     case extendedQuotas

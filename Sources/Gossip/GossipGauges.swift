@@ -13,8 +13,9 @@ package struct GossipGauges: Equatable, Sendable {
     package var relays: Int
     /// Stream requests still in progress.
     package var exchanges: Int
-    /// Kills not acknowledged yet.
+    /// Signals sent to other members, such as to kill a run, that await acknowledgement.
     package var pendingSignals: Int
+    /// Configured or remembered addresses that are dialed to find the cluster.
     package var contacts: Int
     /// This peer's local health score, from 0 (healthy) to 8.
     package var healthScore: Int

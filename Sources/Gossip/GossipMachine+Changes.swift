@@ -34,6 +34,7 @@ extension GossipMachine {
         if !changes.isApplying { scheduleRepair(gapRepairDelay, from: changes.source, at: now) }
     }
 
+    /// Hands the replica the held batches that follow on from its position, unless it is busy.
     mutating func applyNext() {
         guard !changes.isApplying, changes.repair != .installing else { return }
         changes.dropApplied()
@@ -179,6 +180,7 @@ extension GossipMachine {
 
     // Repairing.
 
+    /// Whether received batches are still unapplied, or a present member has a later revision.
     private var isBehind: Bool {
         !changes.held.isEmpty
             || roster.records.contains {
@@ -253,6 +255,7 @@ extension GossipMachine {
         }
     }
 
+    /// Requests the missing batches from `source` over a stream.
     mutating func fetch(from source: PeerAddress) {
         changes.repair = .fetching
         exchange(
@@ -321,6 +324,7 @@ extension GossipMachine {
         if isBehind { retry(without: source, at: now) } else { changes.repair = .idle }
     }
 
+    /// Schedules another fetch after a pause, from a peer other than `source` if there is one.
     private mutating func retry(without source: PeerAddress, at now: MonotonicInstant) {
         changes.avoidedPeer = source
         let until = now + tuning.repairRetry + jitter(below: tuning.repairJitter)

@@ -107,6 +107,7 @@ struct Translation {
         set("overlap", "forbid")
     }
 
+    /// Pauses the job if `isPaused`, and either way records the field at `path` as imported.
     mutating func pause(if isPaused: Bool, by path: String) {
         job.isPaused = job.isPaused || isPaused
         markMapped(path, to: isPaused ? "pause" : "no pause")
@@ -175,6 +176,7 @@ struct Untranslatable: Error {
 
     init(_ reason: String) { self.reason = reason }
 
+    /// Reports that `value` was found where `form`, such as "a size", was expected.
     init(_ value: Value, write form: String) {
         let shown =
             value.scalar.map { String($0.unicodeScalars.prefix(60)).quoted }
@@ -212,6 +214,7 @@ extension Value {
         return .object(Dictionary(members.map { ($0.key.lowercased(), $0.value) }) { $1 })
     }
 
+    /// Returns a copy with `value` at the nested `path`, creating objects along the way.
     package func setting(_ path: ArraySlice<Substring>, to value: Value) -> Value {
         guard let name = path.first.map(String.init) else { return value }
         return with([name: (self[name] ?? [:]).setting(path.dropFirst(), to: value)])

@@ -14,6 +14,7 @@ package enum XXLJob {
     /// The prefix of the label that stores an imported job's group number, for scripts.
     package static let groupLabel = "xxl-job-group="
 
+    /// The value of `executor.pick` for each of XXL-JOB's routing strategies.
     private static let picks: [String: Value] = [
         "FIRST": "first", "FAILOVER": "first", "LAST": "last", "ROUND": "round", "RANDOM": "round",
         "LEAST_FREQUENTLY_USED": "round", "LEAST_RECENTLY_USED": "round", "CONSISTENT_HASH": "hash",
@@ -30,7 +31,10 @@ package enum XXLJob {
         }
     }
 
-    /// Translates the job rows; app names come from group rows, or `apps` keyed by group or `*`.
+    /// Translates the job rows, and makes child jobs run after their parents.
+    ///
+    /// `apps` maps group ids to app names, and overrides the group rows in `rows`. Its `*` entry is
+    /// for jobs whose app is otherwise unknown.
     static func translate(_ rows: [Value], apps: [String: String]) -> [ImportedJob] {
         let rows = rows.map(camelCased)
         let others = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }

@@ -47,7 +47,7 @@ extension Format<[String: String]> {
 }
 
 extension Format {
-    /// This format, checking that each string is a template for `parse` that uses no job secret.
+    /// This format, with a check that `parse` accepts each string and none has `{{secret.NAME}}`.
     package func templates(
         _ parse: @escaping @Sendable (String) throws -> TaskTemplate = MessageTemplate.parse
     ) -> Self {

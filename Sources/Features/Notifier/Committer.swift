@@ -39,7 +39,9 @@ struct Committer {
         var size: Int { changes.reduce(0) { $0 + $1.size } }
     }
 
-    /// The size up to which a rejection means the store accepts nothing, so dropping is useless.
+    /// The size in bytes up to which a commit that is rejected as too large is retried unchanged.
+    ///
+    /// A store that rejects so little accepts nothing, so splitting or dropping it would not help.
     private static let smallChange = 8 << 10
 
     var pending = PendingChanges()
@@ -48,6 +50,7 @@ struct Committer {
     var logEvents: [NotifierLogEvent] = []
     /// The commit size limit, halved whenever the store rejects a commit as too large.
     private(set) var limit = CommitLimit()
+    /// The record as last stored, which the next commit expects to find.
     private var stored: [UInt8]?
     private var open: Commit?
 
@@ -126,9 +129,10 @@ struct Committer {
         pending.setFirstAside()
     }
 
-    /// Keeps the smallest rate limiter states that fit in `limit`; a successor resets the rest.
+    /// The channels' rate limiter states that fit in `limit` bytes, smallest first.
     ///
-    /// These belong to the slowest channels, whose providers are the strictest.
+    /// The smallest belong to the slowest channels, whose providers are the strictest. The next
+    /// notifier starts the other channels' limiters afresh.
     private static func smallest(of rates: [String: Value], within limit: Int) -> [String: Value] {
         var remaining = limit
         var kept: [String: Value] = [:]

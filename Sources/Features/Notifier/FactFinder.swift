@@ -26,7 +26,10 @@ package struct FactFinder: Sendable {
         self.schedules = schedules
     }
 
-    /// Converts events to facts, only for jobs that have problems, are `watched` or subscribed to.
+    /// Converts events to facts, leaving out those that cannot matter for alerts.
+    ///
+    /// A job matters if it is `watched`, if one of `events` may open an incident for it, or if a
+    /// policy of its tenant reports every finished run.
     func batches(
         of events: [RunEventBatch],
         watching watched: Set<ObjectKey>,
@@ -132,6 +135,7 @@ package struct FactFinder: Sendable {
         return kill.author == drain.author && deadline <= kill.requestedAt
     }
 
+    /// Reads a job from this member's copy of the job list, caching the answer in `known`.
     private func job(_ uid: UID, _ known: inout KnownJobs) async throws(StoreError) -> StoredJob? {
         if let found = known[uid] { return found }
         let record = try await readingReplica { try await replica.record(uid: uid) }

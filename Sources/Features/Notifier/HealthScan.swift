@@ -18,12 +18,15 @@ struct HealthScan {
     private let timings: Timings
     /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
     private var scansCutOff: [NodeName: Int] = [:]
+    /// The id after which the next page of incidents begins; empty to start over.
     private var lastIncident = ""
     /// When each app that jobs need was first seen without a worker.
     private var appsWithoutWorker: [Incident.Topic: Instant] = [:]
     /// The apps in `appsWithoutWorker` that some job needed during this pass over all jobs.
     private var neededApps: Set<Incident.Topic> = []
-    /// Incidents of late starts that no longer wait; kept one more scan, in case the run has begun.
+    /// The open `late` and `no-node` incidents whose job no longer has a start waiting.
+    ///
+    /// They stay open for one more scan, because an event may yet show that the run has begun.
     private var lapsed: Set<Incident.Topic> = []
     /// When each job with a waiting start was last seen to have a node, if that was recently.
     private var lastHadNode: [UID: Instant] = [:]
@@ -55,6 +58,7 @@ struct HealthScan {
         if let checks { alerts.record(checks, of: members, for: tenants, at: now) }
     }
 
+    /// Opens, updates and closes incidents in `alerts` according to what one scan found.
     mutating func applyScan(
         _ snapshot: ScanSnapshot,
         _ members: [Member],
@@ -109,6 +113,8 @@ struct HealthScan {
         }
     }
 
+    /// Updates one job's incidents; `tags` are the members' gossip tags, which name apps with
+    /// workers.
     private mutating func applyJob(
         _ job: JobSnapshot,
         tags: Set<String>,

@@ -43,20 +43,25 @@ struct LeaderElection {
     /// Whether a 0.2.0 node considers itself top-ranked, and therefore reports store outages.
     private var isTopNodeLegacy = false
     private var unfitness = 0
-    /// Whether this node may be the leader: after a restart it keeps its session and its role.
+    /// Whether the leader's record named this node at the last poll.
+    ///
+    /// It starts as `true`, because a node keeps its session and its role across a restart.
     private var mayBeNotifier = true
     /// Whether this node had to take back the leadership that it had given up.
     private var handOverFailed = false
+    /// The leader's record as last read, and since when it is unchanged, to detect a stalled
+    /// leader.
     private var seen: (record: [UInt8]?, since: MonotonicInstant)?
-    /// Whether no live node was the leader at the last poll.
+    /// Whether no other live node was the leader at the last poll.
     private(set) var isVacant = true
 
     init(_ me: NodeName) { self.me = me }
 
-    /// Whether this node reports store outages, as the last leader or else as the deputy.
+    /// Whether this node is the one to alert on a store outage.
     ///
-    /// The leader is known to reach the channels, while the top-ranked node may have handed over.
-    /// `isReadable` means that only writes fail, which release 0.2.0 does not detect.
+    /// That is the last leader, which is known to reach the channels, or else the deputy. A
+    /// top-ranked 0.2.0 node alerts instead, unless the store `isReadable`: that release does not
+    /// notice when only writes fail.
     func reportsOutages(isReadable: Bool) -> Bool {
         (isReadable || !isTopNodeLegacy) && (holder?.name ?? deputy) == me
     }

@@ -32,6 +32,7 @@ package final class NotifierWakeUp: Sendable {
     /// Whether ``stop()`` has completed, so that no other node will resend a message.
     package var hasStopped: Bool { stopped.load(ordering: .relaxed) }
 
+    /// Notes that `event` was dequeued, which allows another signal or counts a timer wake.
     fileprivate func record(_ event: NotifierMachine.Event) {
         if case .signalled = event { isSignalled.store(false, ordering: .relaxed) }
         if case .woke = event { count.add(1, ordering: .relaxed) }

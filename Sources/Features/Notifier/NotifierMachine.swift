@@ -39,6 +39,7 @@ package struct NotifierMachine {
 
     package enum Action: Sendable {
         case readLeadership
+        /// Read the incidents and unsent messages that the previous leader left.
         case load
         case readRound(RoundRequest)
         case commit([LedgerWrite])
@@ -89,6 +90,7 @@ package struct NotifierMachine {
     private var nextHeartbeat: MonotonicInstant
     private var nextRound: MonotonicInstant
     private var pausedUntil: MonotonicInstant
+    /// When the latest commit began; the deadlines of its deliveries count from then.
     private var lastCommit: MonotonicInstant
 
     /// Creates a machine; `instanceID` must be unique among all instances on all nodes.
@@ -255,6 +257,7 @@ package struct NotifierMachine {
 
     // MARK: Choosing actions
 
+    /// Starts the next read or commit of the store, if one is due.
     private mutating func proceed(at now: Moment) {
         guard leaderTerm != nil else {
             if isTickDue, election.pollsStore || alarm.isActive { startRead(.readLeadership) }
@@ -293,6 +296,8 @@ package struct NotifierMachine {
         return true
     }
 
+    /// Whether this node should give up the leadership, because it is stopping or another is
+    /// fitter.
     private func isLeaving(at now: Moment) -> Bool {
         guard let leaderTerm else { return false }
         return isStopping

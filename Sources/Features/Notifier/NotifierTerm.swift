@@ -24,6 +24,7 @@ struct NotifierTerm {
     var deliveries: [Delivery] = []
     /// Whether the last round left work for the next one.
     private(set) var hasMore = true
+    /// Whether this term has processed a round yet, and so knows the channels and policies.
     private(set) var hasInput = false
     /// The channels with waiting messages whose last attempt failed because of this host.
     private(set) var failingChannels: Set<ObjectKey> = []

@@ -19,7 +19,9 @@ struct Outbox {
         case healthy(ObjectKey)
     }
 
-    /// The time to start a request after marking it as sending; a new notifier waits this long.
+    /// How soon a request must start after its message is marked as sending.
+    ///
+    /// A new notifier waits this long before it sends such a message again.
     static let deliveryTimeout = Duration.seconds(10)
     /// The number of changes after which a tenant's other channels wait for the next step.
     private static let changeShare = 250
@@ -34,6 +36,7 @@ struct Outbox {
     private(set) var sendRates: [String: Value]
     private let node: NodeName
     private var queues: [ObjectKey: ChannelQueue] = [:]
+    /// The channels that have a request in flight.
     private var busy: Set<ObjectKey> = []
     private var responses: [ObjectKey: Attempt] = [:]
     private var backlog = Backlog()
@@ -157,7 +160,9 @@ struct Outbox {
             """
     }
 
-    /// Queues writes for the current state of `messages`, and for any attempt that just ended.
+    /// Queues writes for the state of `messages`, and takes finished ones off the backlog.
+    ///
+    /// `writeTry` builds the log entry for an attempt that has just ended.
     private mutating func recordState(
         _ messages: [Message],
         with writeTry: ((Message) -> LedgerWrite)? = nil

@@ -104,6 +104,7 @@ package struct RunMessages: Sendable {
         }
     }
 
+    /// Posts `document` to the tenant's mail channel, or else sends it with this host's sendmail.
     private func mail(
         _ document: MessageDocument,
         of run: RunRecord,

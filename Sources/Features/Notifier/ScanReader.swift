@@ -36,7 +36,9 @@ struct ScanReader: Sendable {
     private var revision: Revision?
     /// The overdue work from the last scan, whose jobs and runs are rechecked out of turn.
     private var obligations: [Obligation] = []
-    /// When the last round that audits each job's latest run began, and whether this is that round.
+    /// When the last audit began, and whether it is still going on.
+    ///
+    /// An audit is a round that also reads each job's last run, for failures that left no event.
     private var audit: (began: MonotonicInstant, isCurrent: Bool)?
 
     init(_ host: any NotifierHost, schedules: JobSchedules, facts: FactFinder) {
@@ -59,6 +61,9 @@ struct ScanReader: Sendable {
         }
     }
 
+    /// Reads the data for one scan, and advances to the next page of jobs and open runs.
+    ///
+    /// It also checks the subjects of `incidents`. `watched` are the jobs that have an incident.
     mutating func snapshot(
         of incidents: [Incident],
         watching watched: Set<ObjectKey>
@@ -118,6 +123,7 @@ struct ScanReader: Sendable {
         return snapshot
     }
 
+    /// Queues the jobs edited since the last scan, so that their next due time is read again.
     private mutating func markEditedJobs() async throws {
         let head = await host.replica.position().revision
         do {
@@ -153,6 +159,7 @@ struct ScanReader: Sendable {
         return Set(behind + upcoming.takeOutdated(limit: HealthScan.pageSize))
     }
 
+    /// The last finished run of each job in `page`, if it failed.
     private func lastFailures(of page: [ObjectRecord]) async throws -> [RunEnd] {
         var last: [RunRecord] = []
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
@@ -177,7 +184,9 @@ struct ScanReader: Sendable {
         return runs
     }
 
-    /// The oldest open timer runs of a sample of jobs, newest first; short runs cost no read.
+    /// The runs of up to 100 running timers for each of up to 20 randomly chosen jobs.
+    ///
+    /// Only jobs with a timer that has been running for at least a tick are read.
     private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord]
     {
         let cutoff = summary.clock - NotifierMachine.tickInterval

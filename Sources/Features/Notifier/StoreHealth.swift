@@ -26,6 +26,7 @@ struct StoreHealth {
     mutating func beginRead() { readTicks = readTicks ?? 0 }
     mutating func beginWrite() { writeTicks = writeTicks ?? 0 }
     mutating func finishRead() { readTicks = nil }
+    /// Starts counting ticks if no node has a session, and stops once one has.
     mutating func record(_ leadership: Leadership) {
         sessionlessTicks = leadership.liveNodes.isEmpty ? sessionlessTicks ?? 0 : nil
     }

@@ -20,9 +20,13 @@ package struct TimerIncident: Equatable, Sendable {
 
     /// Returns `nil` if the `timers` of `job` are healthy; `now` is by the store's clock.
     ///
-    /// `full` is the tenant's quota, if it is exhausted and this job reports that. `retried` is the
-    /// oldest timer being retried, and `failure` the last attempt of a failed one. `wait` is what
-    /// due timers wait for. The pool's rate limit justifies a wait until `rateLimitedUntil`.
+    /// `full` is the tenant's limit on timers, if that is used up. It is passed only for the job
+    /// with the most timers, so that the problem is reported once.
+    ///
+    /// `retried` is the oldest timer being retried, and `failure` the last attempt of a failed one.
+    /// `wait` says why due timers have not started. They count as late once `lateness` has passed
+    /// since both their due time and `rateLimitedUntil`, up to which their pool's rate limit
+    /// explains the delay.
     package init?(
         _ timers: TimerSummary.Job,
         of job: Job,

@@ -8,6 +8,7 @@ package struct AppTags: Equatable, Sendable {
     private static let byteLimit = 600
 
     private var builds: [AppName: Int] = [:]
+    /// When each app lost its last worker on this node; kept for a day.
     private var gone: [AppName: Instant] = [:]
 
     package init() {}

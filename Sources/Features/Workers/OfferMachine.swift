@@ -9,7 +9,7 @@ package import Vocabulary
 package struct OfferMachine: Sendable {
     package enum Action: Equatable, Sendable {
         case respond(poll: Int, offers: [Value])
-        /// No worker has taken the run.
+        /// Release the claimed run for another node, because no worker here has taken it.
         case giveBack(RunID)
     }
 
@@ -192,6 +192,7 @@ package struct OfferMachine: Sendable {
         return exchange(&actions, with: [])
     }
 
+    /// Ends the worker's open poll, if it has one, with `offers` as the response.
     private mutating func respond(_ worker: WorkerID, with offers: [Value]) {
         if let poll = workers[worker]?.poll.take() {
             actions.append(.respond(poll: poll.number, offers: offers))

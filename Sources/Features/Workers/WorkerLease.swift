@@ -20,6 +20,7 @@ package struct WorkerLease: Sendable {
     package struct End: Equatable, Sendable {
         package let state: RunState
         package let reason: Reason?
+        /// The requested delay before a retry, if any; negative means never retry.
         package var retry: Duration?
     }
 
@@ -32,7 +33,9 @@ package struct WorkerLease: Sendable {
 
     private let app: AppName
     private let fence: FencingToken
+    /// The offset in bytes up to which output was accepted, so that resent output is skipped.
     private var received = 0
+    /// The response fields that tell the worker to stop; empty until the run is cancelled.
     private var cancellation: [String: Value] = [:]
     /// The latest expiry of any lease granted for this run.
     private var grantedUntil: MonotonicInstant

@@ -95,6 +95,7 @@ package struct WorkReport: Sendable {
     }
 
     package let worker: WorkerID
+    /// Whether the worker is shutting down, and wants no more runs.
     package let isLeaving: Bool
     package var items: [Item] = []
 
@@ -128,6 +129,7 @@ package struct WorkResponse: Sendable {
 
     /// The response entries, by run id.
     package var runs: [String: Value] = [:]
+    /// The shortest lease granted: how long the worker may continue without another response.
     package var lease = WorkerLease.maxLength
 
     /// The lease durations of the runs that continue.

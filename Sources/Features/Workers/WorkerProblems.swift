@@ -36,7 +36,7 @@ package final class WorkerProblems: Catalogue {
         .rateLimited,
         """
         [[The app {app}||Tenant {tenant}]] has reached its limit of {limit} worker entries on this \
-        node.
+        node. Each connected worker takes one entry, or more if it has very many handlers.
         """,
         hint: "See rota worker list, or add a node to ROTA_URL"
     )

@@ -11,6 +11,7 @@ package struct ForeignURL: Sendable {
     package var userInfo: String?
     private let scheme: Substring
     private let host: Substring
+    /// Everything after the host and port: the path, query and fragment.
     private let rest: Substring
 
     package init(_ text: String) {
@@ -51,6 +52,7 @@ package struct ForeignURL: Sendable {
         return "\(start)\(labels.joined(separator: "."))\(host[name.endIndex...])\(path)"
     }
 
+    /// Percent-encodes spaces, non-ASCII bytes and the characters in `signs`.
     private static func escaped(_ text: Substring, also signs: String = "") -> String {
         text.utf8.map { byte in
             byte == 0x20 || byte > 0x7F || signs.utf8.contains(byte)

@@ -33,10 +33,11 @@ enum GoSchedule {
         field.split(separator: ",").contains { ["*", "?", "*/1", "?/1"].contains($0) }
     }
 
-    /// Translates a day field.
+    /// Translates a day-of-month or weekday field.
     ///
-    /// In robfig/cron, `*/n` counts as a restriction, so either day field may match. An open-ended
-    /// weekday step ends on Saturday.
+    /// `isEither` means that both fields are restricted, so a day needs to match only one of them.
+    /// In robfig/cron, `*/n` counts as a restriction, and an open-ended weekday step ends on
+    /// Saturday.
     private static func days(_ field: String, in range: ClosedRange<Int>, isEither: Bool) -> String
     {
         guard !isAny(field) else { return "*" }

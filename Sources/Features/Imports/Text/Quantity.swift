@@ -34,6 +34,7 @@ enum Quantity {
         return total == 0 ? .null : .string(SizeText.format(total))
     }
 
+    /// Adds up terms such as `1h 30min` in milliseconds or bytes; `nil` if invalid or too large.
     private static func sum(of text: String, _ units: Units) -> Int? {
         guard text != "infinity" else { return 0 }
         var rest = text.trimmed

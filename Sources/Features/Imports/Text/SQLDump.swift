@@ -17,6 +17,7 @@ struct SQLDump {
     /// The parsed rows, keyed by lowercase column name; each value is a string or null.
     private(set) var rows: [Value] = []
     private var columns: [String: [String]] = [:]
+    /// The highest row id so far in each table.
     private var lastIDs: [String: Int32] = [:]
     private var ids: [String: Set<Int32>] = [:]
     private var valueCount = 0
@@ -101,7 +102,10 @@ struct SQLDump {
     ) throws(Untranslatable) {
         guard let names = given ?? columns[table], names.count == cells.count else {
             throw Untranslatable(
-                "this SQL does not name the columns of \(table.prefix(80)); \(Self.advice)"
+                """
+                this SQL does not name the columns of \(table.prefix(80)), or a row has the wrong \
+                number of values; \(Self.advice)
+                """
             )
         }
         valueCount += cells.count
@@ -122,6 +126,7 @@ struct SQLDump {
         rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)
     }
 
+    /// The text of an SQL literal, or `nil` for NULL and DEFAULT; a date function yields its name.
     private static func cell(_ tokens: Tokens) throws(Untranslatable) -> String? {
         let clocks = [
             "now", "current_timestamp", "sysdate", "to_date", "to_timestamp", "timestamp",

@@ -184,7 +184,9 @@ extension AlertMachine {
         }
     }
 
-    /// Handles the first rejection of `alert` by making its policy's next level due immediately.
+    /// Makes the policy's next escalation level due at once, since `alert` failed to get through.
+    ///
+    /// Does nothing if the policy has sent a later alert for the incident.
     package mutating func handleRejected(_ alert: Message) {
         guard let incident = openIncident(alert.alert?.incident) else { return }
         for (name, progress) in incident.progress
@@ -237,6 +239,7 @@ extension AlertMachine {
     /// The kinds of message that can be sent about an incident.
     private enum Purpose { case alert, end, acknowledgement, refresh, notice }
 
+    /// The `source` field of the messages that `policy` sends.
     private static func source(_ policy: String) -> String { "policy/" + policy }
 
     private func message(

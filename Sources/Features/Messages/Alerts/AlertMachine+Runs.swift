@@ -70,7 +70,11 @@ package struct RunEnd: Sendable {
     /// The key of this run's schedule in an incident's `failures`.
     fileprivate var scheduleKey: String { schedule.map { "\($0)" } ?? "" }
 
-    /// Whether this run resolves the failure that had token `fence` in the schedule `scheduleKey`.
+    /// Whether this successful run resolves an earlier failure in the schedule `scheduleKey`.
+    ///
+    /// It must have been claimed after the failed run, whose fencing token is `fence`. If the job's
+    /// schedules pass different parameters, it must also be of that schedule, unless that was
+    /// removed.
     fileprivate func fixes(_ scheduleKey: String, fence: Int) -> Bool {
         guard run.fence.rawValue > fence else { return false }
         guard let other = Int(scheduleKey), let inputs = job?.flow.scheduleParameters,
@@ -160,7 +164,7 @@ extension AlertMachine {
         }
     }
 
-    /// Closes the incidents that were open only because `run` had not finished.
+    /// Closes the incidents that say that `run` takes too long or waits for approval.
     package mutating func endWait(of run: RunRecord) {
         let time = run.finishedAt ?? run.claimedAt
         for topic in [run.topic(.tooLong), run.topic(.approval)]
@@ -184,6 +188,7 @@ extension AlertMachine {
         }
     }
 
+    /// Queues a success notice, and marks the job healthy if the run resolves all its failures.
     private mutating func recordSuccess(_ end: RunEnd) {
         let run = end.run
         queueNotice(.succeeded, end)
@@ -209,6 +214,7 @@ extension AlertMachine {
         }
     }
 
+    /// Opens a `failed` or `lost` incident for the run's job, or adds to the one that is open.
     private mutating func recordFailure(_ end: RunEnd, reason: String) {
         let run = end.run
         guard let job = end.job else { return }

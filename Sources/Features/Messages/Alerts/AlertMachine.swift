@@ -14,7 +14,8 @@ package struct AlertMachine: Sendable {
         package let incident: Incident?
     }
 
-    /// The budget per tenant and call, in bytes of messages and incidents.
+    /// The bytes of messages and incidents per tenant after which `takeMessages` and `takeChanges`
+    /// leave the rest for their next call.
     package static let tenantByteBudget = 128 << 10
 
     /// An incident counts as flapping if it recurs within this time of its previous start.
@@ -39,7 +40,7 @@ package struct AlertMachine: Sendable {
     package internal(set) var changed: [String: String] = [:]
     /// The ids of incidents whose only unstored change is a recurrence, oldest first.
     private var repeated: [String] = []
-    /// Recently recovered topics; not persisted, so a new notifier alerts once more.
+    /// The recently recovered topics, used to detect flapping; a new notifier starts without them.
     private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasUnstable: Bool)] =
         [:]
     /// How many runs of each job were replaced in a row.
@@ -154,6 +155,7 @@ package struct AlertMachine: Sendable {
         }
     }
 
+    /// How long a subject that failed again after a healthy `period` must now stay healthy.
     private static func settleTime(afterHealthy period: Duration) -> Duration {
         min(max(.seconds(period.milliseconds / 1_000) * 2, minSettleTime), maxSettleTime)
     }

@@ -22,6 +22,7 @@ package struct AlertRenderer {
         isChinese ? chinese : english
     }
 
+    /// The status word that starts the title of `alert`, such as FAILED or RECOVERED.
     private func state(of alert: Message.Alert) -> String {
         guard alert.isRecovery else { return state(alert.kind, isUnstable: alert.isUnstable) }
         return state(alert.ending ?? .recovered, remaining: alert.remaining)
@@ -217,7 +218,7 @@ package struct AlertRenderer {
         }
     }
 
-    /// Merges `messages` into one, preserving their order.
+    /// Merges `messages` into one, in order, with a warning in its title if it may be a duplicate.
     func merging(_ messages: [Message]) -> Message {
         var merged = messages[0]
         if messages.count > 1 {
@@ -266,6 +267,7 @@ package struct AlertRenderer {
         return digest
     }
 
+    /// Adds the acknowledgement command and links of each incident that `messages` do not close.
     private func addDetails(of messages: [Message], to digest: inout MessageDocument) {
         let over = Set(messages.compactMap(\.alert).filter(\.isRecovery).map(\.incident))
         for message in messages {

@@ -7,8 +7,9 @@ extension Incident {
         case unreadable
         case noNode = "no-node"
         case failed, lost
-        /// Work that Rota must do for the job is overdue.
+        /// A start, kill or other action for the job is a minute late, and no setting explains why.
         case overdue
+        /// A run waits for a person to approve it.
         case approval
         case notStarted = "not-started"
         case tooLong = "too-long"
@@ -18,8 +19,10 @@ extension Incident {
         /// Webhook deliveries or pings with valid credentials were refused.
         case refused
         case noWorker = "no-worker"
+        /// The jobs that an app's worker declared were refused.
         case declarationRefused = "declaration-refused"
         case nodeDown = "node-down"
+        /// A node's runner, the process that executes its runs, does not respond.
         case runnerSilent = "runner-silent"
         case sessionLost = "session-lost"
         case clockOff = "clock-off"

@@ -33,6 +33,7 @@ package struct Incident: Equatable, Sendable {
 
     /// The escalation state of one policy for this incident.
     package struct Progress: Equatable, Sendable {
+        /// The number of escalation levels notified so far.
         package internal(set) var levels: Int
         package internal(set) var notifiedAt: Instant
         /// Whether the last notified level was unreachable, which makes the next due immediately.
@@ -69,7 +70,7 @@ package struct Incident: Equatable, Sendable {
     package var facts: [String: String]
     /// The reason with its code and values; `nil` if only its sentence is stored, in `facts`.
     var codedReason: Value?
-    /// The causes seen so far, each of which triggered an alert.
+    /// Keys for the distinct problems that this incident has alerted on; unrelated to ``cause``.
     var causes: [String] = []
     /// When the latest cause was added; earlier acknowledgements do not cover it.
     var lastCauseAt: Instant?
@@ -96,6 +97,7 @@ package struct Incident: Equatable, Sendable {
     var isAcknowledged = false
     /// How many times an alert was repeated because its receipt reported it as undelivered.
     var resends = 0
+    /// False for an incident that a master has detected and shows, but that is not in the store.
     package private(set) var isStored = true
     package internal(set) var progress: [String: Progress] = [:]
     package internal(set) var listeners: [Listener] = []
@@ -157,6 +159,7 @@ package struct Incident: Equatable, Sendable {
         )
     }
 
+    /// Whether the incident is flapping: the problem came back soon after a recovery.
     package var isUnstable: Bool { settleTime != nil }
 
     /// Whether users see the incident.

@@ -10,6 +10,7 @@ package struct Audience: Equatable, Sendable {
     package let recipients: [String]
     /// The delay after the policy's first alert.
     package let wait: Duration
+    /// How many consecutive runs must fail before the policy alerts.
     package let failuresInARow: Int
 }
 
@@ -23,6 +24,8 @@ extension MessageRules {
             .map { MessageAddress(channel: level.channel, recipient: $0) }
     }
 
+    /// The recipients of `level`, with `{{owner}}` replaced by the owners that its channel can
+    /// reach.
     private func recipients(of level: Policy.Level, owner: String, in tenant: String) -> [String] {
         let channel = channel(level.channel, in: tenant)
         let owners = owner.split(separator: ",").map { String($0.trimmed) }

@@ -93,6 +93,8 @@ package struct Policy: Sendable {
         matches(incident, at: now) && (incident.progress[name] != nil || needsFirstAlert(incident))
     }
 
+    /// Whether `incident` is worth alerting on: it has failed often enough, was more than a
+    /// restart, and did not end before the policy was created.
     private func needsFirstAlert(_ incident: Incident) -> Bool {
         let kind = incident.topic.kind
         if [.failed, .lost].contains(kind), incident.count < spec.failuresInARow { return false }

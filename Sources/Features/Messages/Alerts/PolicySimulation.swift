@@ -61,6 +61,7 @@ package struct PolicySimulation {
         }
     }
 
+    /// Simulates delivering the queued messages during this period, and counts them.
     private mutating func send(from start: Instant, until end: Instant) {
         for (key, channel) in alerts.rules.channels {
             var now = start

@@ -89,7 +89,7 @@ extension PolicySpec: Document {
             "output",
             \.showsOutput,
             .flag,
-            help: "Whether a single alert in a chat or mail shows the end of the run's log."
+            help: "Whether chat and mail alerts, unless grouped, show the end of the run's log."
         ),
     ]
 

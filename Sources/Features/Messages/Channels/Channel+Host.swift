@@ -6,8 +6,9 @@ internal import Vocabulary
 extension Channel {
     /// The error that blocks sending if a message could choose the host that receives the secret.
     ///
-    /// This applies if a message value appears in the scheme, host or port of `url`, or in the
-    /// `Host` header, even without `secret`: the rest of `url` is encrypted as a secret too.
+    /// This applies if a placeholder such as `{{to}}` appears in the scheme, host or port of `url`,
+    /// or in the `Host` header. A channel without a `secret` is blocked too, because the URL's path
+    /// and query count as secrets.
     package var errorInHost: (field: String, detail: String)? {
         guard type == .http else { return nil }
         let detail =

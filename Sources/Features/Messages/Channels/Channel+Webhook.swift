@@ -40,10 +40,11 @@ extension Channel {
         )
     }
 
-    /// The signing keys that a receiver might derive from `word`.
+    /// The signing keys that a receiver might derive from `word`, one word of the secret.
     ///
-    /// The reference libraries decode it even without its prefix or padding. Other receivers use
-    /// such a string verbatim, and their signature is listed first.
+    /// `whsec_` followed by valid base64 gives one key. Any other word gives its own bytes, which
+    /// some receivers use, and then, if possible, its lenient base64 decoding, which the reference
+    /// libraries use.
     fileprivate static func webhookKeys(of word: Substring) -> [[UInt8]] {
         let digits = word.trimmingPrefix(webhookSecretPrefix)
         if word.hasPrefix(webhookSecretPrefix), let key = Base64.bytes(String(digits)) {

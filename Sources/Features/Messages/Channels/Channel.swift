@@ -52,10 +52,11 @@ package struct Channel: Equatable, Sendable {
         spec = ChannelSpec(lenient: spec.encoded.with(values.mapValues(Value.string)))
     }
 
-    /// Whether `spec` sends the secrets of `former` the same way, or with better protection.
+    /// Whether a channel edited from `former` to `spec` may keep its encrypted secrets.
     ///
-    /// Otherwise an editor could send a secret to themselves, or in cleartext over their network.
-    /// The raw specs are compared, because a field from a later release might affect this.
+    /// It may only if it sends them to the same place with at least the same protection. Otherwise
+    /// an editor could send a secret to themselves, or in cleartext over their network. The raw
+    /// specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
         let free =
             ChannelSpec.table.names(with: .keepsEncryptedValues) + [

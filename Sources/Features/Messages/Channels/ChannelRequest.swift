@@ -21,6 +21,7 @@ package struct ChannelRequest: Sendable {
         )
     }
 
+    /// Encodes `fields` as a URL query or form body, sorted by name and without empty values.
     static func query(_ fields: [String: String]) -> String {
         fields.filter { !$1.isEmpty }.byName.map { "\($0)=\($1.inURL)" }.joined(separator: "&")
     }

@@ -32,7 +32,9 @@ package struct ChannelSpec: Equatable, Sendable {
     var keep = Duration.seconds(30 * 86_400)
     /// The file of trusted certificate authorities, or `nil` for the system's.
     package var authorities: String?
-    /// Whether STARTTLS is required; if `nil`, it is with `user` or `authorities`, and else tried.
+    /// Whether STARTTLS is required (`true`) or never used (`false`).
+    ///
+    /// If `nil`, it is required when `user` or `authorities` is set, and otherwise used if offered.
     var startsTLS: Bool?
     /// The URLs of additional servers that receive the same requests.
     var replicas: [String] = []
@@ -98,8 +100,8 @@ extension ChannelSpec: Document {
             .channelURL(schemes: webSchemes),
             [.secret],
             help: """
-                The destination URL, or `secret:NAME`, or `file:PATH` on every node. Chat and \
-                webhook URLs are stored encrypted.
+                The destination URL, or `secret:NAME` for a stored secret, or `file:PATH` for a \
+                file on every node. Chat and webhook URLs are stored encrypted.
                 """,
             example: "https://hooks.example.com/T01/B02",
             narrowed: { .channelURL(schemes: $0.type == .mail ? mailSchemes : webSchemes) }
@@ -110,8 +112,8 @@ extension ChannelSpec: Document {
             .secretText(bytes: 1_000).orSecretReference,
             [.secret, .keepsEncryptedValues],
             help: """
-                The password, token or key, which is stored encrypted; or `secret:NAME`, or \
-                `file:PATH` on every node.
+                The password, token or key, which is stored encrypted; or `secret:NAME` for a \
+                stored secret, or `file:PATH` for a file on every node.
                 """,
             example: "file:/etc/rota/secrets/chat"
         ),
@@ -163,7 +165,7 @@ extension ChannelSpec: Document {
             \.keep,
             .duration(in: .seconds(4 * 86_400) ... .seconds(400 * 86_400)),
             [.keepsEncryptedValues],
-            help: "How long the log keeps its messages."
+            help: "How long messages sent to this channel stay in the message log."
         ),
     ]
 

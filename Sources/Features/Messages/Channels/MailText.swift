@@ -13,6 +13,7 @@ struct MailText {
     /// The sender, or `nil` to let the mailer choose.
     let sender: Mailbox?
     let now: Instant
+    /// The XLSX file to attach; if `nil`, any attachment is the table as CSV.
     let sheet: [UInt8]?
 
     var bytes: [UInt8] {
@@ -82,6 +83,7 @@ struct MailText {
         return header + body + ["--=_\(kind)--"]
     }
 
+    /// The lines of a `text/KIND` MIME part that holds `text` as quoted-printable.
     private static func part(_ kind: String, _ text: String) -> [String] {
         var lines = [
             "Content-Type: text/\(kind); charset=utf-8",

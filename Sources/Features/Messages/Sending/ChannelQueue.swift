@@ -9,11 +9,14 @@ package import Vocabulary
 package struct ChannelQueue: Sendable {
     /// The maximum number of queued messages.
     package static let limit = 10_000
-    /// The longest back-off, pause or policy `group`; a later due time implies a wrong clock.
+    /// The longest that a retry, a provider's pause or a policy's grouping can delay a message.
+    ///
+    /// A time further in the future must come from a wrong clock, and is not waited for.
     static let longestWait = Duration.seconds(3_600)
     private static let digestLimit = 250
     /// The bytes that a digest needs for its title, its fields and its link.
     private static let digestOverhead = 600
+    /// The seconds to wait after the first, second and later failures; the last entry repeats.
     private static let backoff = [5, 30, 120, 600, 1_800, 3_600]
     /// The longest retry delay for an alert, unless the provider requests a longer one.
     private static let alertBackoff = Duration.seconds(300)
@@ -61,6 +64,7 @@ package struct ChannelQueue: Sendable {
             }
     }
 
+    /// Whether `end` is in the future, by no more than ``longestWait``.
     private static func isPending(until end: Instant, at now: Instant) -> Bool {
         now < end && end <= now + longestWait
     }
@@ -76,9 +80,11 @@ package struct ChannelQueue: Sendable {
     /// Whether any message has failed and is waiting for a retry.
     package var hasFailures: Bool { messages.contains { $0.tries > 0 } }
 
-    /// Queues `message`, and returns the earlier messages that it replaced or made due.
+    /// Queues `message`, and returns the earlier messages that this changed.
     ///
-    /// Messages about one subject stay in order, so an earlier one must not delay a new one long.
+    /// Alerts about one subject are sent in order, so one that waits for a retry would hold up
+    /// `message`. It is abandoned if the provider rejected it, unless it is a closing message, and
+    /// is otherwise made due no later than `message`.
     package mutating func add(_ message: Message) -> [Message] {
         defer { messages.append(message) }
         guard message.isOfIncident, !message.isRefresh, hasFailures else { return [] }
@@ -104,6 +110,7 @@ package struct ChannelQueue: Sendable {
         return [due, pausedUntil, turn, gap].compactMap(\.self).max()
     }
 
+    /// Whether the channel's requests must also be at least a second apart.
     private static func limitsPerSecond(_ channel: Channel) -> Bool {
         channel.type.medium == .chat && channel.rate <= 60
     }
@@ -159,7 +166,9 @@ package struct ChannelQueue: Sendable {
             .min { rank(messages[$0]) < rank(messages[$1]) }
     }
 
-    /// Selects as many alerts for `address` as one digest can name; phones get only a count.
+    /// The indices of as many alerts for `address` as fit into one digest.
+    ///
+    /// The text limit is ignored for an SMS or call, which only needs to say how many there are.
     private func digest(for address: MessageAddress, _ channel: Channel) -> [Int] {
         var capacity =
             channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
@@ -290,7 +299,7 @@ package struct ChannelQueue: Sendable {
         }
     }
 
-    /// Updates and returns the matching messages, up to as many as fit in one commit.
+    /// Updates and returns up to ``digestLimit`` matching messages, dequeuing those now finished.
     private mutating func change(
         where matches: (Message) -> Bool,
         _ change: (inout Message) -> Void

@@ -123,6 +123,7 @@ package struct Mailing {
         return names.indices.filter { named.contains(names[$0]) }
     }
 
+    /// Removes exact duplicates, and throws if two messages with the same id differ in content.
     private static func distinct(_ messages: [Message]) throws(ValidationError) -> [Message] {
         var (kept, documents): ([Message], [String: MessageDocument]) = ([], [:])
         for message in messages {

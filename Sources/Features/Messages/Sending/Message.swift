@@ -143,7 +143,7 @@ package struct Message: Equatable, Sendable {
         return copy
     }
 
-    /// Whether a run before `run` definitely failed to deliver this message.
+    /// Whether `run` should send this message again, as another run certainly failed to deliver it.
     package func needsResend(in run: String) -> Bool {
         self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)
     }

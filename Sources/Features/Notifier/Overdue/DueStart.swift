@@ -28,7 +28,10 @@ package struct DueStart {
         self.cause = cause
     }
 
-    /// Describes this start as work overdue at `cutoff`, marked excused if the wait is intentional.
+    /// Describes this start as overdue work, with `isExcused` set if it should raise no incident.
+    ///
+    /// That is so if it waits by design, as for a pool or its turn, or has no eligible node. A
+    /// pool's rate limit excuses it only if it lasts beyond `cutoff`.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
         let eligible = Set(
             Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible

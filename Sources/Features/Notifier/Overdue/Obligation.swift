@@ -79,7 +79,10 @@ package struct Obligation: Sendable {
     /// The key for tracking time overdue; a run's kill, timeout and Pod deletion share one.
     var identity: Work { if case .takeover = work { work } else { run.map(Work.kill) ?? work } }
 
-    /// Extra grace time from first detection, as the store does not record when a session ended.
+    /// How much longer than usual this work may stay undone before it raises an incident.
+    ///
+    /// Only a takeover gets any: the job's outage grace, counted from the first scan that finds it,
+    /// since the store does not record when the node's session ended.
     var allowance: Duration { if case .takeover = work { spec.flow.outageGrace } else { .zero } }
 
     var reason: Reason {

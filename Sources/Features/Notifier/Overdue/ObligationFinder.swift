@@ -18,10 +18,13 @@ struct ObligationFinder {
 
     private let host: any NotifierHost
     private let members: [Member]
+    /// The work that the previous scan found overdue.
     private let former: Set<Obligation.Work>
     private let formerByJob: [UID: [Obligation]]
+    /// The jobs that already have an open `overdue` incident.
     private let listed: Set<ObjectKey>
     private let now: Instant
+    /// Work that became due after this time is too recent to examine.
     private let cutoff: Instant
     private var blockers: BlockerFinder
 
@@ -131,6 +134,7 @@ struct ObligationFinder {
         }
     }
 
+    /// Finds the `open` runs that should have been killed, timed out or taken over by now.
     private func overdueRuns(_ open: [RunRecord]) async throws -> [Obligation] {
         let old = open.filter { $0.claimedAt <= cutoff && !$0.isUnwatched }
         guard !old.isEmpty else { return [] }

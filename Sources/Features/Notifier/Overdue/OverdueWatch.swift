@@ -12,6 +12,7 @@ struct OverdueWatch {
     private static let longestStep = Duration.seconds(10)
 
     private let threshold: Duration
+    /// How long each piece of work has appeared, unexcused, in consecutive scans.
     private var ages: [Obligation.Work: Duration] = [:]
     private var watchedFor = Duration.zero
     private var lastScan: Instant?
