@@ -12,7 +12,7 @@ struct Restriction: Sendable {
     var periods: [DelayPeriod] = []
     /// The schedules of a list such as `A | B`; if present, their union supplies the fire times.
     var alternatives: [Schedule] = []
-    /// The bounds, kept for descriptions; `blackouts` is what enforces them.
+    /// The schedule's first and last day, which are enforced as `blackouts` before and after them.
     private(set) var bounds = ScheduleBounds()
 
     mutating func setBounds(_ bounds: ScheduleBounds, in zone: TimeZoneRules) {
@@ -94,6 +94,7 @@ extension Restriction: Equatable {
 }
 
 extension ScheduleBounds.Bound {
+    /// The UTC seconds that the bound covers: a whole day in `zone`, or a single second.
     func seconds(in zone: TimeZoneRules) -> Range<Int64> {
         switch self {
         case .instant(let instant): return instant.unixSeconds..<instant.unixSeconds + 1

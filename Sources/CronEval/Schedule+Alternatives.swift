@@ -19,6 +19,7 @@ extension Schedule {
         return alternatives.firstIndex { $0.fires(at: time) }
     }
 
+    /// The members of a list such as `A | B`; empty for a single schedule.
     var alternatives: [Schedule] { restriction?.value.alternatives ?? [] }
 
     func fires(at instant: Instant) -> Bool {

@@ -21,6 +21,7 @@ struct DelayPeriod: Equatable, Sendable {
 
     fileprivate func contains(_ time: Instant) -> Bool { after < time && time <= through }
 
+    /// The period's first scheduled time after `start`; `times` is the schedule without jitter.
     fileprivate func first(after start: Instant, of times: Schedule) -> Instant? {
         var start = max(start, after)
         while start < through, let time = times.next(after: start), time <= through {
@@ -30,6 +31,7 @@ struct DelayPeriod: Equatable, Sendable {
         return nil
     }
 
+    /// The period's last scheduled time at or before `end`.
     fileprivate func last(through end: Instant, of times: Schedule) -> Instant? {
         var end = min(end, through)
         while end > after, let time = times.previous(before: end + .milliseconds(1)),
@@ -41,6 +43,7 @@ struct DelayPeriod: Equatable, Sendable {
         return nil
     }
 
+    /// How many of the period's scheduled times fall in `fires` once they are delayed.
     fileprivate func count(in fires: Range<Instant>, of times: Schedule) -> Int {
         let own = (after + .milliseconds(1))..<(through + .milliseconds(1))
         let range = (time(of: fires.lowerBound)..<time(of: fires.upperBound)).clamped(to: own)
@@ -124,7 +127,8 @@ extension Schedule {
         return (named ?? possible.first)?.delay ?? delay
     }
 
-    /// The fire time of the last run that is scheduled by `limit` and fires by `end`.
+    /// The fire time of the latest-scheduled run whose scheduled time is at or before `limit` and
+    /// whose fire time is at or before `end`.
     package func newest(through end: Instant, scheduledBy limit: Instant) -> Instant? {
         lastFires(through: end, scheduledBy: limit).last
     }
@@ -159,6 +163,7 @@ extension Schedule {
         return periods.reduce(0) { $0 + $1.count(in: range, of: times) }
     }
 
+    /// Each period's last fire time up to `end` whose scheduled time is not after `limit`.
     private func lastFires(through end: Instant, scheduledBy limit: Instant) -> [Instant] {
         let times = withoutJitter
         return periods.compactMap { period in

@@ -16,6 +16,7 @@ package struct Schedule: Equatable, Sendable {
     let clock: WallClock
     /// Declared here because it fits into the padding after `clock`.
     private var warningSet: WarningSet
+    /// The calendar, bounds, jitter and list members, or `nil` if the schedule has none.
     private(set) var restriction: Shared<Restriction>?
 }
 

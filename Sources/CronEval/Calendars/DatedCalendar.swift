@@ -50,8 +50,8 @@ package struct DatedCalendar: Hashable, Sendable {
 
 /// A time span in which none of the calendars of a `CalendarUse` changed.
 package struct CalendarSpan: Equatable, Sendable {
-    /// Each calendar's version index, in the order of ``CalendarUse/names``; `nil` if one was
-    /// missing.
+    /// Each calendar's version index, in the order of ``CalendarUse/names``, or `nil` if one of the
+    /// calendars did not exist yet.
     package let versions: [Int]?
     /// The last instant of the span.
     package let through: Instant

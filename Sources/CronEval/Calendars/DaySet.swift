@@ -99,6 +99,7 @@ extension DaySet {
         CivilMonth(year: firstYear + index / 12, month: index % 12 + 1)
     }
 
+    /// Calls `change` for each month of `days`, with its stored mask and the bits of those days.
     private mutating func forEachMonth(
         of days: ClosedRange<Int64>,
         _ change: (inout UInt32, UInt32) -> Void

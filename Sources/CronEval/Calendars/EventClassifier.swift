@@ -73,6 +73,7 @@ package struct EventClassifier {
         }
     }
 
+    /// Whether `event` is a day off; also records which strings of `daysOff` it matched.
     private mutating func isDayOff(_ event: AllDayEvent) -> Bool {
         let found = daysOff.filter { event.summary.contains($0) || event.details.contains($0) }
         matched.formUnion(found)
@@ -86,7 +87,10 @@ package struct EventClassifier {
         package let lastYear: Int?
     }
 
-    /// The sorted, deduplicated day lists, leaving room for `count` existing entries.
+    /// The sorted, deduplicated day lists for a calendar that already has `count` other entries.
+    ///
+    /// Events that recur forever on varying dates are listed 50 years ahead, or for fewer years if
+    /// the calendar would otherwise have too many entries.
     package func days(besides count: Int) -> Days {
         let hasEndless = (included + excluded).contains { $0.recurrence == .endless }
         guard hasEndless else { return Days(members: members(through: nil), lastYear: nil) }
@@ -103,6 +107,7 @@ package struct EventClassifier {
         members.values.reduce(0) { $0 + ($1.array?.count ?? 0) }
     }
 
+    /// The `include` and `exclude` lists, with endless events listed through the year `last`.
     private func members(through last: Int?) -> [String: Value] {
         var members: [String: Value] = [:]
         for (name, events) in [("include", included), ("exclude", excluded)] where !events.isEmpty {

@@ -235,6 +235,7 @@ struct ICalendarExpansion {
         max(min(day + length - 1, bounds.upperBound) - max(day, bounds.lowerBound) + 1, 0)
     }
 
+    /// The days covered by occurrences of `length` days, merged and clamped to ``bounds``.
     private static func joined(_ starts: Set<Int64>, length: Int64) -> [ClosedRange<CivilDate>] {
         let spans = starts.filter { count(from: $0, length: length) > 0 }.map { $0..<$0 + length }
         return RangeSet(spans).ranges.map { ClosedRange($0).clamped(to: bounds) }.map {
@@ -270,6 +271,7 @@ extension ICalendarExpansion {
         notes.add(.ignoredTime, line: property.line, "\(text): only its date is used")
     }
 
+    /// Adds a note that `entry` is ignored, with `text` as the reason.
     private mutating func skip(
         _ kind: ICalendarNote.Kind,
         _ entry: ICalendarEntry,

@@ -41,7 +41,7 @@ struct ICalendarLines {
     }
 }
 
-/// A property: its name in capitals, its value, and the two parameters that matter for dates.
+/// A `NAME;PARAMETERS:VALUE` line, with its name in capitals and the rest parsed on demand.
 struct ICalendarProperty {
     let line: Int
     let name: String

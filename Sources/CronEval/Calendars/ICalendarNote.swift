@@ -38,6 +38,7 @@ extension ICalendarNote: CustomStringConvertible {
 /// The notes on one file.
 struct ICalendarNotes {
     private var kept: [ICalendarNote] = []
+    /// The number of notes dropped because the limit on notes was reached.
     private(set) var furtherCount = 0
 
     /// The notes sorted by line, and within a line by insertion order.

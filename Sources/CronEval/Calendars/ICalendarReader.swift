@@ -82,6 +82,7 @@ struct ICalendarReader {
         guard hasCalendar else { throw .notICalendar([], line: 1) }
     }
 
+    /// Skips `line` with a note, or rejects the whole file if no calendar has begun yet.
     private mutating func ignore(_ line: Line) throws(ICalendarError) {
         guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
         let reason = open.isEmpty ? "is outside of any calendar" : "is not a NAME:VALUE line"

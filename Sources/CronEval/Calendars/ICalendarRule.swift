@@ -66,7 +66,9 @@ struct ICalendarRule: Equatable, Sendable {
     /// The positions to keep among the matching days of each period (BYSETPOS).
     var positions = ICalendarPositions()
 
+    /// Whether the rule has a BYDAY part.
     var namesWeekdays: Bool { weekdays != 0 || !numberedWeekdays.isEmpty }
+    /// Whether the rule has a BYDAY, BYMONTHDAY or BYYEARDAY part.
     var namesDays: Bool { namesWeekdays || !monthDays.isEmpty || !yearDays.isEmpty }
 
     /// The rule's days if they are the same every year, or else `nil`.

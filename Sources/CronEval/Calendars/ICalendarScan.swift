@@ -20,6 +20,7 @@ struct ICalendarScan {
     private var isDone = false
     /// The days of the current week, month or year, if some of them are chosen by position.
     private var candidates: [Int64] = []
+    /// The number of the week, month or year to which `candidates` belong.
     private var period: Int64 = .min
 
     /// - Parameters:
@@ -148,6 +149,7 @@ struct ICalendarScan {
         }
     }
 
+    /// Whether day `number` of `month` satisfies BYMONTHDAY, BYYEARDAY and BYDAY.
     private func selects(_ number: Int, of month: Month) -> Bool {
         if !rule.monthDays.isEmpty,
             !rule.monthDays.contains(number, fromEnd: month.length - number + 1)
@@ -215,6 +217,7 @@ extension ICalendarScan {
             }
         }
 
+        /// 1 January of `year`, in days since 1970-01-01.
         private static func newYear(_ year: Int64) -> Int64 {
             let last = year - 1
             return 365 * (year - 1970) + last.floorDivided(by: 4) - last.floorDivided(by: 100)

@@ -9,7 +9,7 @@ extension FieldReader {
         ScheduleError(code, in: field, at: range, why)
     }
 
-    /// Rewrites other crons' random `~` or `0~30` with `H`, a value hashed from the job.
+    /// The `H` or `H(0-30)` to suggest for `~` or `0~30`, which other crons use for a random value.
     private func hashForm(of item: ArraySlice<UInt8>) -> String {
         let ends = item.split(separator: UInt8(ascii: "~"), omittingEmptySubsequences: false)
         let isRange = ends.count == 2 && ends.allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isDigit) }
@@ -77,7 +77,7 @@ extension FieldReader {
         return error(.invalidStep, at: range, reasons.cronStepWrong(reason))
     }
 
-    /// `L`, `W`, `#` or `H` inside a range or with a step.
+    /// The error for `L`, `W`, `#` or `H` in a range, or for `L`, `W` or `#` with a step.
     func misplacedSpecial(_ code: ScheduleError.Code) -> ScheduleError {
         let example = field == .dayOfWeek ? "MON#1,TUE#1" : "1W,15W"
         let reason = reasons.cronSpecialNotAlone(text(item), code == .invalidStep, example)

@@ -6,6 +6,7 @@ internal import Vocabulary
 struct FieldReader {
     let bytes: [UInt8]
     let field: ScheduleField
+    /// The text that `H` hashes, usually the job's uid; without it, `H` is an error.
     let seed: String?
     private(set) var position: Int
     private let end: Int

@@ -33,9 +33,10 @@ package struct HashTerms: Equatable, Sendable {
         }
     }
 
-    /// The variant, from 0 to below ``count``, for a hasher that has consumed the seed.
+    /// Combines the values that the `H` items pick for one job into a number below ``count``.
     ///
-    /// The result is meaningless if ``count`` is `nil`.
+    /// `seed` is a hasher that has already consumed the job's seed. The result is meaningless if
+    /// ``count`` is `nil`.
     package func variant(after seed: StableHash) -> UInt64 {
         var variant: UInt64 = 0
         var last: (field: ScheduleField, hash: UInt64)?

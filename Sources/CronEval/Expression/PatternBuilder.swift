@@ -13,6 +13,7 @@ struct FieldSelection {
     var isStarred = false
     /// The text begins with `+`, which requires both day fields to match.
     var hasPlus = false
+    /// A step is so large that only its first value is selected, as in `*/90` for minutes.
     var hasExcessiveStep = false
     /// The modulus that each `H` in the field applies to the hash.
     var moduli: [UInt64] = []
@@ -27,6 +28,7 @@ struct PatternBuilder {
     private var years = YearSet.all
     private var dates = FieldSelection()
     private var weekdays = FieldSelection()
+    /// Whether a time field begins with `*`, which determines how clock changes are handled.
     private var isInterval = false
     private var excessiveSteps: WarningSet = []
 
@@ -70,6 +72,7 @@ struct PatternBuilder {
         (0..<5).reduce(0x7F) { $0 & UInt8(truncatingIfNeeded: weeks >> UInt64(7 * $1)) }
     }
 
+    /// The restrictions by `L`, `W`, `#` and year, or `nil` if there are none.
     private var special: Shared<SpecialDates>? {
         var special = dates.special
         special.years = years

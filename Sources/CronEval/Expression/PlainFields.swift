@@ -10,6 +10,7 @@ struct PlainFields {
 
         /// The minute or hour field begins with `*`.
         static var isInterval: Self { Self(rawValue: 1) }
+        /// A date must match both the day of month and the day of week, not just one of them.
         static var needsBothDays: Self { Self(rawValue: 2) }
         /// Both day fields are restricted, and one begins with `*`, as in `*/2`.
         static var hasStarStepDay: Self { Self(rawValue: 4) }

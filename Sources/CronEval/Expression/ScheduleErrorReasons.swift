@@ -232,8 +232,8 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronSpecialNotAlone = Sentence<String, Bool, String>(
         "cron-special-not-alone",
         """
-        "{text}": L, W, # and H cannot be used [[{has_step}with a step||in a range]]. Write a list \
-        instead, as in {example}
+        "{text}": [[{has_step}L, W and # cannot have a step||L, W, # and H cannot begin or end a \
+        range; H takes its range as in H(1-5)]]. For several days, write a list, as in {example}
         """
     )
     package let cronHashWithoutJob = PlainSentence(

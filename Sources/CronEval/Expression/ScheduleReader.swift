@@ -7,7 +7,9 @@ struct ScheduleReader {
     static let maximumLength = 1_024
 
     let bytes: [UInt8]
+    /// The text that `H` hashes, usually the job's uid.
     let seed: String?
+    /// The instant from which `@every` counts its intervals.
     let anchor: Instant
     var position = 0
     /// The index after the last non-blank byte.
@@ -157,6 +159,7 @@ extension FieldPattern {
         "@hourly": macro(hours: 0xFF_FFFF),
     ]
 
+    /// A pattern that fires on the hour; the arguments are bit masks, so `days: 2` means the 1st.
     private static func macro(
         hours: UInt32 = 1,
         days: UInt32 = DayPattern.allDays,

@@ -2,7 +2,7 @@
 
 /// The day, month and year fields.
 struct DatePattern: Equatable, Sendable {
-    /// The rarely used date features, if any.
+    /// The restrictions by `L`, `W`, `#`, year or a cycle such as `every 2 weeks`, if any.
     let special: Shared<SpecialDates>?
     /// One bit per month, at 1 to 12.
     let months: UInt32
@@ -70,6 +70,7 @@ struct DatePattern: Equatable, Sendable {
         return special.value.years.contains(year)
     }
 
+    /// The next month that the month and year fields select.
     func month(after month: CivilMonth) -> CivilMonth? {
         let later = months & (.max << UInt32(month.month + 1))
         if later != 0, contains(month.year) {
@@ -79,6 +80,7 @@ struct DatePattern: Equatable, Sendable {
         return CivilMonth(year: year, month: months.trailingZeroBitCount)
     }
 
+    /// The previous month that the month and year fields select.
     func month(before month: CivilMonth) -> CivilMonth? {
         let earlier = months & (1 << UInt32(month.month) - 1)
         if earlier != 0, contains(month.year) {

@@ -24,6 +24,7 @@ struct DayCycle: Equatable, Sendable {
         return kept
     }
 
+    /// The sequence number of the day, week or month that contains `day`.
     private func period(of day: Int64) -> Int64 {
         switch unit {
         case .days: return day

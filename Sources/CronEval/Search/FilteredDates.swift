@@ -82,6 +82,7 @@ extension FilteredDates: DateSource {
         return month.firstDay + Int64(31 - mask.leadingZeroBitCount - 1)
     }
 
+    /// The days of `month` that the pattern selects and the calendar allows, at bits 1 to 31.
     private func common(_ month: CivilMonth) -> UInt32 {
         pattern.mask(of: month) & allowed.mask(of: month)
     }

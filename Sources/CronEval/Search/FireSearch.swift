@@ -9,6 +9,7 @@
 /// An *echo* is the replacement for a wall time that a clock change skips. It fires in the first
 /// minute after the gap: if clocks jump from 02:00 to 03:00, the echo of 02:30:15 is 03:00:15.
 extension WallTimes {
+    /// Stands for "no match": later than any real time, yet safe to add an offset to.
     private static var none: Int64 { .max / 4 }
 
     /// The first fire time at or after the second `time`, which must be between 0 and the year

@@ -5,7 +5,7 @@ internal import Vocabulary
 /// Fire times at a fixed interval of elapsed milliseconds.
 struct Grid: Equatable, Sendable {
     let period: Int64
-    /// The first fire of 1970.
+    /// The first fire time of 1970, in milliseconds since the epoch.
     private let phase: Int64
 
     /// 2199-12-31T23:59:59.999Z.

@@ -7,7 +7,7 @@ struct SpecialDates: Equatable, Sendable {
     var years = YearSet.all
     /// Days whose nearest weekday is meant (`15W`), at 1 to 31.
     var nearest: UInt32 = 0
-    /// Days counted from the last (`L`, `L-3`), placed as if the month had 31 days.
+    /// Days counted back from the month's end, with `L` at bit 31 and `L-3` at bit 28.
     var fromLast: UInt32 = 0
     /// Days counted from the last whose nearest weekday is meant (`LW`, `L-3W`), placed likewise.
     var nearestFromLast: UInt32 = 0
@@ -15,6 +15,7 @@ struct SpecialDates: Equatable, Sendable {
     var weeks: UInt64 = 0
     /// The weekdays whose last occurrence is selected (`5L`).
     var lastWeek: UInt8 = 0
+    /// A suffix such as `every 2 weeks`, which keeps only some of the selected days.
     var cycle: DayCycle?
 
     /// The multiplier that copies seven bits into all five lanes.

@@ -8,8 +8,9 @@ struct ClockChangeEffect {
     let clock: WallClock
     /// The period of constant offset that the change begins.
     let segment: TimeZoneRules.Segment
-    /// The first of the schedule's wall times that is skipped or repeated, and how many are.
+    /// The first of the schedule's wall times that the change skips or repeats.
     let first: Int64
+    /// How many of the schedule's wall times it skips or repeats.
     let count: Int
 
     func sentence(in phrases: Phrases) -> String {

@@ -63,7 +63,7 @@ struct PatternDescription {
         return phrases.minutesOfHours.filled(minutes, some ?? phrases.everyHour)
     }
 
-    /// `every 5 minutes`, if the values divide the whole evenly from 0 on.
+    /// A phrase such as `every 5 minutes`, if `values` start at 0 and divide `size` evenly.
     private func every(_ values: [Int], of size: Int, _ unit: Phrases.Unit) -> String? {
         guard size % values.count == 0, values.count > 1 else { return nil }
         let step = size / values.count

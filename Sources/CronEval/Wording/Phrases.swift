@@ -35,6 +35,7 @@ struct Phrases: Sendable {
     var numbered = "{0} {1}"
     var through = "{0} to {1}"
     var separator = ", "
+    /// Joins the last item of a list to the others.
     var last = "{0} and {1}"
     /// The separator between the schedules of a list, or `nil` to use ordinary list punctuation.
     var scheduleSeparator: String?

@@ -32,6 +32,7 @@ package struct TimeZoneRules: Sendable {
             nextShift < 0 && nextShift >= -Self.threshold ? end + nextShift : end
         }
 
+        /// The largest clock change, in seconds, that counts as daylight saving.
         private static let threshold: Int64 = 3 * 3_600
     }
 

@@ -8,10 +8,10 @@ extension ZoneCatalog {
         rules(named: zone)?.offsetInSeconds(at: instant)
     }
 
-    /// The first instant at which the local time in `zone` reaches `civil`, read as a UTC clock
-    /// time.
+    /// Converts a local date and time in `zone` to the first instant at which clocks show it.
     ///
-    /// If a clock change skips that time, this is the first instant after the gap.
+    /// `civil` holds the local date and time as if they were UTC, and is returned unchanged if the
+    /// zone is unknown. If a clock change skips that time, the result is the end of the gap.
     package func firstInstant(showing civil: Instant, in zone: String) -> Instant {
         guard let rules = rules(named: zone) else { return civil }
         // No zone is a full day from UTC; the one that skipped a day crossed the date line.

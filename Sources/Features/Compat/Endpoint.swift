@@ -20,6 +20,7 @@ protocol Endpoint: Sendable {
 /// A request to an endpoint.
 struct CompatCall: Sendable {
     let request: HTTPRequest
+    /// Holds the request's concurrency slot, and ends the response if the caller loses access.
     let open: OpenResponse
     /// The rest of the path, after the endpoint's name and the key.
     var path: [String]
@@ -79,6 +80,7 @@ struct CompatMember: Sendable {
     let operations: Operations
     let client: MemberClient
     let authorizer: Authorizer
+    /// Applies the rate limit to a call, and throws if it is exceeded.
     let admit: @Sendable (Call) throws(Problem) -> Void
 
     var registry: AppRegistry { operations.apps.registry }
@@ -126,6 +128,7 @@ struct CompatMember: Sendable {
         try await runs(.matching(job: job, limit: limit))
     }
 
+    /// All runs of `tenant` that have not ended.
     func openRuns(in tenant: String) async throws(Problem) -> [RunRecord] {
         var filter = RunFilter.matching(tenant: tenant, states: [.open], limit: 1_000)
         var found: [RunRecord] = []
@@ -149,7 +152,7 @@ extension Problem {
 }
 
 extension HTTPResponse {
-    /// Adds a header that names the first of the `fields`, which were accepted but ignored.
+    /// Adds a `Rota-Left-Out` header that lists up to 20 `fields` that were accepted but ignored.
     func reportingIgnored(_ fields: [String]) -> Self {
         guard !fields.isEmpty else { return self }
         let names = fields.prefix(20).map {

@@ -101,6 +101,7 @@ struct PingEndpoint: Endpoint {
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
     }
 
+    /// Authenticates the call and finds its ping job, creating a missing one if `create=1` is set.
     private func job(slug written: String, _ call: CompatCall) async throws(Problem) -> Target {
         guard
             ObjectKey.isValid(name: written)

@@ -6,8 +6,9 @@ internal import Vocabulary
 
 /// Splits `user:password@` off a URL, so that the password can be stored as the job's secret.
 struct URLPassword {
-    /// The URL without credentials; `masked` is the form returned to clients.
+    /// The URL without user and password.
     let bare: String
+    /// The URL with its password masked, as it is returned to clients.
     let masked: String
     private let user: String
     /// The password, or `nil` if the client sent the mask, which leaves the secret unchanged.

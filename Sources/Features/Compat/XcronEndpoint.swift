@@ -11,7 +11,10 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// `createTask`, `deleteTask` and `queryTask`; a task is a timer, or the job `xcron/ID`.
+/// Serves xcron's `createTask`, `deleteTask` and `queryTask` calls.
+///
+/// A one-time task is stored as a timer of a shared job if possible. Any other task becomes a job
+/// of its own, named `xcron/ID`.
 ///
 /// - SeeAlso: xcron's `README_CN.md`, section 5.
 final class XcronEndpoint: Endpoint {
@@ -80,6 +83,7 @@ final class XcronEndpoint: Endpoint {
         return task.fields(besides: ["type", "format", "callback"]) + inner.map { "callback." + $0 }
     }
 
+    /// Stores the task in `body` and returns its id; also starts a sweep of expired tasks if due.
     private func create(_ body: Value, _ caller: Caller) async throws(Problem) -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
             throw Self.badRequest(1020, Problems.compat.xcronTypeInvalid())

@@ -28,6 +28,7 @@ struct XcronID: Equatable {
 
     init(_ text: String) { self.text = text }
 
+    /// The name of the shared job that holds this task's timer.
     var job: String { Self.jobPrefix + text.prefix(8) }
 
     /// The Unix time by which all timers of the job `name` are due; `nil` for other jobs.
@@ -146,6 +147,7 @@ struct XcronTimers {
 
 /// An xcron task as requested, apart from its time.
 struct XcronTask {
+    /// xcron's task type, 1 or 2, which is kept only to be returned by `queryTask`.
     let type: Value
     let url: String
     let body: Value

@@ -49,6 +49,7 @@ enum CommandNaming {
         }
     }
 
+    /// The base name for jobs that run `program`, before anything is appended to make it unique.
     static func stem(of program: String, prefix: String) -> String {
         sanitized(prefix + sanitized(program))
     }

@@ -25,6 +25,7 @@ package struct CrontabFile: Equatable, Sendable {
         /// An assignment that applies to later lines, with a note on its effect.
         case variable(name: String, value: String, note: String)
         case entry(CrontabEntry)
+        /// A line that cannot be imported, with the reason.
         case refused(String)
     }
 

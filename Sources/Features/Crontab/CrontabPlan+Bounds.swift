@@ -7,6 +7,7 @@ extension CrontabPlan {
     /// The size limits for a crontab and the jobs generated from it.
     package struct Bounds: Sendable {
         let lines: Int
+        /// The maximum estimated size of all generated jobs and line reports together.
         let bytes: Int
         let memberBytes: Int
 

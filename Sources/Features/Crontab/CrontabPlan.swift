@@ -8,6 +8,7 @@ package import Vocabulary
 package struct CrontabOptions: Equatable, Sendable {
     /// The time zone for lines without a preceding `CRON_TZ`; `nil` means UTC.
     package var zone: String?
+    /// The text that begins the name of every imported job.
     package var prefix = ""
     /// The user that a per-user crontab's lines run as; `nil` means the nodes' own user.
     package var user: String?
@@ -95,6 +96,7 @@ package struct CrontabPlan: Sendable {
         rename(CommandNaming.names(for: jobs.map(\.naming), prefix: options.prefix))
     }
 
+    /// Adds a job for `entry`, as yet without a name, unless the line must be refused.
     private mutating func plan(
         _ entry: CrontabEntry,
         _ writer: inout CrontabSpecWriter,

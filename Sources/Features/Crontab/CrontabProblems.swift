@@ -12,7 +12,7 @@ package final class CrontabProblems: Catalogue {
         "crontab-too-long",
         .tooLarge,
         "The crontab has more than {limit} lines.",
-        hint: "Move long values into files, or import it in parts: rota job import crontab"
+        hint: "Remove unneeded lines, or import it in parts: rota job import crontab"
     )
     package let crontabTooLarge = ProblemType<Int, String>(
         "crontab-too-large",

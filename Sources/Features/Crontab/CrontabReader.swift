@@ -2,7 +2,9 @@
 
 internal import Vocabulary
 
-/// Distinguishes commands from users, flags and extra fields, so other layouts are not misparsed.
+/// Parses crontab lines one by one, remembering the variables set so far.
+///
+/// It refuses lines that seem to have another layout, such as an unexpected user or seconds field.
 struct CrontabReader {
     /// Common user names, recognized even in another machine's crontab, and taken not to be
     /// programs.
@@ -28,6 +30,7 @@ struct CrontabReader {
         self.host = host
     }
 
+    /// Parses a line and applies it if it is an assignment; `description` is the comment above it.
     mutating func content(
         of line: Substring,
         under description: String

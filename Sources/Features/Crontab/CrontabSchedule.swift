@@ -187,11 +187,13 @@ struct CrontabFields {
             notes.append(
                 """
                 cron never ran this line, because it treats a backward range (\(list)) as empty. \
-                Do you still want it?
+                Rota wraps the range around and will run it. Do you still want it?
                 """
             )
         } else {
-            notes.append("cron ignored \(list), because it treats a backward range as empty")
+            notes.append(
+                "cron ignored the backward range \(list); Rota wraps it around and runs then too"
+            )
         }
     }
 }

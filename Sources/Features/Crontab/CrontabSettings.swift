@@ -7,7 +7,7 @@ package struct CrontabSettings: Equatable, Sendable {
     package private(set) var shell: String?
     package private(set) var zone: String?
     package private(set) var directory: String?
-    /// The recipients that cron would have mailed.
+    /// The value of `MAILTO`, shortened if necessary, which becomes the job's owner.
     package private(set) var mailTo: String?
     /// The valid mail addresses in `MAILTO`.
     package private(set) var mailboxes: [String] = []
@@ -119,6 +119,7 @@ package struct CrontabSettings: Equatable, Sendable {
             + "fixed delay"
     }
 
+    /// Keeps up to 50 valid addresses of `MAILTO`, and returns text to append to the line's note.
     private mutating func setMailboxes(_ value: String) -> String {
         let named = Set(value.split { $0 == "," || $0 == " " }.map(String.init))
         mailboxes = Array(named.filter(\.isMailbox).sorted().prefix(50))

@@ -116,6 +116,7 @@ package struct EarlierImport {
         }
     }
 
+    /// A listed job's command joined with its standard input, or `nil` if it has no shell command.
     private static func identity(of listing: Value) -> String? {
         guard let shell = listing[.spec]?[TaskKind.shell.rawValue],
             let command = shell.string ?? shell[commandField]?.string

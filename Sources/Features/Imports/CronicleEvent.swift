@@ -141,6 +141,7 @@ enum CronicleEvent {
         }
     }
 
+    /// Reports each setting that is not imported, either as a change of behavior or as harmless.
     private static func readUnsupported(_ it: inout Translation) {
         func inherited(_ keys: String...) -> [String] { keys + keys.map { "\(category).\($0)" } }
         it.markLost(
@@ -258,6 +259,7 @@ enum CronicleEvent {
         return missing
     }
 
+    /// Refuses a request that uses a placeholder, such as `[now]`, that only Cronicle fills in.
     private static func refusePlaceholders(_ it: inout Translation) {
         let placeholders = runFields.map { "[\($0)]" } + ["[params/", "[chain_data/"]
         let sent = ["url", "headers"] + (it["params.method"] == "POST" ? ["data"] : [])
@@ -267,7 +269,10 @@ enum CronicleEvent {
                 continue
             }
             let shown = placeholder.hasSuffix("/") ? placeholder + "…]" : placeholder
-            it.refuse(path, "only Cronicle fills in \(shown); remove it, and add a template later")
+            it.refuse(
+                path,
+                "only Cronicle fills in \(shown); remove it, and add a template after importing"
+            )
         }
     }
 

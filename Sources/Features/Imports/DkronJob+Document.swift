@@ -48,9 +48,10 @@ extension DkronJob {
         return .object(fields)
     }
 
-    /// A client's `document`, without the settings that release 0.2.0 left out of the job's `spec`.
+    /// The `document` that a client sent, without the settings that never reached the job's `spec`.
     ///
-    /// A client that detects drift, such as Terraform, then sends them again.
+    /// Release 0.2.0 accepted `su`, `payload` and TLS files but ignored them. Omitting them from
+    /// responses makes a client that detects drift, such as Terraform, send them again.
     package static func appliedFields(of document: Value, by spec: Value) -> Value {
         let later = tlsFiles.merging(["su": "shell.user", "payload": "shell.input"]) { $1 }
         let config = document["executor_config"]?.object?.filter { key, value in
@@ -62,7 +63,7 @@ extension DkronJob {
         return document.with(["executor_config": .object(config ?? [:])])
     }
 
-    /// Formats a bound as a timestamp, as Dkron's clients require; a plain date is treated as UTC.
+    /// Formats a job's first or last day as a timestamp; a plain date gets the UTC time `clock`.
     private static func time(_ bound: Value?, else clock: String) -> Value {
         .of(bound?.string.map { $0.contains("T") ? $0 : "\($0)T\(clock)Z" })
     }

@@ -14,6 +14,7 @@ package enum DkronJob {
         "where", "shards", "shell", "http", "timeout",
     ]
 
+    /// The environment variable in which Dkron gives a command its job's name.
     static let nameVariable = "ENV_JOB_NAME"
     /// Maps the HTTP executor's file settings to Rota's fields.
     static let tlsFiles = [
@@ -58,7 +59,10 @@ package enum DkronJob {
         return it.finished(other: .ignored("Dkron 4.0 ignores this field too"))
     }
 
-    /// Translates a Dkron job with Dkron's defaults; the API has always applied Rota's instead.
+    /// Translates a job for `rota job import`, which also reproduces Dkron's defaults.
+    ///
+    /// Missed runs are skipped, and commands start in `/`. Jobs sent to the Dkron-compatible API
+    /// get Rota's defaults instead.
     static func translate(forImport document: Value) -> ImportedJob {
         var job = translate(document)
         if job.spec["schedule"] != nil { job.spec = job.spec.with(["misfire": "skip"]) }

@@ -13,6 +13,7 @@ package struct ImportTarget {
         self.defaults = defaults.filter { !["owner", "keep", SpecPath.timeZone].contains($0.key) }
     }
 
+    /// Records a job that already exists in the tenant.
     package mutating func add(_ name: String, spec: Value, pause: Pause?) {
         jobs[name] = (spec, pause)
         if let id = spec["executor"]?.count("id") { namesByExecutorID[id] = name }

@@ -22,11 +22,16 @@ package struct ImportedJob: Equatable, Sendable {
     package var spec: Value = [:]
     /// Whether the job is disabled in the original scheduler.
     package var isPaused = false
-    /// Whether the existing job with this name is paused, if the cluster has one.
+    /// Whether the existing job with this name is paused.
+    ///
+    /// It is `nil` if there is no such job, or if that job is neither paused nor from an earlier
+    /// import from the same scheduler.
     package internal(set) var isExistingPaused: Bool?
     /// The accepted differences, which do not cause the job to be paused.
     package var accepted: Set<Difference> = []
-    /// The outcome by source path, such as `spec.jobTemplate.spec.backoffLimit`, subtree included.
+    /// The outcome for each source field, by a path such as `spec.jobTemplate.spec.backoffLimit`.
+    ///
+    /// An outcome also covers the fields nested below its path.
     package var fields: [String: FieldOutcome] = [:]
     /// The fields removed from the spec because they would have no effect, whatever their value.
     var dropped: Set<String> = []

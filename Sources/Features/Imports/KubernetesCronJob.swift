@@ -132,6 +132,7 @@ enum KubernetesCronJob {
         readContainer(&it, keepingImage: form == .container)
     }
 
+    /// Reports the Pod settings that are lost when the job runs outside Kubernetes.
     private static func readPod(_ it: inout Translation) {
         func paths(_ keys: String...) -> [String] { keys.flatMap { [pod + $0, container + $0] } }
         it.markLost(paths("volumes", "volumeMounts"), .image, "these files must exist on the node")
@@ -180,7 +181,9 @@ enum KubernetesCronJob {
         )
     }
 
-    /// Translates the variables with literal values; for duplicate names, the last one wins.
+    /// Translates the variables with literal values, and returns those that cannot be imported.
+    ///
+    /// For duplicate names, the last one wins.
     private static func readVariables(
         _ it: inout Translation,
         _ expansion: inout KubernetesExpansion,

@@ -23,6 +23,7 @@ struct KubernetesExpansion {
         return "the expanded variables exceed \(Self.byteLimit) bytes; put them into a file"
     }
 
+    /// Returns `value` with its references expanded; check ``refusal`` before using the result.
     mutating func text(of value: Value?) -> String {
         var rest = Array((value?.scalar ?? "").utf8)[...]
         let lastClosing = rest.lastIndex(of: UInt8(ascii: ")")) ?? 0

@@ -73,6 +73,7 @@ struct DkronRequest {
         }
     }
 
+    /// Handles a call about the job that Dkron calls `title`; `path` is what follows that name.
     private func respond(_ path: [String], job title: String) async throws(Problem) -> HTTPResponse
     {
         // None of these calls uses a body.
@@ -109,6 +110,7 @@ struct DkronRequest {
         return .json(try await views([entry])[0])
     }
 
+    /// Creates or updates the job in the request's body, and runs it if `runoncreate` is set.
     private func put(named given: String?) async throws(Problem) -> HTTPResponse {
         var document = try call.document().withLowercaseNames
         if let given { document = document.with(["name": .string(given)]) }
@@ -121,6 +123,7 @@ struct DkronRequest {
         return .json(try await views([entry])[0], status: 201, headers: [("Location", location)])
     }
 
+    /// Translates and stores a Dkron job, and returns it with the fields that Rota ignored.
     private func save(_ document: Value) async throws(Problem) -> (StoredJob, leftOut: [String]) {
         let title = document.text("name")
         let isDkronName = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }

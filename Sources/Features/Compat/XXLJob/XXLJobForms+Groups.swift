@@ -6,7 +6,9 @@ internal import Operations
 internal import Vocabulary
 
 extension XXLJobForms {
-    /// The group number of each app; imported jobs keep their original number.
+    /// The group number of each app, assigning and storing one for apps that have none yet.
+    ///
+    /// An app with imported jobs gets the number that it had in XXL-JOB, if possible.
     func groups() async throws(Problem) -> [String: Int] {
         let imported = jobs.map { entry in
             let labels = entry.job.spec.labels
@@ -83,6 +85,7 @@ extension XXLJobForms {
         try await member.registry.save(group, of: app, as: caller)
     }
 
+    /// Every group in XXL-JOB's format, sorted by number.
     private func rows() async throws(Problem) -> [(app: String, view: Value)] {
         let executors = try await member.registry.executors(in: caller.tenant)
         let saved = try await member.registry.groups(in: caller.tenant)

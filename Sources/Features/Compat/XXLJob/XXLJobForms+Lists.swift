@@ -94,12 +94,15 @@ extension XXLJobForms {
         return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.ignoredFields)
     }
 
+    /// Whether each of the `fields` of `row` contains the text that the form gives for it, if any.
     func matchesText(_ row: Value, _ fields: [String]) -> Bool {
         fields.allSatisfy { form.text($0).isEmpty || row.text($0).contains(form.text($0)) }
     }
 
-    /// Pages `rows`, already filtered by `filters`, in the format that matches the request's
-    /// fields.
+    /// Responds with the requested page of `rows`, in the format of the client's XXL-JOB version.
+    ///
+    /// `filters` names the form fields that the caller has already applied, so that they are not
+    /// reported as ignored.
     func page(_ rows: [Value], filters: [String]) -> HTTPResponse {
         let page = Value.array(Array(rows[pageRange(of: rows.indices)]))
         let total = Value.of(rows.count)
@@ -129,6 +132,7 @@ extension XXLJobForms {
         return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
     }
 
+    /// Parses `filterTime`, which is two times in the tenant's zone, or empty for no limits.
     private func span(_ text: String) async throws(Problem) -> (from: Instant?, through: Instant?) {
         guard !text.isEmpty else { return (nil, nil) }
         let zone = try await tenantZone()

@@ -78,6 +78,7 @@ struct XXLJobForms: Sendable {
         }
     }
 
+    /// Removes, enables (`start`), pauses (`stop`) or runs (`trigger`) the job, as the path says.
     private func performAction(on entry: Entry) async throws(Problem) {
         let operations = member.operations
         let name = entry.record.key.name

@@ -148,6 +148,7 @@ struct ServiceCommands {
         }
     }
 
+    /// The shell text that runs `command` and treats its exit code as systemd would.
     private func line(for command: Command) -> String {
         let argv =
             plainWords(of: command) ?? [VariableScript.call] + files + ["--"]
@@ -188,6 +189,7 @@ struct ServiceCommands {
         return files.isEmpty && !argv.contains(nil) ? argv.compactMap(\.self) : nil
     }
 
+    /// Quotes one argument for a shell, or returns `nil` if ``VariableScript`` must expand it.
     private static func plainWord(_ text: String) -> String? {
         // Work on scalars: to systemd, a combining accent does not change the preceding character.
         var rest = text.unicodeScalars.map(Character.init)[...]

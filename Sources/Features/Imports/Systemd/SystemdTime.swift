@@ -74,6 +74,7 @@ enum SystemdTime {
         }.joined(separator: ",")[...]
     }
 
+    /// Converts one date or time component to a cron field, or returns `nil` if it is invalid.
     private static func field(_ text: Substring) -> String? {
         let cron = text.replacing("..", with: "-")
         guard cron.allSatisfy({ "0123456789*,-/".contains($0) }) else { return nil }

@@ -91,6 +91,7 @@ enum SystemdTimer {
         }
     }
 
+    /// Returns the `OnCalendar` lines as cron expressions, and sets the job's time zone from them.
     private static func readEvents(_ it: inout Translation, of unit: UnitName) -> [String] {
         var found: [(cron: String, zone: String?)] = []
         it.map("Timer.OnCalendar", as: "schedule") { events in
@@ -107,6 +108,7 @@ enum SystemdTimer {
         return found.map(\.cron)
     }
 
+    /// The durations set at `path`, in Rota's notation; also marks that setting as imported.
     private static func spans(at path: String, _ it: inout Translation) -> [String] {
         var found: [String] = []
         it.map(path, as: "schedule") { lines in

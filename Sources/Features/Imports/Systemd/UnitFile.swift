@@ -81,6 +81,7 @@ struct UnitFile {
         }
     }
 
+    /// The effective settings by section and key: a list if lines accumulate, else the last value.
     var value: Value {
         .object(
             sections.mapValues { keys in

@@ -14,6 +14,7 @@ struct UnitName {
     /// Whether the unit belongs to a per-user service manager.
     var isUserUnit = false
 
+    /// The name without its type, such as `dump@shop`.
     var base: String { String(text[..<(text.lastIndex(of: ".") ?? text.endIndex)]) }
     var isTemplate: Bool { base.hasSuffix("@") }
     var instance: String { String(base.dropFirst(prefix.count + 1)) }

@@ -22,7 +22,9 @@ struct UnitSearch {
         + ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
 
     private let files: UnitFiles
+    /// The folder that is being imported, or that contains the imported file.
     private let home: String
+    /// The folders searched for units and drop-ins, in order of precedence.
     private let folders: [String]
     /// The units parsed from the input text, which take precedence over files.
     private var given: [String: UnitFile] = [:]

@@ -63,11 +63,12 @@ enum UnsupportedSettings {
         "StandardOutput StandardError": .lost(.outcome, "the output goes to the run's log instead"),
         "RemainAfterExit": .lostIfOn(.timing, "the job runs every time it is due, not only once"),
     ]
-    /// Targets that a running node has already reached, or outlives.
+    /// Boot and shutdown targets; dropping a dependency on them changes nothing on a running node.
     private static let reachedTargets: Set<Substring> = [
         "network.target", "network-online.target", "local-fs.target", "time-sync.target",
         "shutdown.target", "initrd-switch-root.target",
     ]
+    /// Values of `StandardOutput` and `StandardError` that only log or discard the output.
     private static let logs = ["journal", "syslog", "inherit", "null", "kmsg", "journal+console"]
 
     /// Settings that are left out, with the variable that systemd sets for each.
