@@ -13,7 +13,7 @@ struct LogBuffer: Sendable {
     /// The maximum number of bytes of buffered text.
     private static let limit = 1 << 20
 
-    /// The log's row number.
+    /// The number that identifies the log's row and chunks in the database.
     let number: Int64
     var layout: LogLayout
     /// The time until which batches may be buffered: `flushDelay` after the log was last stored.

@@ -59,6 +59,7 @@ package struct LogLayout: Equatable, Sendable {
         storedTailStart = tailStart
     }
 
+    /// The offsets between head and tail whose output is not kept; empty if nothing was dropped.
     package var missing: Range<Int64> { headEnd..<tailStart }
     /// Bytes of text that are kept.
     package var kept: Int64 { headEnd + (end - tailStart) }

@@ -6,6 +6,7 @@ internal import Vocabulary
 
 /// The packed format: one JSON line that describes the log and each segment, and then all the text.
 extension LogPage {
+    /// The HTTP content type of the packed format.
     package static let packedType = "application/vnd.rota.log-page"
 
     package var packed: [UInt8] {

@@ -34,6 +34,7 @@ package struct LogPage: Equatable, Sendable {
     package internal(set) var next: Int64
     /// The offset after everything printed so far.
     package let end: Int64
+    /// Whether the log is closed and will not grow; more pages may still follow this one.
     package let isComplete: Bool
     /// Bytes in the middle that the log's size limit dropped: `[from, until)`; empty if none.
     package let missing: Range<Int64>

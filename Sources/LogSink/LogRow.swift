@@ -4,8 +4,11 @@ internal import Vocabulary
 
 /// One row of the `log` table; a log over its `limit` lacks the bytes `headEnd..<tailStart`.
 struct LogRow: Equatable, Sendable {
+    /// The database id by which chunks refer to this log.
     let number: Int64
+    /// The most bytes to keep: half from the start of the output (head), half from its end (tail).
     let limit: Int64
+    /// The number of bytes printed so far, including those that were dropped.
     let end: Int64
     let headEnd: Int64
     let tailStart: Int64
@@ -14,6 +17,7 @@ struct LogRow: Equatable, Sendable {
 
     var missing: Range<Int64> { headEnd..<max(headEnd, tailStart) }
 
+    /// Returns an empty builder for a page of up to `limit` bytes; the caller adds the chunks.
     func page(from offset: Int64, limit: Int) -> LogPageBuilder {
         .init(from: offset, limit: limit, end: end, missing: missing, isComplete: isClosed)
     }

@@ -77,7 +77,7 @@ package struct LogHits: Sendable {
 
 /// The search state for lines that were too long to be stored in one piece.
 private struct OpenLines {
-    /// For each stream, the last bytes searched, in which a match may begin, and any earlier find.
+    /// For each stream's unfinished line, its last bytes and whether the line has matched already.
     private var parts: [LogStream: (text: [UInt8], isFound: Bool)] = [:]
 
     /// Whether a match ends in `line`, even one begun in an earlier piece; true once per whole

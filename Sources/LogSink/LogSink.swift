@@ -169,6 +169,7 @@ package struct LogRetention: Equatable, Sendable {
     package var runsPerJob: Int
     /// The limit on all text in the sink; above it, the largest tenant loses its oldest logs.
     package var totalBytes: Int64
+    /// The time at which the logs' ages are measured.
     package var now: Instant
     /// The tenants of jobs, which the sink stores; all unassigned jobs count as one more tenant.
     package var tenants: [UID: String] = [:]

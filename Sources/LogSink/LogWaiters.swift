@@ -11,6 +11,7 @@ package struct LogWaiters {
     }
 
     private var waiters: [RunID: [Waiter]] = [:]
+    /// The number given to the newest waiter; it never decreases.
     private var count: UInt64 = 0
 
     package init() {}

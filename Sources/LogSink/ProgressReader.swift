@@ -12,6 +12,7 @@ package enum ProgressLine: Equatable, Sendable {
 
     /// The maximum length in bytes of a result's value or a progress description.
     package static let textLimit = 1_024
+    /// The maximum number of different result names that one run may set.
     package static let resultLimit = 64
 
     /// Parses one line without its newline; returns `nil` for plain output.

@@ -31,6 +31,7 @@ extension ByteReader {
         try list { Int(try $0.number()) }
     }
 
+    /// Reads an enum case that was stored as its raw string; throws if the case is unknown.
     mutating func choice<Choice: RawRepresentable<String>>() throws(UnreadableValue) -> Choice {
         guard let choice = Choice(rawValue: try text()) else { throw UnreadableValue() }
         return choice

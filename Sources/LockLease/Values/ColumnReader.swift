@@ -103,6 +103,7 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
         return job
     }
 
+    /// Reads the job's settings that the store enforces: enabled, overlap, retries and retention.
     private mutating func gate(_ row: borrowing Row) -> JobGate {
         var gate = JobGate(isEnabled: flag(row))
         let overlap = text(row)

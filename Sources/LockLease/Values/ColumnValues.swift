@@ -12,6 +12,7 @@ extension OverlapPolicy {
         }
     }
 
+    /// The most concurrent runs under `allow`; `nil` if unlimited, and for the other policies.
     package var limit: Int? { if case .allow(let limit) = self { limit } else { nil } }
 
     init?(columnValue: String, limit: Int?) {
@@ -26,6 +27,7 @@ extension OverlapPolicy {
 }
 
 extension NodeLossPolicy {
+    /// How often a run is retried after its node is lost, or `nil` (NULL) if it is not retried.
     package var columnValue: Int64? {
         if case .retry(let limit) = self { Int64(limit) } else { nil }
     }

@@ -6,6 +6,7 @@ internal import Vocabulary
 private enum ValueTag: UInt64 { case null, bool, integer, number, string, array, object }
 
 extension ByteWriter {
+    /// Writes the ending without its text: why it is unconfirmed, if so, and its code and values.
     mutating func put(factsOf ending: RunEnding) {
         put(ending.details) { writer, facts in
             writer.put(facts.unconfirmedEnd?.rawValue ?? "")

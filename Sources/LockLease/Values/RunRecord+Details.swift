@@ -3,6 +3,7 @@
 package import Vocabulary
 
 extension RunRecord {
+    /// The placeholder written for a run without an origin when later fields must follow.
     private static let noOrigin = ChainOrigin(first: UID(""), run: nil)
 
     /// The encoded fields that have no column of their own in a store; empty for most runs.

@@ -45,8 +45,9 @@ enum PostgresLogInventory {
         CREATE TRIGGER log_truncated AFTER TRUNCATE ON log EXECUTE FUNCTION mark_removed_logs();
         """
 
-    /// The settings of each transaction; planner statistics lag while the inventory is first
-    /// filled.
+    /// Limits lock waits in a transaction, and makes its queries use plain index scans.
+    ///
+    /// The planner would choose badly while the inventory is first filled, as its statistics lag.
     static let settings = """
         SELECT set_config('lock_timeout', '20ms', true), set_config('jit', 'off', true),
             set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)
@@ -75,6 +76,10 @@ enum PostgresLogInventory {
         WHERE id > $1 ORDER BY id LIMIT \(page)
         """
 
+    /// Selects the page of entries after the id `$1` whose logs were open or have been deleted.
+    ///
+    /// Like every query in this section, it returns the columns of ``newLogs``: id, job, stored
+    /// bytes, and whether the log is recent, which only ``newLogs`` computes.
     static let openLogs = """
         SELECT id, job, kept, false FROM log_entry
         WHERE closed_at IS NULL AND id > $1 ORDER BY id LIMIT \(page)
@@ -101,9 +106,10 @@ enum PostgresLogInventory {
         ) AS expired LIMIT \(ExpiredLog.step)
         """
 
-    /// Closed logs that do not fit into `$1` bytes, in the order of ``LogShares/surplus``.
+    /// Selects closed logs to remove to get within `$1` bytes, the largest tenant's oldest first.
     ///
-    /// It reads at most 1,000 entries of 100 tenants, and stops where an unread one could be next.
+    /// It examines at most 1,000 entries of the 100 largest tenants. The result ends early if an
+    /// entry that was not examined might have to go next, so repeat it until it selects nothing.
     static let logsOverLimit = """
         WITH total AS (SELECT sum(bytes) - $1 AS excess FROM log_share), largest AS (
             SELECT tenant, bytes FROM log_share WHERE (TABLE total) > 0

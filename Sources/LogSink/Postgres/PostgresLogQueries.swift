@@ -13,6 +13,7 @@ enum PostgresLogQueries {
         Step("SELECT \(fields) FROM log WHERE run = $1", [.text(run.text)])
     }
 
+    /// Decodes the result of ``row(of:)`` or `rowAndChunks`; `nil` if there is no such log.
     static func row(_ response: Rows) -> LogRow? {
         guard let row = response.first, let number = row.integer(0), let limit = row.integer(1),
             let end = row.integer(2), let headEnd = row.integer(3), let start = row.integer(4),

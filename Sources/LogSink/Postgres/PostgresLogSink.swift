@@ -16,6 +16,7 @@ package actor PostgresLogSink: LogSink {
     private let reader: PostgresLogReader
     private let upkeep: PostgresLogUpkeep
     private let clock: @Sendable () -> Instant
+    /// The cached layout and unstored lines of each log that this sink is writing.
     private var open: [RunID: LogBuffer] = [:]
     /// For each log whose last write got no response, its state if that write was applied.
     private var unconfirmed: [RunID: LogBuffer] = [:]

@@ -68,6 +68,7 @@ actor PostgresLogUpkeep {
         return pruned
     }
 
+    /// Refreshes the inventory entries of logs that were open, and may have grown or closed.
     private func countOpenLogs(in round: Round) async throws(LogError) {
         var last: Int64 = 0
         while round.hasTime {
@@ -78,10 +79,10 @@ actor PostgresLogUpkeep {
         }
     }
 
-    /// Adds the logs after the id `start` to the inventory, and stores the last final id (settled).
+    /// Adds the logs after the id `start` to the inventory, and stores where to continue next time.
     ///
-    /// Recent logs are read again in the next round, as a log with a lower id, or the tenant of
-    /// their job, may not have been committed yet.
+    /// That id (`settled`) stays before the logs opened in the last 90 s. They are read again, as a
+    /// log with a lower id, or the tenant of their job, may not have been committed yet.
     private func countNewLogs(after start: Int64, in round: Round) async throws(LogError) {
         var (last, settled) = (start, start)
         while round.hasTime {
@@ -125,6 +126,8 @@ actor PostgresLogUpkeep {
     }
 
     /// Runs `change` and updates the inventory in one transaction; returns the change's row count.
+    ///
+    /// It then sleeps for as long as that took, which leaves the connection to the writers.
     @discardableResult
     private func reconcile(
         _ logs: [Log],

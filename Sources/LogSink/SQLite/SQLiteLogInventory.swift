@@ -18,6 +18,9 @@ struct SQLiteLogInventory {
     }
 
     /// Returns a batch of closed logs that exceed the age or count limit of `policy` or their job.
+    ///
+    /// It first rebuilds the table if that is outdated. When no such log is left, it schedules each
+    /// job's next check, and forgets the jobs without logs, including their recorded tenants.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let (runs, age) = (Int64(max(0, policy.runsPerJob)), policy.age.storedAge)
         let present = [try connection.number("PRAGMA data_version"), runs, age]

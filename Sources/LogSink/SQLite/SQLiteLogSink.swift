@@ -17,6 +17,7 @@ package actor SQLiteLogSink: LogSink {
     private let tables: SQLiteLogTables
     private var inventory: SQLiteLogInventory
     private let clock: @Sendable () -> Instant
+    /// The cached layout and unstored lines of each log that this sink is writing.
     private var open: [RunID: LogBuffer] = [:]
     private var waiters = LogWaiters()
     private var isFlushArmed = false
@@ -178,7 +179,10 @@ package actor SQLiteLogSink: LogSink {
         try texts("SELECT job FROM log EXCEPT SELECT job FROM log_tenant").map { UID($0) }
     }
 
-    /// Extends retention to the current `ages` of the jobs whose logs would expire at `now`.
+    /// Keeps logs longer if their job's retention has been raised since they were opened.
+    ///
+    /// `ages` is given the jobs that have logs expired at `now`, and returns how long each of them
+    /// currently keeps logs. No retention is shortened.
     package func extendRetention(
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]
@@ -320,6 +324,7 @@ package actor SQLiteLogSink: LogSink {
         try LogError.translating { try tables.connection.writing(body) }
     }
 
+    /// Writes `buffer`; returns `false` and writes nothing if another process has changed the log.
     private func store(_ buffer: LogBuffer) throws(LogError) -> Bool {
         try write { try tables.store(buffer) }
     }

@@ -55,6 +55,7 @@ package struct CalendarsQuery: PayloadStruct {
 package struct CalendarView: PayloadStruct {
     /// The jobs that use the calendar.
     package struct Status: PayloadStruct {
+        /// The maximum number of job names in `jobs`.
         private static let namedJobs = 5
 
         package var jobCount = 0
@@ -80,6 +81,7 @@ package struct CalendarView: PayloadStruct {
 
     package var head = ObjectHead()
     package var spec = SpecTree<CalendarSpec>(.null)
+    /// Why the stored calendar cannot be decoded; `nil` if it can.
     package var unreadable: String?
     package var status: Status?
     package var isDryRun = false

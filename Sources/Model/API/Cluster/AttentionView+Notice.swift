@@ -36,7 +36,10 @@ extension AttentionView {
             .always(
                 "state",
                 \.state,
-                "The message's state; it is also `refused` while delivery is being retried."
+                """
+                The delivery state. `refused` means that the last attempt was rejected, though \
+                Rota may still retry; `planned` means that the message will be created later.
+                """
             ),
             .optional(
                 "message",

@@ -67,7 +67,8 @@ package struct AttentionView: PayloadStruct {
     /// The category of a problem.
     ///
     /// `homeless`: no node can run a job. `blocking`: a run holds up its job's later starts.
-    /// `sealed`: an encrypted value is missing.
+    /// `sealed`: an encrypted value is missing. `waiting`: a run is late, was refused or takes too
+    /// long. `messages`: notifications cannot be delivered.
     package enum Kind: String, WireEnum {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
         case waiting, approval, worker, store, timers
@@ -97,6 +98,7 @@ package struct AttentionView: PayloadStruct {
     package var kind = OpenEnum<Kind>(text: "")
     package var job = ""
     package var summary = ""
+    /// `summary` as a code with values, which clients can translate.
     package var reason: Reason?
     package var hint = ""
     package var run: RunID?

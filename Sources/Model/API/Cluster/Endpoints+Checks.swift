@@ -31,7 +31,9 @@ package struct FindingView: PayloadStruct {
     package var status = OpenEnum<Status>(text: "")
     package var detail = ""
     package var fix = ""
+    /// `detail` as a code with values, which clients can translate.
     package var reason: Reason?
+    /// `fix` as a code with values, which clients can translate.
     package var remedy: Reason?
 
     package static let table = FieldTable<Self>([

@@ -42,7 +42,7 @@ package struct KeyRingView: PayloadStruct {
 
 /// The fields common to every response about a key, inlined into that response.
 package struct KeyHead: PayloadStruct {
-    /// A key's stage in the rotation.
+    /// A key's stage in the rotation: not yet in use, active (`used`), or no longer in use.
     package enum State: String, WireEnum { case waiting, used, retired }
 
     package var id = 0

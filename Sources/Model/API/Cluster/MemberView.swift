@@ -107,6 +107,7 @@ package struct MemberView: PayloadStruct {
     package var roundTripMilliseconds: Double?
     package var healthScore = 0
     package var incidents: [String] = []
+    /// The problems in `incidents`, each as a code with values, which clients can translate.
     package var codedIncidents: [Reason] = []
 
     /// Forwards to the member's gossiped properties.

@@ -52,7 +52,10 @@ package struct EventsQuery: PayloadStruct {
 
 /// One event of a feed.
 package struct EventView: PayloadStruct {
-    /// The type of an event; a `bookmark` only reports the feed's position.
+    /// The type of an event.
+    ///
+    /// A `bookmark` only reports the feed's position, `lagging` warns that the client is falling
+    /// behind, and `reset` ends a feed that cannot continue.
     package enum EventType: String, WireEnum { case put, delete, bookmark, lagging, reset }
 
     /// Why a feed cannot resume: its position is too old, predates a restore, or is in the future.

@@ -81,7 +81,9 @@ package struct BackfillView: PayloadStruct {
     package enum Outcome: String, WireEnum {
         case start
         case startAgain = "start-again"
+        /// Left out because it has already run.
         case hasRun = "has-run"
+        /// Left out because it is already running or waiting to start.
         case underWay = "under-way"
         /// Left to the scheduler, which has not yet run or skipped it.
         case toCome = "to-come"

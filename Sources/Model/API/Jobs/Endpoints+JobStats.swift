@@ -75,7 +75,10 @@ package struct JobStatsView: PayloadStruct {
         .always(
             "usual_ms",
             \.usualMilliseconds,
-            "The median duration of the last ten successful runs.",
+            """
+            The median duration of the last ten successful runs, in milliseconds; estimated from \
+            the daily totals if no such run is retained.
+            """,
             as: 1_250
         ),
         .always(

@@ -67,7 +67,7 @@ package struct JobCountView: PayloadStruct {
     )
 }
 
-/// What a list of jobs can be sorted by.
+/// The sort keys of a job list: name, next scheduled time, last run, or time of the last edit.
 package enum JobOrder: String, CaseIterable, Sendable {
     case name, next, last, updated
 }

@@ -8,6 +8,7 @@ package import Vocabulary
 package struct JobView: PayloadStruct {
     package var head = ObjectHead()
     package var spec = SpecTree<JobSpec>(.null)
+    /// Why the stored job cannot be decoded; `nil` if it can.
     package var unreadable: String?
     package var status = Status()
     package var isDryRun = false
@@ -26,6 +27,7 @@ package struct JobView: PayloadStruct {
 extension JobView {
     /// When a job is due, and how its runs have gone.
     package struct Status: PayloadStruct {
+        /// The schedule described in words, rather than its cron expression.
         package var scheduleText = ""
         package var codedScheduleText: Reason?
         package var next: Instant?
@@ -166,7 +168,7 @@ package struct PauseView: PayloadStruct {
         }
     }
 
-    /// The same pause as the model type that a job stores.
+    /// A model pause with this reason, start and end; `parts` and their owners are not copied.
     package var pause: Pause { Pause(reason: reason, since: since, until: until) }
 
     /// The reasons of all its parts in one line.

@@ -37,6 +37,9 @@ extension VerdictView {
     /// A command that runs a scheduled time late, or changes the outcome of the next one.
     package struct Remedy: PayloadStruct {
         /// The kind of action, for clients that offer a button instead of the command.
+        ///
+        /// `look` stands for every other command: most only show information, but some make
+        /// changes.
         package enum Action: String, WireEnum {
             case backfill
             case backfillAgain = "backfill-again"

@@ -22,6 +22,7 @@ package enum WhyVerdict: String, WireEnum {
     case paused
     /// Excluded or moved by a calendar.
     case calendar
+    /// The time asked about is not one of the job's scheduled times.
     case notDue = "not-due"
     /// Before the job was created.
     case unborn = "before-the-job"

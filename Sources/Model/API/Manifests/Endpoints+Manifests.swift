@@ -25,10 +25,14 @@ extension Manifest.Action: WireEnum {}
 package struct ApplyQuery: PayloadStruct {
     package var prunes = false
     package var prunedKinds: [OpenEnum<ManifestKind>] = []
+    /// The set to put the applied objects in, and whether they may be taken from another set.
     package var marking = SetAssignment()
     package var dryRun = TrialQuery()
 
-    /// All kinds that are pruned.
+    /// The kinds whose objects are deleted if the manifests do not list them.
+    ///
+    /// These are `prunedKinds`. `prunes` adds jobs if no set is named; with a set and no
+    /// `prunedKinds`, it selects all kinds.
     package var pruned: Set<ManifestKind> {
         let named = Set(prunedKinds.compactMap(\.known))
         guard prunes else { return named }

@@ -152,7 +152,7 @@ package struct IncidentView: PayloadStruct {
             .defaulted(
                 "paused",
                 \.isPaused,
-                "Whether its job is paused, which suspends escalation."
+                "Whether the affected job is paused, which suspends the incident's escalation."
             ),
             .healthySince(\.healthySince),
             .optional(

@@ -125,6 +125,7 @@ package struct SendingQuery: PayloadStruct {
 
 /// The response to sending: all messages, plus the inlined fields of the first unsent one.
 package struct SendingView: PayloadStruct {
+    /// The first message that has not been sent, or the very first if all have been.
     package var first = MessageView()
     package var items: [Encoded<MessageView>] = []
 

@@ -23,7 +23,9 @@ package struct MessageRequest: Equatable, Sendable {
         self.text = text
     }
 
-    /// The equivalent message task of a job.
+    /// The request as the task that a job would run to send this message.
+    ///
+    /// Without a template, it gets one that inserts the title and text from ``values`` unchanged.
     package var task: MessageTask {
         var task = message
         if !hasTemplate {

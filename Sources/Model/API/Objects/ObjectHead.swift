@@ -108,7 +108,7 @@ extension Field where Owner: Payload {
         .always("tenant", path, "The tenant that it belongs to.", as: "default")
     }
 
-    /// The field `set`.
+    /// The field `set`, which names a group of objects that `rota apply` manages together.
     static func applySet(_ path: Path<String?>, _ help: String) -> Self {
         .optional(Manifest.Key.set.rawValue, path, help, as: "shop", format: .applySet)
     }

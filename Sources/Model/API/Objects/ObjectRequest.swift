@@ -12,6 +12,7 @@ package struct ObjectRequest<Spec: NamedSpec>: PayloadStruct {
     package var version: Int64?
     private var kind: String?
     private var applySet: String?
+    /// The fields that only the cluster sets, which a request may contain but which are ignored.
     private var readOnly: [String: Value] = [:]
 
     package init() {}

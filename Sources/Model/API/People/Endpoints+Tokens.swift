@@ -27,7 +27,7 @@ extension Endpoints {
 /// A page of tokens.
 package typealias TokenListing = Listing<TokenView, Nothing>
 
-/// An API token; its rights are `nil` if this release cannot read the stored token.
+/// An API token; its name, tenant and role are `nil` if this release cannot read the stored token.
 package struct TokenView: PayloadStruct {
     /// When and from where a token was used; the store keeps it in this form.
     package struct Use: PayloadStruct {

@@ -116,6 +116,7 @@ package struct TriggerView: PayloadStruct {
     package var origin = CauseView()
     package var notBefore = Instant.epoch
     package var waits = ""
+    /// The explanation in `waits` as a code with values, which clients can translate.
     package var wait: Reason?
 
     package static let table = FieldTable<Self>(

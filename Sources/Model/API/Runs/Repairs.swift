@@ -114,7 +114,7 @@ extension Field where Owner: Payload {
         .defaulted(
             "again",
             path,
-            "Rerun even after a success, including all shards and downstream jobs."
+            "Rerun the job, all its shards and its downstream jobs, even those that succeeded."
         )
     }
 }

@@ -30,6 +30,7 @@ package struct RunView: PayloadStruct {
     package var durationMilliseconds: Int64?
     package var exit: Exit?
     package var reason = ""
+    /// The text in `reason` as a code with values, which clients can translate.
     package var ending: Reason?
     package var kill: Kill?
     package var isLost = false
@@ -55,7 +56,9 @@ package struct RunView: PayloadStruct {
 
     package init() {}
 
-    /// Creates the view; `isLost` says whether the run is open and its session is gone.
+    /// Creates the view; pass `isLost` if the run is unfinished and its node's lease has ended.
+    ///
+    /// The run is then shown as lost, unless its work can continue without that node.
     package init(_ run: RunRecord, isLost: Bool = false) {
         let isLost = isLost && !run.outlivesNode
         id = run.id
@@ -305,7 +308,10 @@ package struct CauseView: PayloadStruct {
         .always(
             "cause_detail",
             \.detail,
-            "The user who requested the run, or the run being retried.",
+            """
+            Depending on `cause`: the user who requested the run, the id of the run being \
+            retried, the timer's key, or the node that a shard is meant for; otherwise empty.
+            """,
             as: "ada"
         ),
     ])

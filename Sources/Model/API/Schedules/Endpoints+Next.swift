@@ -135,7 +135,7 @@ package struct StartLoadQuery: PayloadStruct {
         .defaulted(
             "minutes",
             \.minutes,
-            "The length of each interval.",
+            "The length of each interval, in minutes.",
             format: .integer(in: 1...1_440)
         ),
         .defaulted("n", \.count, "The number of intervals.", format: .pageSize),

@@ -15,6 +15,7 @@ extension Language: WireEnum {}
 
 /// Selects the language in which schedules are described.
 package struct LanguageQuery: PayloadStruct {
+    /// The language as the request names it, if it does.
     private var word: OpenEnum<Language>?
 
     package var language: Language { word?.known ?? .english }

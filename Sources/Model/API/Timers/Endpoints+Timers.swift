@@ -192,7 +192,7 @@ package struct TimerBatchRequest: PayloadStruct {
 }
 
 extension TimerRequest {
-    /// The paths of the payloads in a single timer request and in a batch.
+    /// Where timer payloads are in a request body, as field names: for one timer, and for a batch.
     package static let payloadPaths = [
         [name(of: \.payload)], [TimerBatchRequest.name(of: \.items), name(of: \.payload)],
     ]

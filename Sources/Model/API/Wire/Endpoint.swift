@@ -114,11 +114,11 @@ package enum HTTPMethod: String, Sendable {
 package struct EndpointDescription: Sendable {
     /// A special behaviour of an endpoint.
     package enum Trait: Sendable {
-        /// `tenant=*` asks for all that the caller may see.
+        /// With `tenant=*`, the response covers every tenant that the caller may see.
         case listsAllTenants
         /// The handler parses the raw body itself; `Body` only documents it.
         case readsRawBody
-        /// The timers' payloads in its body are kept as they are written.
+        /// Timer payloads in the request body keep their original JSON text, without reformatting.
         case keepsPayloads
         /// A query parameter can omit any fields from the items in the response.
         case selectsFields

@@ -8,6 +8,7 @@ package import Vocabulary
 package struct Listing<Item: Payload, More: Payload>: PayloadStruct {
     package var items: [Encoded<Item>] = []
     package var next: String?
+    /// Further fields about the list as a whole, such as a total count.
     package var more = More()
 
     package init() {}

@@ -83,7 +83,7 @@ package struct EmptyRequest: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// A field that is always there; an optional property is `null` where it is `nil`.
+    /// A field that is always written, as `null` if its property is `nil`.
     package static func always<Content: WireValue>(
         _ name: String,
         _ path: Path<Content>,
@@ -109,10 +109,10 @@ extension Field where Owner: Payload {
         return Content.readsNull ? field.readingNull : field
     }
 
-    /// A copy that rejects `null`.
+    /// A copy that rejects `null`, by passing it to a format that does not accept it.
     ///
-    /// Use it where the default does more than the sender may intend, because a script sends `null`
-    /// for a variable that it has not set.
+    /// Otherwise `null` counts as an omitted field. Use this where the default does more than the
+    /// sender may intend, because a script sends `null` for a variable that it has not set.
     package var rejectingNull: Self { readingNull }
 
     /// A field that is left out where its property has its default.

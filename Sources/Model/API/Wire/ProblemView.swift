@@ -17,8 +17,7 @@ package struct ProblemView: PayloadStruct {
     package struct Fault: PayloadStruct {
         package var pointer = ""
         package var detail = ""
-        /// The error code; it and `values` are `nil` once the errors' values exceed their size
-        /// limit.
+        /// The error code; `nil`, like `values`, once the values of the errors so far exceed 8 KiB.
         package var code: String?
         package var values: [String: Value]?
 

@@ -12,6 +12,7 @@ package final class RequestReasons: Catalogue {
         "range-invalid",
         "this is not a valid byte range; write two offsets, the smaller first"
     )
+    /// The error for a message with both a template and its own title or text, not an empty one.
     package let messageEmpty = PlainSentence(
         "message-empty",
         """
