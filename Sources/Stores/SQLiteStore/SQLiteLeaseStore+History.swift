@@ -43,6 +43,7 @@ extension SQLiteLeaseStore {
         return try identify()
     }
 
+    /// Imports the run history of a backup.
     package func restore(past: [RunEvent]) throws(StoreError) {
         try transact { file, model, _ in
             for job in past.jobs { try file.load(job: job, into: &model) }
@@ -77,6 +78,7 @@ extension StoreFile {
         }
     }
 
+    /// Deletes all pending runs, and records those that came from a schedule as skipped.
     fileprivate func dropTriggers(at now: Instant) throws {
         for waiting in try triggers(where: "1", []) where waiting.trigger.cause.isOfSchedule {
             let skip = SkipRange.single(waiting.trigger.key.scheduledTime, because: .history)
@@ -85,6 +87,8 @@ extension StoreFile {
         try run("DELETE FROM pending")
     }
 
+    /// Resets each job's count of open runs, and records its scheduled times up to `now` as
+    /// skipped, since they may have run after the backup was taken.
     fileprivate func advanceSchedules(to now: Instant) throws {
         try run("UPDATE cursor SET open=0 WHERE open>0")
         let behind = try rows(

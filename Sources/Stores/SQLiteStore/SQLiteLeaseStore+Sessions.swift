@@ -106,6 +106,7 @@ extension SQLiteLeaseStore {
         locks.drop(session)
     }
 
+    /// Ends up to `limit` of the runs that the session `dead` left open, except those in `spared`.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,

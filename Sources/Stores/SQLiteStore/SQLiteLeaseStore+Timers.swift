@@ -5,6 +5,7 @@ internal import SQLite
 package import Vocabulary
 
 extension SQLiteLeaseStore {
+    /// Executes a command that changes a job's timers, in one transaction with `writes`.
     package func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
@@ -43,6 +44,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
+    /// SQL that selects a job's timers in one state, through the index that orders them by time.
     private static let inOrder = "INDEXED BY timer_place WHERE job=? AND state=?"
     /// SQL for whether a timer is in the hash buckets (lanes) in which the node claims first.
     private static let isInLanes = "(? >> (mark % \(TimerLanes.count))) & 1"
@@ -89,6 +91,8 @@ extension StoreFile {
         }
     }
 
+    /// The due timers in the claiming node's lanes, and those in any lane that are overdue by the
+    /// takeover delay.
     private func due(for claim: TimerClaim, of job: UID, at now: Instant) throws -> [TimerRecord] {
         try timers(
             """
@@ -104,6 +108,7 @@ extension StoreFile {
         )
     }
 
+    /// The next timers that the node will be allowed to claim, which determine when it asks again.
     private func upcomingTimers(
         of claim: TimerClaim,
         _ job: UID,

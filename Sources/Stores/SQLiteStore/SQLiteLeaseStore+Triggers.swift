@@ -94,10 +94,10 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    /// Loads the runs that a manual start would replace or be refused for, and the scheduled times
-    /// already taken.
+    /// Loads what a manual start of `job` can conflict with.
     ///
-    /// Past runs cannot collide with it.
+    /// These are the runs and triggers scheduled for `now` or later, whose times it must not reuse,
+    /// and the open runs if the overlap policy is `forbid` or `replace`.
     fileprivate func loadConflicts(
         of job: JobCursor,
         at now: Instant,

@@ -96,6 +96,7 @@ package actor SQLiteLeaseStore: LeaseStore {
         return StorePulse(head: meta.head, triggers: meta.triggers, kills: meta.kills)
     }
 
+    /// Waits up to `limit` for the counters to differ from `seen`, and returns them.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
@@ -109,7 +110,9 @@ package actor SQLiteLeaseStore: LeaseStore {
         try await renewals.renew(session)
     }
 
-    /// Checks the whole file for corruption, at most once a day.
+    /// Checks the whole file at most once a day, and throws if it is corrupt.
+    ///
+    /// The result is always empty, as this back end has no warnings to report.
     package func examine() async throws(StoreError) -> [Reason] {
         try await upkeep.checkDaily()
         return []
@@ -117,7 +120,7 @@ package actor SQLiteLeaseStore: LeaseStore {
 
     /// Writes all that is committed to a new file at `target`, while the store goes on working.
     ///
-    /// - Throws: ``StoreError/unavailable(_:)`` if there is such a file already.
+    /// - Throws: ``StoreError/incompatible(_:)`` if there is such a file already.
     package func backUp(to target: String) async throws(StoreError) {
         try await upkeep.backUp(to: target)
     }

@@ -145,7 +145,7 @@ extension StoreFile {
         recordChange()
     }
 
-    /// Writes a run that has ended in another cluster.
+    /// Inserts an ended run that is imported from a backup.
     private func restore(_ saved: StoredRun) throws {
         // Backups omit the manual flag, so set it where the unique index would otherwise clash.
         let twin = try first(

@@ -12,7 +12,9 @@ struct StoreMeta {
     var epoch: UInt32 { prunedThrough.epoch }
     /// The total number of writes, including those counted in the sessions' rows.
     var writes: Int64
+    /// A counter that rises when nodes should look for pending runs (triggers) again.
     var triggers: Int64
+    /// A counter that rises when there are new orders to kill runs.
     var kills: Int64
     /// The newest commit that pruning removed from the change log.
     var prunedThrough: Revision

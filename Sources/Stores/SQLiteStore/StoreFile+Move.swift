@@ -59,6 +59,7 @@ extension StoreFile: MoveSource {
         try execute("DELETE FROM event; \(triggers.joined()) COMMIT")
     }
 
+    /// The state that moves apart from the items: the store's id, counters and sessions.
     func header() throws(StoreError) -> MoveHeader {
         var model = StoreModel(storeID: try meta().storeID, tolerance: .zero, requestMemory: .zero)
         try loadMeta(into: &model)
@@ -77,6 +78,8 @@ extension StoreFile: MoveSource {
         try first("SELECT count(*) FROM \(kind.query.table)") { Int($0.integer(0)) } ?? 0
     }
 
+    /// Returns the next item of `kind` to export, continuing from the previous call, or `nil` after
+    /// the last one.
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
         let (table, columns, order) = kind.query
         let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"

@@ -19,7 +19,9 @@ final class StoreFile {
     let connection: Connection
     private let writeLock: FileLock
     private var prepared: ClaimStatements?
+    /// The size of the write-ahead log, in bytes, beyond which the next checkpoint is attempted.
     private var checkpointAt: Int64
+    /// The number of rows that the current transaction has changed.
     private var changed = 0
     /// Whether the current transaction must increment the counter that signals new triggers.
     var hasMovedTriggers = false
@@ -198,6 +200,7 @@ final class StoreFile {
         return statements
     }
 
+    /// Counts a row changed by one of the claim statements, which bypass ``run(_:_:)``.
     func recordChange() { changed += 1 }
 
     func execute(_ script: String) throws(StoreError) {

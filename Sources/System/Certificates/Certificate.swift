@@ -60,6 +60,7 @@ package struct Certificate: Equatable, Sendable {
         return unsafe gnutls_x509_crt_check_issuer(own.pointer, issuer.pointer) == 1
     }
 
+    /// Parses `pem` into a GnuTLS certificate object.
     static func open(_ pem: String) throws(CertificateError) -> Handle {
         let handle = unsafe Handle(gnutls_x509_crt_init, gnutls_x509_crt_deinit)
         let code = unsafe GnuTLS.withDatum(pem) {

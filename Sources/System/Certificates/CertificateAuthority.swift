@@ -77,6 +77,7 @@ package struct CertificateAuthority: Sendable {
         return try Self.sign(draft, as: issuer, with: key)
     }
 
+    /// Creates an unsigned certificate with the fields that authorities and servers share.
     private static func draft(
         _ name: String,
         _ publicKey: String,

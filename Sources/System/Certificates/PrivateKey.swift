@@ -48,6 +48,7 @@ package struct PrivateKey: Equatable, Sendable {
         return try PrivateKey(pem: pem)
     }
 
+    /// Parses the key into a GnuTLS object for signing.
     func open() throws(CertificateError) -> Handle {
         let key = unsafe Handle(gnutls_x509_privkey_init, gnutls_x509_privkey_deinit)
         let code = unsafe GnuTLS.withDatum(pem) {

@@ -124,6 +124,7 @@ struct EasyHandle: ~Copyable {
     var status: Int { unsafe ccurl_status(pointer) }
     /// Whether a connection was established, including a reused one, whose connect time is zero.
     var isConnected: Bool { unsafe ccurl_connect_time(pointer) > 0 || hasSent }
+    /// Whether any part of the request was sent.
     var hasSent: Bool { unsafe ccurl_sent(pointer) > 0 }
 
     /// The `errno` of the failed connection attempt.

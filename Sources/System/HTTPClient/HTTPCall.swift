@@ -27,6 +27,7 @@ package struct HTTPCall: Sendable {
     /// Whether to use a new connection, since curl resends a request if a reused one closes without
     /// a response.
     package var needsNewConnection = false
+    /// If set, the call sends its body as an email over SMTP instead of making an HTTP request.
     package var mail: MailEnvelope?
 
     package init(

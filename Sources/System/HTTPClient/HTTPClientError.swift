@@ -7,6 +7,7 @@ package struct HTTPClientError: Error, Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
         case malformedURL
         case unsupportedScheme(String)
+        /// The named part of the request, its method or a header, has an invalid character.
         case unsendable(String)
         case cannotResolve(host: String)
         /// The connection was refused or reset before it was established.
@@ -66,7 +67,7 @@ extension HTTPClientError: CustomStringConvertible {
         case .malformedURL: "\(url) is not a URL; write one like https://host:8080/path"
         case .unsupportedScheme(let scheme):
             "\(url) has the unsupported scheme \(scheme); write http or https"
-        case .unsendable(let what): "\(url): \(what) contains a control character; remove it"
+        case .unsendable(let what): "\(url): \(what) contains an invalid character; remove it"
         case .cannotResolve(let host):
             "\(url): no address found for \(host); check the name and the resolver"
         case .cannotConnect(let reason):

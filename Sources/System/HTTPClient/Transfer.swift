@@ -58,6 +58,7 @@ final class Transfer {
         unsafe ccurl_set_guard(handle, openSocket, approveRequest, context)
     }
 
+    /// The transfer that the context pointer of a curl callback refers to.
     private static func at(_ context: UnsafeMutableRawPointer?) -> Transfer? {
         unsafe context.map { unsafe Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
     }
@@ -96,6 +97,8 @@ final class Transfer {
     var handle: UnsafeMutableRawPointer { unsafe easy.pointer }
     var key: Key { unsafe Key(bitPattern: easy.pointer) }
 
+    /// Passes the bytes of a curl callback to `handler`, which returns whether to continue.
+    ///
     /// - Returns: what curl's callbacks return: `count`, or another number to end the transfer.
     private static func receive(
         _ data: UnsafePointer<CChar>?,

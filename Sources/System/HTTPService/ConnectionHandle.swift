@@ -31,6 +31,7 @@ internal import Vocabulary
         return unsafe poll(&request, 1, 0) > 0
     }
 
+    /// The client's IP address, or an empty string if it is unknown.
     var peer: String {
         guard let address = unsafe cmicrohttpd_peer(pointer) else { return "" }
         let length =

@@ -12,6 +12,7 @@ final class ConnectionTable: Sendable {
         var busy: Set<Int32> = []
         /// A sequence number for each waiting connection; the lowest has waited longest.
         var waiting: [Int32: UInt64] = [:]
+        /// The last sequence number given to a waiting connection.
         var count: UInt64 = 0
 
         var connections: Int { busy.count + waiting.count }
@@ -29,10 +30,12 @@ final class ConnectionTable: Sendable {
     private let limit: Int
     private let state = Mutex(State())
 
-    /// Starts evicting below `maximum`, where the daemon stops accepting, since closing takes a
-    /// moment.
+    /// Creates a table for a daemon that accepts at most `maximum` connections.
+    ///
+    /// Eviction starts a little below that number, because closing a connection takes a moment.
     init(maximum: Int) { limit = maximum - maximum / 16 }
 
+    /// Adds a new connection and, if the table is full, evicts the one that has waited longest.
     func opened(_ descriptor: Int32) {
         let evicted: Int32? = state.withLock { state in
             defer { state.wait(descriptor) }

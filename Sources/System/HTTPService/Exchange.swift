@@ -120,6 +120,7 @@ final class Exchange: Sendable {
 
     // MARK: Called from anywhere
 
+    /// Whether the client has disconnected while the handler is still working.
     private var isAbandoned: Bool {
         state.withLock { state in
             guard case .handling = state.phase else { return false }

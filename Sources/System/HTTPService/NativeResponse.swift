@@ -62,6 +62,8 @@ struct NativeResponse: ~Copyable {
         unsafe MHD_destroy_response(pointer)
     }
 
+    /// Adds a header to the response.
+    ///
     /// - Returns: `false` if the header cannot be sent, as with a line end in its value.
     func add(_ name: String, _ value: String) -> Bool {
         unsafe MHD_add_response_header(pointer, name, value) == .YES

@@ -11,6 +11,7 @@ internal import CODBC
 package final class Connection {
     private let environment: SQLHENV
     private let handle: SQLHDBC
+    /// The password, kept so that it can be redacted from error messages.
     let secret: String?
     /// Whether to pass UTF-8 directly, because the driver takes bytes and the driver manager's
     /// conversion from UTF-16 would lose characters.

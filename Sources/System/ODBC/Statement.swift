@@ -34,6 +34,7 @@ package final class Statement {
     private var parameters: BoundParameters?
     /// The columns of the current result; empty if it is not a result set, as for an update.
     package private(set) var header: [Column] = []
+    /// What the statement is doing, as error messages describe it.
     private var work = "running a statement"
     /// Ends the statement from another thread.
     package let canceller: Canceller

@@ -19,8 +19,9 @@ package struct CgroupRoot: Equatable, Sendable {
     private let own: String
     /// The cgroup that this process is in now: `own`, or a child of it with ``Occupancy/alone``.
     private let home: String
-    /// Whether child cgroups have the memory controller; `hasProcesses` is the same for pids.
+    /// Whether the runs' cgroups can limit memory.
     package let hasMemory: Bool
+    /// Whether the runs' cgroups can limit the number of processes.
     package let hasProcesses: Bool
 
     /// Creates the parent cgroup for runs, and tests it by creating a child.

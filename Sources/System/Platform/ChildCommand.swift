@@ -52,6 +52,7 @@ package struct ChildCommand: Equatable, Sendable {
 }
 
 extension ChildCommand {
+    /// The size of the arguments and environment as C strings, which the kernel limits.
     var sizeInBytes: Int {
         arguments.reduce(program.utf8.count + 1) { $0 + $1.utf8.count + 1 }
             + environment.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count + 2 }

@@ -5,7 +5,7 @@ internal import Glibc
 
 /// Keeps task output from using the last of a disk, which Rota's own data files need.
 package enum DiskSpace {
-    /// The maximum reserve that output may not use; a small disk reserves a quarter of its size.
+    /// The number of bytes to keep free, or a quarter of the disk if that is less.
     package static let reserve: Int64 = 64 << 20
 
     /// Whether the disk of `path` has less than the reserve free; `false` if unknown.

@@ -39,6 +39,7 @@ package final class LoopTasks: TaskExecutor {
     }
 }
 
+/// An actor that exists only to move a task onto the loop's thread.
 private actor LoopActor {
     private let loop: EventLoop
 

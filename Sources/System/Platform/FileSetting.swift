@@ -12,7 +12,9 @@ package final class FileSetting<Value: Sendable>: Sendable {
     private let parse: @Sendable ([UInt8]) throws -> Value?
     private let latest: Mutex<Value>
 
-    /// The caller reads `initial` itself, so that it can refuse to start with its own message.
+    /// Creates a setting whose first value the caller has already read.
+    ///
+    /// That lets the caller report a bad file at startup in its own words.
     package init(
         _ initial: Value,
         path: String?,

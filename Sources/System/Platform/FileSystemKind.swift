@@ -3,7 +3,7 @@
 internal import CLinux
 internal import Glibc
 
-/// Distinguishes file systems that several machines can mount from local ones.
+/// Tells network file systems from local ones, and measures and deletes single files.
 package enum FileSystemKind {
     /// The `statfs(2)` magic numbers of file systems whose locks or shared memory do not reach all
     /// clients.

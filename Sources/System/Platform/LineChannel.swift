@@ -127,6 +127,7 @@ package final class LineChannel: Sendable {
         if isTooLong { end() }
     }
 
+    /// Closes the connection, and reports `.ended` to the receiver.
     private func end() {
         let receive = state.withLock { $0.receive }
         close()
@@ -148,6 +149,7 @@ package final class LineChannel: Sendable {
         }
     }
 
+    /// Arranges to continue writing once the full socket has room, without blocking the thread.
     private func block() {
         guard let watch = ifSuccessful({ try WriteWatch(of: socket) }) else { return end() }
         state.withLock { state in

@@ -69,6 +69,7 @@ extension OpenFolder {
         return errno == ENOENT ? nil : errno
     }
 
+    /// Opens a subfolder after setting its mode to 0700, in case the task removed its permissions.
     private func forceOpen(_ name: Name, shownAs shown: String) -> OpenFolder? {
         unsafe fchmodat(descriptor, name, 0o700, AT_SYMLINK_NOFOLLOW)
         return ifSuccessful { try OpenFolder(name, in: descriptor, shownAs: shown) }

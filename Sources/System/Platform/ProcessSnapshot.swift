@@ -96,7 +96,9 @@ package final class ProcessSnapshot {
     /// exited.
     package var isComplete: Bool { entry(reaper) != nil }
 
-    /// The reaper's children that have `marker`, which are leaders or orphans.
+    /// The possible orphans that have `marker`, which may include the task's main process.
+    ///
+    /// Only the reaper's children are searched, unless the snapshot was created to search more.
     package func strays(marked marker: ProcessMarker) -> [ProcessEntry] { strays[marker] ?? [] }
 
     /// The strays that have `marker`, and all their descendants.

@@ -36,6 +36,8 @@ package enum ServiceManager {
         notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(time.components.seconds)000000")
     }
 
+    /// Sends `text` to systemd, ignoring failure.
+    ///
     /// - Returns: Whether `NOTIFY_SOCKET` is set.
     @discardableResult
     private static func notify(_ text: String) -> Bool {

@@ -28,9 +28,15 @@ extension SpawnError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .noSuchProgram(let path):
-            "there is no program `\(path)` on this node. Write an absolute path, such as /bin/sh"
+            """
+            there is no program `\(path)` on this node. Install it, or write the absolute path \
+            of one that exists, such as /bin/sh
+            """
         case .notExecutable(let path):
-            "`\(path)` may not be executed by the task's user. Check its mode and its owner"
+            """
+            `\(path)` cannot be executed by the task's user. Check its mode and its owner, and \
+            that a script starts with a #! line
+            """
         case .noSuchDirectory(let path):
             "there is no folder `\(path)` on this node. Create it, or name an existing one"
         case .directoryRefused(let path):

@@ -3,7 +3,7 @@
 internal import CLinux
 internal import Glibc
 
-/// A file's contents, with its owner and mode at the time of reading.
+/// A file's contents, with the owner and mode from which the caller decides whether to trust it.
 package struct TrustedFile: Equatable, Sendable {
     package let bytes: [UInt8]
     /// The user id of the file's owner.

@@ -82,6 +82,7 @@ extension Connection {
 
     // MARK: Sending
 
+    /// A request that was sent, and whose result has yet to be read.
     private struct Expected {
         let work: Work
         /// The SQL that this request prepares, or `nil` if it returns rows.

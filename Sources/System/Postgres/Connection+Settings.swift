@@ -21,7 +21,8 @@ extension Connection {
             (SELECT oid FROM pg_database WHERE datname=current_database()))
         """
 
-    /// Whether the connection goes through a pooler, so that no state may outlast a transaction.
+    /// Whether the connection goes through a pooler, where session state cannot be relied on beyond
+    /// one transaction.
     package var isPooled: Bool { pooling != nil }
 
     /// Makes all later statements run in `schema` with `settings`, whose values are SQL.

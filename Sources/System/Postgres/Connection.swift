@@ -212,6 +212,7 @@ extension Connection {
         }
     }
 
+    /// Drives a connection that libpq has begun to open until it is established.
     private static func finish(
         _ connection: OpaquePointer,
         _ work: Work,

@@ -36,10 +36,12 @@ package final class ConnectionPool: Sendable {
         /// The idle connections, oldest first; lending the oldest lets the others time out.
         var idle: [Entry] = []
         var openCount = 0
+        /// How often `closeAll()` was called; a connection from before the last call is not reused.
         var generation = 0
         var isListening = false
         var isTrimScheduled = false
-        /// The lower limit that holds for a while after a connection could not be opened.
+        /// A reduced connection limit, which holds for a while after a connection could not be
+        /// opened.
         var shortage: (limit: Int, until: Connection.Deadline)?
     }
 

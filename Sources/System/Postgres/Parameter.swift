@@ -74,6 +74,7 @@ enum ServerType {
     static let bytes: UInt32 = 17
     static let name: UInt32 = 19
     static let integer: UInt32 = 20
+    /// The 32-bit `int4`; `integer` is the 64-bit `int8`.
     static let shortInteger: UInt32 = 23
     static let text: UInt32 = 25
 }

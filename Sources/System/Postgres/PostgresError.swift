@@ -90,6 +90,7 @@ package struct SQLState: Hashable, Sendable {
     package static let undefinedColumn = Self("42703")
     package static let diskFull = Self("53100")
     package static let tooManyConnections = Self("53300")
+    /// PostgreSQL's `object_not_in_prerequisite_state`.
     package static let notInThisState = Self("55000")
     package static let lockNotAvailable = Self("55P03")
     package static let dataCorrupted = Self("XX001")

@@ -1,6 +1,6 @@
 // Encryption of secrets stored in the job list, which only members can read.
 
-/// Encrypts with the cluster's newest key, and decrypts with any of its keys.
+/// Encrypts with the cluster's key in use, and decrypts with any of its keys.
 package struct Vault: Sendable {
     private let keys: [SecretKey]
 

@@ -17,6 +17,7 @@ package struct ActivityHealth: Sendable {
         case hanging
     }
 
+    /// Consecutive failures of one activity, with the latest error.
     private struct Streak {
         let first: MonotonicInstant
         let last: MonotonicInstant
@@ -26,6 +27,7 @@ package struct ActivityHealth: Sendable {
     /// How long a failed store call still counts as failing if it is not retried.
     private static let failureExpiry = Duration.seconds(15)
 
+    /// The total number of failures of each activity, which a success does not reset.
     package private(set) var failureCounts: [Activity: Int] = [:]
     private let threshold: Duration
     private var streaks: [Activity: Streak] = [:]
@@ -56,6 +58,7 @@ package struct ActivityHealth: Sendable {
         streaks[activity] = Streak(first: first, last: now, error: error)
     }
 
+    /// The activities that have kept failing for at least the threshold, or are overdue to finish.
     package func failures(at now: MonotonicInstant) -> [Activity: Failure] {
         var failures: [Activity: Failure] = [:]
         for activity in streaks.keys {

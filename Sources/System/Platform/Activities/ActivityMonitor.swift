@@ -15,18 +15,22 @@ package final class ActivityMonitor: Sendable {
     private let health: Mutex<ActivityHealth>
     private let nextLogs = Mutex<[String: MonotonicInstant]>([:])
 
+    /// Creates a monitor that reports an activity once it has kept failing for `threshold`.
     package init(threshold: Duration, log: DaemonLog) {
         health = Mutex(ActivityHealth(threshold: threshold))
         self.log = log
     }
 
+    /// The activities that currently keep failing or hang; brief failures are not included.
     package var failures: [Activity: ActivityHealth.Failure] {
         health.withLock { $0.failures(at: SystemClock.monotonic) }
     }
 
     package var failureCounts: [Activity: Int] { health.withLock(\.failureCounts) }
 
-    /// See ``ActivityHealth/begin(_:isSlow:at:)``.
+    /// Records the start of `activity`, and returns the ticket to pass to ``end(_:error:)``.
+    ///
+    /// With `isSlow`, it may run much longer before it is reported as hanging.
     package func begin(_ activity: Activity, isSlow: Bool) -> Int {
         health.withLock { $0.begin(activity, isSlow: isSlow, at: SystemClock.monotonic) }
     }
