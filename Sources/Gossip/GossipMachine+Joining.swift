@@ -7,6 +7,7 @@ extension GossipMachine {
     private static let contactsPerJoin = 3
     private static let contactsPerRedial = 8
     private static let failedPerRedial = 3
+    /// The most addresses kept in `contacts` for failed members that the roster has forgotten.
     private static let reapedContacts = 128
     private static let leaveFanOut = 64
     private static let leaveQuorum = 3
@@ -30,6 +31,7 @@ extension GossipMachine {
         deadlines.joins.insert(now, at: 0)
     }
 
+    /// Compares rosters with a few contacts at each join attempt, and periodically while alone.
     mutating func joinIfDue(at now: MonotonicInstant) {
         if let join = deadlines.joins.first, join <= now {
             deadlines.joins.removeFirst()
@@ -80,6 +82,7 @@ extension GossipMachine {
         exchange(.compare(digest), with: address, for: .pushPull(with: address))
     }
 
+    /// Replies with the statements that the requester lacks, and the hashes of those we lack.
     mutating func respond(_ theirs: RosterDigest, request: UInt64, at now: MonotonicInstant) {
         let snapshot = RosterSnapshot(sender: theirs.sender, statements: [theirs.statement])
         _ = mergeRoster(snapshot, at: now)
@@ -179,6 +182,7 @@ extension GossipMachine {
         deadlines.redial = now + interval / 2 + jitter(below: interval)
     }
 
+    /// Once a minute, removes members that failed or left long ago from the roster.
     mutating func reapIfDue(at now: MonotonicInstant) {
         guard let due = deadlines.reap, due <= now else { return }
         deadlines.reap = now + .seconds(60)
@@ -244,6 +248,7 @@ extension GossipMachine {
         if orders.leaveAcks.count >= orders.requiredLeaveAcks { deadlines.leave = now }
     }
 
+    /// Repeats the leave announcement if due, and stops the machine on enough acks or a timeout.
     mutating func finishLeaving(at now: MonotonicInstant) {
         if let farewell = deadlines.leaveResend, farewell <= now { announceLeave(at: now) }
         guard let due = deadlines.leave, due <= now else { return }

@@ -12,7 +12,7 @@ package enum GossipEvent: Equatable, Sendable {
     case packet([Frame], from: PeerAddress)
     /// Several datagrams in order, whose resulting messages are sent together.
     case packets([ReceivedPacket])
-    /// A peer sent statements to compare; the response uses the same request number.
+    /// A peer sent membership updates to merge; the response uses the same request number.
     case snapshot(RosterSnapshot, request: UInt64)
     /// A peer asks how the rosters differ; the response uses the same request number.
     case digest(RosterDigest, request: UInt64)
@@ -139,6 +139,7 @@ package struct GossipMachine: Sendable {
     var broadcasts = BroadcastQueue()
     var prober = Prober()
     var changes: ChangeRelay
+    /// The kill orders and leave announcements that await acknowledgement.
     var orders = KillDelivery()
     var newcomers = NewcomerProbes()
     var budget = SuspicionBudget()
@@ -160,6 +161,7 @@ package struct GossipMachine: Sendable {
     /// When recurring work is due.
     struct Deadlines: Equatable, Sendable {
         var joins: [MonotonicInstant] = []
+        /// When to try joining again if alone; `nil` means that the machine is not running.
         var pushPull: MonotonicInstant?
         var gossip: MonotonicInstant?
         var redial: MonotonicInstant?

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// Tracks sent kill orders that are unacknowledged, and received ones already handled.
+/// Tracks unacknowledged kill orders, received ones already handled, and acks of this peer's leave.
 struct KillDelivery: Equatable, Sendable {
     struct Order: Equatable, Sendable {
         let number: UInt64
@@ -58,6 +58,7 @@ extension GossipMachine {
     /// How many "job last ran on this node" entries fit in one frame.
     private static let lastNodesPerFrame = 10
 
+    /// Sends `signal` to the member `name`, or to all present ones if that is `nil` or unknown.
     mutating func sendSignal(_ signal: Signal, to name: NodeName?, at now: MonotonicInstant) {
         if name == me.name { return outbox.append(.deliver(signal, from: me.name)) }
         let known = name.flatMap { roster[$0]?.member }
@@ -109,6 +110,7 @@ extension GossipMachine {
         }
     }
 
+    /// Delivers a signal, first acknowledging and deduplicating it unless `number` is 0.
     mutating func receive(
         _ signal: Signal,
         number: UInt64,

@@ -35,7 +35,7 @@ package enum MemberState: UInt8, CaseIterable, Comparable, Sendable {
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// The version that orders statements about one member; the greatest wins.
+/// The version that orders statements (gossiped updates) about one member; the greatest wins.
 ///
 /// - SeeAlso: Das, Gupta and Motivala, "SWIM", 2002, section 4.2; Rota adds the boot epoch, so that
 ///   a restarted process overrides every suspicion of its previous process.
@@ -88,7 +88,7 @@ package struct Member: Equatable, Sendable {
     package var tags: [String: String]
     package var flags: MemberFlags
     package var version: MemberVersion
-    /// The replica position in the member's last direct message; not included in statements.
+    /// How current the member's copy of the job list was in its last direct message; never relayed.
     package var position: Position
     /// Whether the member's current process is known only indirectly, so ``position`` is unknown.
     package var isKnownIndirectly = false
@@ -102,7 +102,7 @@ package struct Member: Equatable, Sendable {
     package var missingZones: [String] = []
     /// The load in the member's last direct message; not included in statements.
     package var load = MemberLoad()
-    /// The local health score in the member's last direct message, from 0 (healthy) to 8.
+    /// The member's last reported rating of its own responsiveness, from 0 (healthy) to 8.
     package var healthScore: UInt8 = 0
     /// How far its wall clock is ahead of ours: the median of our last probes of it.
     ///

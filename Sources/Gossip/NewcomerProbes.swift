@@ -31,6 +31,8 @@ struct NewcomerProbes: Equatable, Sendable {
 
 extension GossipMachine {
     /// Whether `statement` is a member's own announcement that it is new or has a new address.
+    ///
+    /// The `accuser` of a statement is its author, even if it says that the member is alive.
     func isUnverified(_ statement: Statement) -> Bool {
         guard tuning.probesNewcomers, statement.accuser == statement.member.name,
             statement.member.isPresent

@@ -228,7 +228,7 @@ extension GossipMachine {
         return nil
     }
 
-    /// Makes a random few of the members probe a new suspect soon, to refute or confirm it.
+    /// Queues a new suspect as our next probe, with odds such that only a few members do so.
     mutating func confirmSoon(_ name: NodeName) {
         let draw = Int.random(in: 0..<max(1, roster.presentCount), using: &generator)
         guard draw < tuning.indirectProbes + 1, prober.queue.last != name else { return }

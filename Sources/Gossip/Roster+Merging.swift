@@ -101,6 +101,7 @@ extension Roster {
         return !member.isPresent && age >= retention
     }
 
+    /// Counts `accuser` as confirming an existing suspicion, which shortens the time to refute it.
     private mutating func confirm(_ slot: Int, by accuser: NodeName) -> MergeResult {
         guard var suspicion = records[slot].suspicion, suspicion.accusers.count < 3,
             !suspicion.accusers.contains(accuser)

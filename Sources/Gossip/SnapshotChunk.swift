@@ -11,6 +11,7 @@ package struct SnapshotChunk: Equatable, Sendable {
     package var position: Position
     /// The revision up to which the sender has dropped tombstones.
     package var tombstoneCutoff: Revision
+    /// The number of objects encoded in `rows`.
     package var count: Int
     /// Whether this is the last chunk in key order.
     package var isLast: Bool

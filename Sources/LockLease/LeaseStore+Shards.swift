@@ -3,7 +3,10 @@
 package import Vocabulary
 
 extension LeaseStore {
-    /// Returns a failed sibling shard if `run` is a successful shard that has one; otherwise `run`.
+    /// Returns the run that represents the outcome of the whole scheduled time of `run`.
+    ///
+    /// That is `run` itself, unless it is a shard that succeeded while another shard failed; then
+    /// it is the failed shard's run.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
         guard run.cause.isShard, run.state.isSuccessful,
             let step = try await dividedStep(of: run.key)

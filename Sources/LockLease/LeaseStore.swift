@@ -343,7 +343,7 @@ extension LeaseStore {
         return try await runs(filter)
     }
 
-    /// Takes over runs of `dead`, whatever their `outage_grace`.
+    /// Closes up to `limit` open runs of `dead` as lost, even those still within `outage_grace`.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,

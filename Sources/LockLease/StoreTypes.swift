@@ -113,10 +113,10 @@ package enum EditExpectation: Equatable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .absent: "absence"
+        case .absent: "it not to exist"
         case .renaming(let name, let version): "version \(version) of \(name)"
         case .version(let version): "version \(version)"
-        case .any: "state"
+        case .any: "it to exist"
         }
     }
 }
@@ -203,6 +203,7 @@ package struct ClaimItem: Equatable, Sendable {
     package let subject: Subject
     /// The calendars used to compute the scheduled times; empty for a trigger.
     package let calendars: [CalendarVersion]
+    /// For a job with a ``JobFlow``, what only the node knows, such as which nodes are eligible.
     package var snapshot: ClaimContext?
     /// The claiming node's clock time, if the node used it to decide that times were missed.
     ///
@@ -253,7 +254,7 @@ package struct PlannedRun: Equatable, Sendable {
 package enum ClaimOutcome: Equatable, Sendable {
     /// The cursor moved; these runs are the claimant's. Empty if all were skipped or queued.
     case won([Grant])
-    /// Another claimant moved the cursor or took the trigger.
+    /// Another claimant moved the cursor or took the trigger, or there is no room for the run yet.
     case taken(cursor: Instant)
     /// The claimant's copy of the job or of one of its calendars is out of date.
     ///
@@ -261,8 +262,11 @@ package enum ClaimOutcome: Equatable, Sendable {
     case stale(current: Revision)
     /// The job is paused: nothing starts, the cursor did not move.
     case disabled
-    /// A scheduled time or ``ClaimItem/judgedAt`` is ahead of the store's clock by more than the
-    /// tolerance.
+    /// The claim should be repeated later.
+    ///
+    /// Either a claimed time or ``ClaimItem/judgedAt`` is too far ahead of the store's clock, or
+    /// the start must wait, as for a cooldown or a pool's rate. In that case `clock` may be shifted
+    /// so that the trigger appears due when the wait ends.
     case early(clock: Instant)
     /// The job is deleted or was never there.
     case gone
@@ -316,6 +320,7 @@ package struct Completion: Equatable, Sendable {
     package var hasNoPod = false
     /// The values that the task printed with `::set`, for downstream jobs.
     package var results: [String: String] = [:]
+    /// The results that the task set but that were not kept, each with the reason.
     package var dropped: [String: ResultLoss] = [:]
     package var lane = CommitLane.plain
 

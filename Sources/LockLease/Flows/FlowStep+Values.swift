@@ -48,7 +48,9 @@ extension FlowStep {
         if let shard { collect(given, of: shard) }
     }
 
-    /// Records that a shard dropped the results `lost`; call this before merging its results.
+    /// Tracks which of the dropped results `lost` were dropped only by failed shards.
+    ///
+    /// Rerunning those shards clears such losses. Call this before merging the results of a shard.
     mutating func record(lost: some Sequence<String>, shardSucceeded succeeded: Bool) {
         guard !succeeded else { return shards.lostByFailed.subtract(lost) }
         shards.lostByFailed.formUnion(

@@ -36,7 +36,7 @@ package struct FlowStep: Equatable, Sendable {
     package internal(set) var startParameters: [String: String] = [:]
     /// The step's own results that are not passed downstream.
     package internal(set) var dropped: [String: ResultLoss] = [:]
-    /// The inputs that are missing although they may have been set, by ``InputName``.
+    /// Why each missing input, which an upstream job may have set, was lost; by ``InputName``.
     package internal(set) var withheld: [String: ResultLoss] = [:]
     /// When the step was skipped because of a pause.
     package internal(set) var pausedAt: Instant?
@@ -93,7 +93,9 @@ package struct StepShards: Equatable, Sendable {
     var live: [Int] = []
     /// The shards waiting to be rerun.
     var toRerun: [Int] = []
+    /// The attempt number with which shards start, raised each time the step is rerun.
     var firstAttempt = 1
+    /// Whether the step was killed, so that no further shards start.
     var isStopped = false
     /// For a broadcast, the node of each shard.
     var nodes: [NodeName] = []
@@ -104,6 +106,7 @@ package struct StepShards: Equatable, Sendable {
     /// The results that were dropped only by unsuccessful shards.
     var lostByFailed: Set<String> = []
 
+    /// The number of shards that have finished and are not waiting to be rerun.
     package var ended: Int { issued - live.count - toRerun.count }
 
     /// Returns the next shard to trigger and marks it live, if `window` has room.
@@ -123,7 +126,8 @@ struct StepIndex {
     /// The maximum number of starts that may wait for one job.
     static let backlogLimit = 1_000
 
-    /// The time up to which a scheduled time may have run although it has no step.
+    /// The time up to which steps may have been discarded, so a time without one may still have
+    /// run.
     var horizon: Instant
     var open: [Instant] = []
     var finished: [Instant] = []

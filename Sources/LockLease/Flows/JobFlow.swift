@@ -27,8 +27,10 @@ package struct JobFlow: Equatable, Sendable {
     var priority = 0
     var pausedUntil: Instant?
     var plannedPauses: [Pause] = []
+    /// Whether the job's chain must finish one scheduled time before it starts the next.
     var isSerial = false
     var cooldown: Duration?
+    /// The extra time that a task may run while its node cannot reach the store.
     var outageGrace = Duration.zero
     /// Where in Kubernetes the job's Pods run, if it uses Pods.
     var site: PodSite?

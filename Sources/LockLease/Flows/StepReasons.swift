@@ -12,7 +12,7 @@ package final class StepReasons: Catalogue {
     package let stepPaused = PlainSentence("step-paused", "it was paused")
     package let stepBacklogged = PlainSentence(
         "step-backlogged",
-        "too many of its scheduled times were waiting"
+        "the job already had too many runs waiting to start"
     )
     package let stepWithoutShards = PlainSentence("step-without-parts", "it has no shards")
     package let outcomeUnknown = Sentence<String>(

@@ -232,6 +232,7 @@ extension StoreModel {
         }
     }
 
+    /// Whether `job` already has the maximum number of pending starts.
     private mutating func isBacklogged(_ job: JobCursor) -> Bool {
         index(of: job.uid)?.open.count ?? 0 >= StepIndex.backlogLimit
             && triggers(of: job.uid).count >= StepIndex.backlogLimit

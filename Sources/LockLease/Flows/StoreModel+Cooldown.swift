@@ -7,6 +7,7 @@ package struct Cooldown: StoreEncodable {
     fileprivate var lastEnd: Instant
     /// The latest time to which a start was deferred; an edit may since have shortened the wait.
     fileprivate var heldUntil: Instant
+    /// Whether the job's latest start was a backfill.
     fileprivate var wasBackfill: Bool
 
     package static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "cooldown" }
@@ -49,6 +50,8 @@ extension StoreModel {
     }
 
     /// The response to a node that claims a pending start during a cooldown; `nil` if it may run.
+    ///
+    /// The start may be moved to the end of the cooldown, which is reported as a win with no runs.
     mutating func cooldownRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
         guard job.flow.cooldown != nil else { return nil }
         if case .manual = trigger.cause { return nil }
@@ -89,7 +92,8 @@ extension StoreModel {
 
     /// The scheduled time of upstream job `uid` that a dependent job waits for, normally `due`.
     ///
-    /// If a cooldown job may have skipped `due`, its latest running or `begun` time is used.
+    /// A job with a cooldown may have skipped `due`. The result is then the latest of its times in
+    /// progress and of `begun`, the times that it is known to have started.
     mutating func awaitedTime(for due: Instant, of uid: UID, begun: [Instant]) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
         let running = activeTimes(of: uid) { !$0.isBackfill }.filter { $0 <= due }

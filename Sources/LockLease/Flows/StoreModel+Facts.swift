@@ -119,6 +119,7 @@ extension StoreModel {
         )
     }
 
+    /// Stores `step` and indexes it, which deletes the job's oldest step if it has too many.
     mutating func save(_ step: FlowStep, _ job: UID, _ time: Instant) {
         var index = index(of: job) ?? StepIndex(horizon: now)
         ledger[FlowStep.key(job, time)] = step.bytes

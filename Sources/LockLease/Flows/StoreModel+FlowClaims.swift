@@ -26,7 +26,10 @@ extension StoreModel {
         add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : end ?? now)
     }
 
-    /// The outcome of claiming `trigger` if it does not start a run; `nil` if it may start.
+    /// Decides a claim of `trigger`: `nil` if a run may start, and otherwise the reply to the node.
+    ///
+    /// If the step is instead sharded, skipped or made to wait for upstream jobs, the trigger is
+    /// consumed and the reply is a win with no runs.
     mutating func outcomeWithoutRun(
         of trigger: Trigger,
         _ job: JobCursor,

@@ -60,6 +60,7 @@ private struct PoolUsage: StoreEncodable {
     static let lapsePenalty = Duration.seconds(30)
 
     var jobs: [UID] = []
+    /// When a slot was last freed, from which the reservation for the next start is timed.
     var freedAt = Instant.epoch
     /// When each job last let a reservation expire, by uid string.
     var lapsed: [String: Instant] = [:]
@@ -88,7 +89,7 @@ private struct PoolUsage: StoreEncodable {
 
     /// Returns how many of the starts `ahead` still have an unexpired reservation.
     ///
-    /// The others lose their turn if `ahead` would fill all `free` slots.
+    /// If `ahead` would fill all `free` slots, the jobs with expired ones are recorded in `lapsed`.
     mutating func countReservations(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
         let late = ahead.filter {
             max($0.notBefore, freedAt).duration(to: now) >= Self.reservationTime
@@ -140,7 +141,10 @@ extension StoreModel {
         return true
     }
 
-    /// Refuses the claim of the pending start `trigger` if its pool has no slot; otherwise `nil`.
+    /// Refuses the claim of the pending start `trigger` unless its pool allows it to start now.
+    ///
+    /// It needs a free slot that is not reserved for a start ahead of it, and room under the rate
+    /// limit. A result of `nil` admits the start, and has already counted it against that rate.
     mutating func poolRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
         guard let pool = job.pool else { return nil }
         var (free, ahead, use) = slots(in: pool, for: job) { rival, priority in

@@ -153,6 +153,7 @@ extension StoreModel {
         job.gate.flow == nil ? rebuiltStep(job.uid, time) : step(job.uid, time)
     }
 
+    /// Whether `job` has an open run or a pending start for the scheduled time `time`.
     mutating func isBusy(_ job: JobCursor, at time: Instant) -> Bool {
         activeTimes(of: job.uid) { _ in true }.contains(time)
     }

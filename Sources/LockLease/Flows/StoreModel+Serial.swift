@@ -72,7 +72,10 @@ extension StoreModel {
             && !ParallelRanges(value(ParallelRanges.key(job.uid))).contains(time)
     }
 
-    /// Whether `trigger` would bring a second scheduled time into a serial chain.
+    /// Whether the pending start must wait because its serial chain is busy with another time.
+    ///
+    /// If the chain is free, this stores the list of its jobs, so later calls can load them at
+    /// once.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
         let time = trigger.key.scheduledTime
@@ -125,9 +128,10 @@ extension StoreModel {
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
 
-    /// The other scheduled time, if any, that blocks a step in the middle of a serial chain.
+    /// The other scheduled time, if any, that occupies the serial chain and so forbids a rerun.
     ///
-    /// A first job's attempt waits for its turn instead, unless it resumes its shards.
+    /// For the chain's first job this is `nil`, since its new attempt queues for its turn. Pass
+    /// `evenAsFirst` for actions that bypass that queue, such as resuming shards.
     mutating func blockingTime(
         of job: JobCursor,
         _ time: Instant,

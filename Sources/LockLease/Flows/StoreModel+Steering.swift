@@ -60,6 +60,7 @@ extension StoreModel {
         return found
     }
 
+    /// Restarts the jobs of `chain` that did not succeed for `time`; those after them wait again.
     private mutating func retry(
         _ chain: [JobCursor],
         _ time: Instant,
@@ -132,6 +133,8 @@ extension StoreModel {
         }
     }
 
+    /// Kills the runs of `chain` for `time`, prevents the rest, and returns the jobs that were
+    /// busy.
     private mutating func kill(
         _ chain: [JobCursor],
         _ time: Instant,

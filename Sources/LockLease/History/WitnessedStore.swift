@@ -49,7 +49,8 @@ package struct WitnessedStore: LeaseStore {
         try await jobNames.applied(to: reading(name, call))
     }
 
-    /// Makes a call that must fail if the store is refused.
+    /// Makes a call that changes the store, or throws if the store is refused for having lost
+    /// commits.
     private func writing<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,

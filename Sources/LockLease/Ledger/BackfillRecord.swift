@@ -11,6 +11,7 @@ package struct BackfillRecord: Equatable, Sendable {
     package static let retention = Duration.seconds(30 * 86_400)
 
     package let id: String
+    /// The job's name.
     package var name: ObjectKey
     package let job: UID
     package let author: String

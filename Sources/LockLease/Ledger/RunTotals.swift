@@ -145,7 +145,10 @@ extension LeaseStore {
         }
     }
 
-    /// The default retention, extended to keep events not yet totalled or after `position`.
+    /// The default retention, extended so that pruning keeps the events that are still unread.
+    ///
+    /// Those are the events not yet added to the totals, and those after `position`, which is how
+    /// far another reader has got.
     package func retention(
         sparing position: EventPosition?,
         at now: Instant

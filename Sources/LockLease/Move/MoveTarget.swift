@@ -50,7 +50,7 @@ package struct MoveHeader: Sendable {
 
 /// A store that a cluster leaves; no other process can use it while this value lives.
 package protocol MoveSource {
-    /// The move attempt for which this store was retired, if any.
+    /// The ticket that ``retire(for:)`` stored, or `nil` if this store has not been retired.
     func retirement() throws(StoreError) -> MoveTicket?
     func header() throws(StoreError) -> MoveHeader
     func count(_ kind: MovedKind) throws(StoreError) -> Int

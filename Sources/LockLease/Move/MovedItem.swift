@@ -32,7 +32,7 @@ package enum MovedItem: Sendable {
         }
     }
 
-    /// The job of a timer; one write takes the timers of only one job.
+    /// The timer's job, or `nil` for other items; one write takes the timers of only one job.
     package var timerJob: UID? {
         if case .timer(let timer) = self { timer.id.job } else { nil }
     }

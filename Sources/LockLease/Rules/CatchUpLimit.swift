@@ -21,7 +21,7 @@ package struct CatchUpLimit: Equatable, Sendable {
         self.continuesThrough = continuesThrough
     }
 
-    /// Removes catch-up runs beyond the limit, updates `progress`, and returns them as skipped.
+    /// Removes the catch-up runs beyond the limit and returns them as skips; updates `progress`.
     package func apply(to runs: inout [PlannedRun], _ progress: inout Progress?) -> [SkipRange] {
         let missed = runs.filter { $0.cause == .catchUp }.map(\.scheduledTime)
         var used = 0

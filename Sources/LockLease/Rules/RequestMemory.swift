@@ -116,6 +116,7 @@ extension PackedBytes {
 }
 
 extension PackedReader {
+    /// Decodes the pending start that a repeated manual request created the first time.
     package mutating func trigger(author: String) -> Trigger? {
         guard let id = number(), let job = text(), let instant = number(), let tenant = text(),
             let name = text(), let notBefore = number()

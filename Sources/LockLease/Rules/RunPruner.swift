@@ -4,8 +4,9 @@ package import Vocabulary
 
 /// Decides which closed runs of one job to prune, when given them newest first.
 package struct RunPruner {
-    /// The number of unsuccessful runs kept beyond `keep.runs`, without which a job that runs every
-    /// minute would lose its last failure after two hours.
+    /// How many of a job's latest failures are kept even if they fall outside `keep.runs`.
+    ///
+    /// Otherwise a job that runs every minute would lose its last failure after two hours.
     package static let keptFailures = 20
 
     private let keptRuns: Int

@@ -138,6 +138,7 @@ extension StoreModel {
         return grants
     }
 
+    /// Records a new open run with the next fencing token, and returns the permission to start it.
     private mutating func open(
         _ id: RunID,
         _ key: RunKey,
@@ -270,6 +271,7 @@ extension StoreModel {
         return Array(waiting.prefix(max(0, limit)))
     }
 
+    /// Removes and returns a pending start; for a shard, no further shards are queued either.
     package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
         self.now = now
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
@@ -282,6 +284,8 @@ extension StoreModel {
         return trigger
     }
 
+    /// Records the kill order of an open run, cancels any pending retry, and returns the run's
+    /// record.
     package mutating func kill(_ order: KillOrder) -> RunRecord? {
         now = order.requestedAt
         guard let run = runs[order.run] else { return nil }

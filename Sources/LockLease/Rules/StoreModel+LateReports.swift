@@ -125,9 +125,10 @@ extension StoreModel {
         }
     }
 
-    /// Records the `success` of `lost` as the attempt that `repetition` would have started.
+    /// Cancels the pending rerun `repetition`, because the run `lost` turned out to have succeeded.
     ///
-    /// Chains, alerts and anything else waiting for that attempt then see an ordinary end.
+    /// The rerun is recorded as a finished run with the outcome `success`, so chains, alerts and
+    /// anything else waiting for it see an ordinary end.
     private mutating func replace(
         _ repetition: Trigger,
         with success: Completion,

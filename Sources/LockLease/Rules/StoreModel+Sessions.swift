@@ -70,6 +70,7 @@ extension StoreModel {
         return true
     }
 
+    /// Ends `session`, and closes its open runs as lost.
     package mutating func closeSession(_ session: SessionID, at now: Instant) throws(StoreError) {
         self.now = now
         guard let isLive = isLive(session) else { throw .sessionLost }
@@ -136,6 +137,7 @@ extension StoreModel {
         return outcomes
     }
 
+    /// Whether `session` is still live, or `nil` if it is unknown.
     package func isLive(_ session: SessionID) -> Bool? {
         sessions[session]?.view.isLive
     }
@@ -206,6 +208,7 @@ extension StoreModel {
         return (run.retry, hasPending(key.job))
     }
 
+    /// Stores the outcome of `run` and emits its end event, without scheduling what follows.
     mutating func record(_ completion: Completion, of run: StoredRun) {
         var run = run
         run.record.state = completion.state

@@ -26,6 +26,7 @@ package struct StoreModel {
 
     package enum RequestOutcome: Equatable {
         case claim([ClaimOutcome])
+        /// An edit of the job list, with the sequence number of its revision.
         case commit(UInt64)
         case trigger(Trigger)
         case backfill([BackfillVerdict])
@@ -49,9 +50,11 @@ package struct StoreModel {
     /// How long a request's outcome is kept, so that a retry gets the same one.
     let requestMemory: Duration
 
+    /// The generation of the store's history, raised when the store is restored or moved.
     package var epoch: UInt32 = 1
     package var head = Position.start
     package var counters = StoreCounters()
+    /// The sequence number up to which the job list's commits are no longer kept in `batches`.
     package var compactedThrough: UInt64 = 0
 
     package var objects: [ObjectKey: ObjectRecord] = [:]
@@ -67,6 +70,7 @@ package struct StoreModel {
     package var pending: [TriggerID: PendingTrigger] = [:]
 
     package var timers: [TimerID: TimerRecord] = [:]
+    /// What the back end has found out about timers for the current call, beyond those in `timers`.
     package var timerFacts = TimerFacts()
 
     /// The run events, in one batch per call, oldest first.
@@ -129,6 +133,7 @@ package struct StoreModel {
         pending.values.contains { $0.trigger.key.job == job }
     }
 
+    /// Queues a pending start (trigger) for `key`, and registers the job as waiting in its pool.
     @discardableResult
     mutating func add(
         _ key: RunKey,

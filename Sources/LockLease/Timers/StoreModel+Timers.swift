@@ -6,7 +6,9 @@ package import Vocabulary
 package struct TimerFacts {
     /// A store counter from which fencing tokens are derived; it grows between claims of a timer.
     package var number: Int64?
-    /// For a claim, the positions of waiting timers that are not loaded; at least the earliest.
+    /// The due times and key hashes of waiting timers whose records were not loaded for a claim.
+    ///
+    /// They only serve to tell the node when to claim again, so the earliest ones are enough.
     package var ahead: [TimerPosition] = []
 }
 
@@ -91,6 +93,11 @@ extension StoreModel {
         return timer
     }
 
+    /// Stores `timer` if it changed, stamped with the current epoch, and updates the call's
+    /// outcome.
+    ///
+    /// The outcome counts a new timer as added, and lists a waiting one that is due soon even if it
+    /// is unchanged.
     mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
         if timer.state == .waiting, timer.at <= now + TimerClaim.horizon {
             call.outcome.dueSoon.append(timer.position)
@@ -134,6 +141,7 @@ extension StoreModel {
         call.outcome.responses.append(TimerResponse(result: result, timer: timers[id]))
     }
 
+    /// Ends a timer's run and frees its slots, or records a late report if it is already closed.
     private mutating func finish(
         _ end: TimerEnd,
         of job: UID,
@@ -166,6 +174,10 @@ extension StoreModel {
         call.outcome.ends.append(.recorded(retry: nil))
     }
 
+    /// Adds a timer from a backup, without risking a second run.
+    ///
+    /// A run that was open is closed as lost. A waiting timer that is already due is marked as
+    /// failed, because the old cluster may have run it after the backup.
     private mutating func restore(_ saved: TimerRecord, _ call: inout TimerCall) {
         var timer = saved
         if let run = timer.run, run.state.isOpen {

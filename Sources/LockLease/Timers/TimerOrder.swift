@@ -205,9 +205,11 @@ package struct TimerEnd: Equatable, Sendable {
 package struct TimerOutcome: Equatable, Sendable {
     /// Why nothing was done, or why a claim has left timers that are due.
     package enum Blocker: Equatable, Sendable {
+        /// The job is deleted or does not exist.
         case gone
         /// The job's revision differs from that in the order.
         case stale
+        /// The job is paused, its pool is full or at its rate limit, or its tenant is at a quota.
         case paused, pool, rate, quota
     }
 

@@ -150,6 +150,10 @@ extension TimerRecord {
         )
     }
 
+    /// Attaches `order` to the run that it names, if that is the timer's run in progress.
+    ///
+    /// With `cancelling`, the timer is cancelled too: at once if it is waiting to retry that run,
+    /// and otherwise when the run ends unsuccessfully.
     mutating func kill(_ order: KillOrder, cancelling: Bool) {
         guard run?.run == order.run else { return }
         if cancelling, state == .waiting { enter(.cancelled, at: order.requestedAt) }

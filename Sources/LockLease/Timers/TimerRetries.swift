@@ -28,7 +28,7 @@ extension StoreModel {
 }
 
 extension LeaseStore {
-    /// Returns, for each of `jobs` that is retrying timers, the timer that was due first.
+    /// Returns, for each of `jobs`, the one of its retrying timers that was first due earliest.
     ///
     /// - Complexity: Two reads for each such job; jobs without retries are skipped together.
     package func oldestRetriedTimers(of jobs: [UID]) async throws(StoreError) -> [UID: TimerRecord]
