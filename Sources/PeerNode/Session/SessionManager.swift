@@ -26,6 +26,7 @@ actor SessionManager: EventLoopActor {
     private var machine: SessionMachine
     /// The live session, as far as this node knows.
     private(set) var current: SessionID?
+    /// The store calls that the machine has requested and `run` has yet to start.
     private let work = Mailbox<SessionMachine.Action>()
 
     init(
@@ -44,8 +45,7 @@ actor SessionManager: EventLoopActor {
         machine = SessionMachine(settings: settings)
     }
 
-    /// Opens the session, or goes on with `former`, and keeps it until the surrounding task is
-    /// cancelled.
+    /// Opens a session, or resumes `former`, and renews it until the surrounding task is cancelled.
     func run(resuming former: SessionID? = nil) async {
         handle(former.map { .resume($0) } ?? .start)
         await withDiscardingTaskGroup { group in
@@ -119,7 +119,9 @@ actor SessionManager: EventLoopActor {
         }
     }
 
-    /// Closes the runs of `dead` whose `outage_grace` is over.
+    /// Takes over the open runs of the session `dead`, which ended `age` ago.
+    ///
+    /// A run is left alone until the `outage_grace` of its job has passed, as its node may return.
     private func takeOver(_ dead: SessionID, endedFor age: Duration) async throws(StoreError) {
         guard let session = current else { return }
         let open = try await store.openRuns(of: dead)

@@ -43,6 +43,7 @@ struct Collector: Sendable {
         return headers
     }
 
+    /// Builds the request that posts `body`, without sending it.
     func call(with body: [UInt8]) -> HTTPCall {
         HTTPCall(
             method: "POST",

@@ -65,6 +65,7 @@ final class SpanExporter: Sendable {
     var failure: String? { state.withLock { $0.failure } }
 
     func add(_ spans: [RunSpan]) { enqueue(spans.map(Item.span)) }
+    /// Queues the span of `run`, whose record is read from the store just before it is sent.
     func add(ended run: RunID) { enqueue([.unread(run)]) }
 
     /// Sends until the surrounding task is cancelled.
@@ -162,7 +163,7 @@ final class SpanExporter: Sendable {
         return max(0, spans.count - rejected)
     }
 
-    /// Records the current error, and logs it only if it has changed.
+    /// Records the error of the last delivery, or `nil` for success, and logs any change.
     private func recordFailure(_ failure: String?) {
         guard state.withLock({ exchange(&$0.failure, with: failure) }) != failure else { return }
         guard let failure else { return log.info("spans.sent") }

@@ -8,6 +8,7 @@ internal import Vocabulary
 /// The runs offered to a polling worker, streamed so that the server notices if it disconnects.
 final class PollBody: HTTPBodyStream {
     private let offers: Mutex<AsyncStream<[Value]>?>
+    /// Tells the broker that the worker has disconnected.
     private let hangUp: @Sendable () -> Void
 
     init(_ offers: AsyncStream<[Value]>, hangUp: @escaping @Sendable () -> Void) {
@@ -15,6 +16,7 @@ final class PollBody: HTTPBodyStream {
         self.hangUp = hangUp
     }
 
+    /// Waits for the offers and returns them as the only chunk; later calls return `nil`.
     func next() async -> [UInt8]? {
         guard var iterator = offers.withLock({ $0.take() })?.makeAsyncIterator() else { return nil }
         let runs = await iterator.next(isolation: #isolation) ?? []

@@ -53,6 +53,7 @@ final class WorkRoutes: Sendable {
         )
     }
 
+    /// Handles a worker's report, forwarding the items about other nodes' runs to those nodes.
     private func report(_ call: Call) async throws(Problem) -> HTTPResponse {
         guard call.request.body.count <= WorkReport.byteLimit else {
             throw Problems.nodes.reportTooLarge(call.request.body.count)
@@ -92,6 +93,7 @@ final class WorkRoutes: Sendable {
         return run.node
     }
 
+    /// Passes `items` to the node that owns their runs; returns its response, or `nil` on failure.
     private func forward(
         _ items: [WorkReport.Item],
         of report: WorkReport,

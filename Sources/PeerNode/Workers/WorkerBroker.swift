@@ -16,11 +16,15 @@ actor WorkerBroker: EventLoopActor {
     private let tagsChanged: @Sendable () -> Void
     private weak var dispatcher: Dispatcher?
     private var machine = OfferMachine()
+    /// The unanswered long polls, by serial number.
     private var polls: [Int: AsyncStream<[Value]>.Continuation] = [:]
+    /// The number of polls ever opened, which is the serial number of the latest.
     private var pollCount = 0
     private var isStepPlanned = false
+    /// How often the periodic timer has fired since it started; `nil` while it is stopped.
     private var ticks: Int?
     private var isReadingDrains = false
+    /// The node tags that advertise which apps have workers connected to this node.
     private(set) var tags = AppTags()
 
     init(
@@ -34,6 +38,7 @@ actor WorkerBroker: EventLoopActor {
         )
     }
 
+    /// Sets the dispatcher that is told of the workers' free slots from now on.
     func reportSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
 
     /// Sets the served tenants; the workers of other tenants are redirected to other nodes.
@@ -84,7 +89,7 @@ actor WorkerBroker: EventLoopActor {
 
     func runEnded(_ run: RunID) { machine.remove(run) }
 
-    /// Refuses the report of a worker that should use another node.
+    /// Throws if the reporting worker should use another node.
     func admit(_ report: WorkReport) throws(Problem) {
         if let refusal = machine.refusal(of: report) { throw refusal }
     }
@@ -123,7 +128,7 @@ actor WorkerBroker: EventLoopActor {
         return machine.view(of: tenant, at: SystemClock.monotonic, SystemClock.wall)
     }
 
-    /// Completes the open polls, so that none is cut off.
+    /// Answers the open polls with no offers, so that workers do not see a broken connection.
     func close() { for poll in polls.values { poll.finish() } }
 
     private func readDrains(of tenant: String) async throws(Problem) {

@@ -27,7 +27,7 @@ struct ClaimCache {
     /// SQL that fails with a division by zero if any of the ledger keys exists.
     private static let requireNone = "SELECT 1 / (count(*) = 0)::int4 FROM ledger WHERE key=ANY($1)"
 
-    /// Tenants that had a quota when last seen.
+    /// The tenants that had a run quota when last seen, whose claims cannot use the cache.
     var limitedTenants: Set<String> = []
     private var generation = 0
     private var jobs: [UID: CachedJob] = [:]
@@ -43,6 +43,7 @@ struct ClaimCache {
         self.generation = generation
     }
 
+    /// Caches job rows that were just written, one version beyond those read into `slice`.
     mutating func remember(_ cursors: [JobCursor], _ slice: Slice) {
         if jobs.count + cursors.count > Self.jobLimit { jobs = [:] }
         for cursor in cursors {

@@ -12,6 +12,7 @@ struct ServerIdentity: Equatable, Sendable {
     /// The first half of this store's advisory lock keys: the schema's OID.
     let lockSpace: Int64
     let types: RowTypes
+    /// Whether the connection goes through a pooler such as PgBouncer.
     let isPooled: Bool
 
     static let fingerprintQuery = Step.once(

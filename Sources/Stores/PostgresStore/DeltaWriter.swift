@@ -25,6 +25,7 @@ enum WriteCounter: Equatable {
 /// transaction.
 struct DeltaWriter {
     private let before: StoreModel
+    /// The version of each job's row when it was read, which must still hold when it is written.
     private let turns: [UID: Int64]
     private let delta: StoreDelta
     private let counter: WriteCounter
@@ -314,6 +315,7 @@ struct DeltaWriter {
         }
     }
 
+    /// How far the call advanced the counter that signals new triggers to nodes.
     private var triggers: Int64 {
         delta.counters.after.triggerPulse - delta.counters.before.triggerPulse
     }
@@ -372,6 +374,7 @@ struct DeltaWriter {
     private static let countInStore = """
         UPDATE meta SET writes=writes+$1, triggers=triggers+$2, kills=kills+$3
         """
+    /// SQL that counts a write and sets the position of the job list's newest commit.
     private static let moveHead = "\(countInStore), head_epoch=$4, sequence=$5, digest=$6"
 
     private mutating func putMeta() {

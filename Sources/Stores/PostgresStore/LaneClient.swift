@@ -48,6 +48,7 @@ final class LaneClient {
 
     var url: SchemaAddress { shared.url }
     var settings: PostgresStoreSettings { shared.settings }
+    /// The first half of this store's advisory lock keys: the schema's OID.
     var lockSpace: Int64 { shared.server?.lockSpace ?? 0 }
     var types: RowTypes { shared.server?.types ?? RowTypes() }
     var isInTransaction: Bool { borrowed != nil }
@@ -233,6 +234,7 @@ final class LaneClient {
         return borrowed.connection
     }
 
+    /// Returns the borrowed connection to the pool, unless a transaction is open on it.
     private func release() {
         guard let entry = borrowed, !entry.connection.isInTransaction else { return }
         borrowed = nil
@@ -255,6 +257,9 @@ final class LaneClient {
         }
     }
 
+    /// Classifies `error`, and suspends all lanes if the server was lost or has changed.
+    ///
+    /// It also records a commit whose outcome is unknown.
     private func failure(_ error: PostgresError, isCommitSent: Bool) -> QueryFailure {
         if error.isConflict { return .conflict(error) }
         if error.code == .lockNotAvailable { return .blocked(error) }
@@ -266,6 +271,7 @@ final class LaneClient {
         return .store(failure)
     }
 
+    /// Closes all connections, and suspends all lanes until the store is identified again.
     private func dropConnection(_ reason: String) {
         borrowed?.connection.close()
         shared.suspend(reason)

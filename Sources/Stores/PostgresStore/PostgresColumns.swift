@@ -217,6 +217,7 @@ extension StoredRun {
         "id text, kill_author text, kill_grace_ms int8, kill_at int8"
     )
 
+    /// The values of ``killColumns``, which record a request to kill the run.
     var kill: [Parameter] {
         [
             .text(record.id.text), .text(record.kill?.author),

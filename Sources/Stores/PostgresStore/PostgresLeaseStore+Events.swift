@@ -18,6 +18,10 @@ extension PostgresLeaseStore {
         return try position(of: "SELECT epoch, (SELECT min(number) FROM event) FROM meta")
     }
 
+    /// Returns the events after `position`, or `nil` if pruning or a restore has removed some.
+    ///
+    /// While an open transaction holds up the feed, the result is empty; if that lasts, this
+    /// throws.
     package func events(
         after position: EventPosition,
         limit: Int
@@ -27,7 +31,10 @@ extension PostgresLeaseStore {
                 since.duration(to: SystemClock.monotonic) >= settings.callTimeout * 2
             else { return [] }
             throw .unavailable(
-                "cannot read run events: PostgreSQL process \(writer.process) has not committed"
+                """
+                cannot read run events: PostgreSQL process \(writer.process) has not committed \
+                earlier ones. If this persists, end it with pg_terminate_backend
+                """
             )
         }
         guard end.epoch == position.epoch else { return nil }

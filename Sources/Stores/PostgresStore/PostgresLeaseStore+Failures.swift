@@ -56,6 +56,7 @@ extension PostgresLeaseStore {
         try client.read("SELECT \(HistoryTables.isMerged)").first?.flag(0) == true
     }
 
+    /// The FROM and WHERE clauses for the newest closed run of each job in `$1`, if it failed.
     private static let lastFailure = """
         FROM (SELECT uid FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL) AS job(wanted),
         LATERAL (SELECT * FROM closed_run WHERE \(newestRuns(of: "wanted")) LIMIT 1) AS run

@@ -127,7 +127,9 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Begins a transaction, and finds the jobs of some open runs before anything is locked.
+    /// Begins a transaction, and returns the jobs of a session's oldest open runs, without locking.
+    ///
+    /// `values` holds the session's ID and the maximum number of runs.
     private func jobsOfOldestRuns(_ values: [Parameter]) throws -> Parameter {
         let sql = "SELECT DISTINCT uid FROM open_run WHERE \(Self.oldestRuns)"
         let uids = try client.roundTrip([.begin, Step(sql, values)])[1].all("a run") { $0.text() }

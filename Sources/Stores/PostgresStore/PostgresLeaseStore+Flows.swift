@@ -13,10 +13,10 @@ extension PostgresLeaseStore {
             FROM unnest($2::text[]) AS tenant ORDER BY number) AS ordered
         """
 
-    /// The locks that serialize a tenant's flow calls, which cannot know in advance which jobs to
-    /// lock.
+    /// Returns statements that lock `tenants`, so that each has one call on its flows at a time.
     ///
-    /// Members running 0.2.0 take the first lock exclusively, for any tenant.
+    /// Such a call cannot know in advance which jobs to lock. It also takes a store-wide lock in
+    /// shared mode, because members running 0.2.0 take only that one, exclusively.
     func flowLocks(of tenants: Set<String>) -> [Step] {
         guard !tenants.isEmpty else { return [] }
         return [

@@ -5,6 +5,7 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
+    /// Reconnects if necessary, lets calls use the store again, and returns its identity.
     package func identify() throws(StoreError) -> StoreIdentity {
         try client.identify(until: client.deadline())
         return try identity()
@@ -66,7 +67,9 @@ extension PostgresLeaseStore {
         triggers=triggers+1, kills=kills+1 RETURNING epoch
         """
 
-    /// Returns statements that end all sessions and runs, skip work up to `now`, and raise the ids.
+    /// Returns statements that end all sessions and runs, and skip all work up to `now`.
+    ///
+    /// Session IDs, trigger IDs and fencing tokens are raised to at least `numbers`.
     private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()
         let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")

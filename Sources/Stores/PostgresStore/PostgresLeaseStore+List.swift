@@ -18,6 +18,7 @@ extension PostgresLeaseStore {
         }
     }
 
+    /// SQL for the clock, the recorded outcome of request `$1`, and the store's metadata row.
     private static let state = """
         SELECT \(SliceQuery.clock(2)), r.outcome, m.head_epoch, m.sequence, m.digest, m.epoch,
         m.floor, m.fence_floor FROM meta AS m LEFT JOIN request AS r ON r.id=$1
@@ -28,6 +29,7 @@ extension PostgresLeaseStore {
         unnest($1::text[], $2::text[], $3::text[]) AS v(t, k, n),
         LATERAL (SELECT * FROM object WHERE tenant=t AND kind=k AND name=n LIMIT 1) AS o
         """
+    /// An SQL condition that selects the jobs among the objects that `named` looks up.
     private static let isNamed = "uid=ANY(ARRAY(SELECT o.uid FROM \(named) WHERE k='job'))"
     private static let objects = "SELECT \(ObjectRecord.postgresColumns.names()) FROM \(named)"
 

@@ -5,6 +5,9 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore: MoveTarget {
+    /// Erases this store, whose ID must be `id`, and writes the counters and sessions of `header`.
+    ///
+    /// Until `activate`, the ticket of the move serves as its ID, and nodes cannot open sessions.
     package func beginMove(_ header: MoveHeader, replacing id: String) throws(StoreError) {
         let (revision, counters) = (header.head.revision, header.counters)
         let steps: [Step] = [

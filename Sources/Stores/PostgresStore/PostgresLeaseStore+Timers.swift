@@ -5,6 +5,7 @@ internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
+    /// Carries out `order` on a job's timers, and stores the key-value records `writes` with it.
     package nonisolated func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]

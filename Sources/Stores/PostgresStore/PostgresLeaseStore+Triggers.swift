@@ -125,6 +125,7 @@ extension PostgresLeaseStore {
         }
     }
 
+    /// Records a request to kill a run, and returns the run's record, or `nil` if there is none.
     package func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]

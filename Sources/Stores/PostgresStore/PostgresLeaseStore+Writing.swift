@@ -35,7 +35,9 @@ private struct Decision<Output> {
         after = model
     }
 
+    /// The data that the call needed but the slice lacked; if any, it must be decided again.
     var missing: Set<StoreFact> { after.facts?.missing ?? [] }
+    /// Whether the call involves a chain, shards or a pool, and so needs its tenants' locks.
     var isInFlow: Bool { !missing.isEmpty || after.facts?.loaded.isEmpty == false }
 }
 
@@ -207,6 +209,7 @@ extension PostgresLeaseStore {
 }
 
 extension StoreDelta {
+    /// How many trigger IDs and session IDs the change uses up.
     fileprivate var newIDs: (triggers: Int64, sessions: Int64) {
         let (before, after) = (counters.before, counters.after)
         return (after.triggers - before.triggers, after.sessions - before.sessions)

@@ -40,7 +40,9 @@ package actor PostgresLeaseStore: LeaseStore {
     private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
     private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
     private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
-    /// The jobs whose timers this lane has found in a pool or under a quota, with their tenants.
+    /// The tenant of each job that was in a pool or under a quota when its timers were last loaded.
+    ///
+    /// The next claim or finish of its timers takes that tenant's lock at once, saving a retry.
     var limitedTimers: [UID: String] = [:]
 
     /// Creates a store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
@@ -84,6 +86,7 @@ package actor PostgresLeaseStore: LeaseStore {
 
     /// The time that overrides the server's clock, or NULL if there is no override.
     var clock: Parameter { .instant(settings.clock?()) }
+    /// The first half of this store's advisory lock keys: the schema's OID.
     var lockSpace: Parameter { .integer(client.lockSpace) }
 
     // MARK: Calls on other threads

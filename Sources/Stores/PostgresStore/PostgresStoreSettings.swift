@@ -28,7 +28,10 @@ package struct PostgresStoreSettings: Sendable {
     package var pulseInterval = Duration.seconds(1)
     /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
-    /// Whether to create the tables in an empty schema; off for a member that has had a store.
+    /// Whether to create the tables in an empty schema.
+    ///
+    /// It is off for a member that has used a store before, for which an empty schema means a wrong
+    /// URL or lost data.
     package var createsStore = true
 
     package init() {}

@@ -18,6 +18,7 @@ actor PulseLane {
     private let channel: String
     private let loop: EventLoop
     private var waiters: [(number: Int, continuation: CheckedContinuation<Void, Never>)] = []
+    /// The number of waits ever begun, from which each waiter gets its `number`.
     private var waiterCount = 0
     private var isHintDue = false
 
@@ -48,6 +49,7 @@ actor PulseLane {
         }
     }
 
+    /// Waits until the pulse differs from `seen`, at most for `limit`, and returns the current one.
     func pulse(
         after seen: StorePulse,
         within limit: Duration

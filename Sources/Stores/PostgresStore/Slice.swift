@@ -70,7 +70,8 @@ enum SliceQuery {
 
     /// SQL for sessions, whose open run count is 0 unless `openRuns` gives an expression for it.
     ///
-    /// None counts as gone, because a broken connection does not prove that its process has exited.
+    /// It never reports that a session's process has exited (``SessionView/isGone``), because a
+    /// broken connection does not prove that.
     static func sessions(where condition: String, openRuns: String = "0::int8") -> String {
         """
         SELECT id, node, boot_id, pid, address, beat + beats, term_ms, session.live, \(openRuns)

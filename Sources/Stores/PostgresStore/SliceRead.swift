@@ -94,6 +94,7 @@ extension PostgresLeaseStore {
     var sharedListLock: Step {
         Step("SELECT pg_advisory_xact_lock_shared($1::int4, 0)", [lockSpace])
     }
+    /// Takes the job list lock exclusively, until the transaction ends.
     var listLock: Step { Step("SELECT pg_advisory_xact_lock($1::int4, 0)", [lockSpace]) }
 
     /// Loads a new slice in one round trip.

@@ -10,6 +10,7 @@ enum KeyHistory: Equatable, Sendable {
     case states([KeyEntry])
     /// The history before this revision has been compacted.
     case compacted(Int64)
+    /// The history could not be read, for the given reason.
     case broken(String)
 }
 

@@ -44,14 +44,17 @@ final class EtcdGateway: Sendable {
         state = Mutex(State(endpoints: EndpointSelector(settings.endpoints, first: seed)))
     }
 
-    /// This machine's clock, capped at the bound that the gateway's responses imply.
+    /// This machine's time, but no later than etcd's can be, judging by its `Date` headers.
     var clock: Instant {
         if let clock = settings.clock { return clock() }
         let (wall, now) = (SystemClock.wall, SystemClock.monotonic)
         return state.withLock { $0.clockBound.bounded(wall, at: now) }
     }
 
-    /// Resets the highest revision seen, for callers that check the store's history themselves.
+    /// Forgets the highest etcd revision seen, so that responses with a lower one are accepted.
+    ///
+    /// They are otherwise rejected as a sign that etcd was restored from a backup, so the caller
+    /// must check for that itself.
     func resetRevision() {
         state.withLock { $0.revision = 0 }
     }

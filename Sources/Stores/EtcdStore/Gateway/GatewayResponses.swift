@@ -12,7 +12,9 @@ struct EtcdResponseHeader: Equatable, Sendable {
 struct KeyEntry: Equatable, Sendable {
     var key = EtcdKey([])
     var value: [UInt8] = []
+    /// The revision at which the key was created.
     var created: Int64 = 0
+    /// The revision at which the key was last written.
     var modified: Int64 = 0
     /// The number of writes since the key was created.
     var version: Int64 = 0
@@ -39,6 +41,7 @@ enum OperationResponse: Equatable, Sendable {
 /// The result of a transaction.
 struct TransactionResponse: Equatable, Sendable {
     var header = EtcdResponseHeader()
+    /// Whether all conditions held, so that the `success` branch ran rather than `failure`.
     var isSuccess = false
     /// One result per operation of the branch taken, in order.
     var responses: [OperationResponse] = []

@@ -5,11 +5,11 @@ internal import Vocabulary
 
 /// A cache of the pending runs (triggers) of the jobs that have many, as of one etcd revision.
 struct Backlogs {
-    /// The page size; a job with more starts has a backlog, whose later pages are cached.
+    /// How many triggers are read at a time; only jobs with more than this are cached.
     fileprivate static let pageSize = 250
 
     fileprivate var revision: Int64 = 0
-    /// The waiting starts of each job, in key order.
+    /// The triggers of each job, in key order.
     fileprivate var starts: [UID: [PendingTrigger]] = [:]
 }
 
@@ -44,7 +44,7 @@ extension EtcdLeaseStore {
         return found.revision
     }
 
-    /// Returns the cached starts after `trigger` in its job, or none if any of them has changed.
+    /// Returns the job's cached triggers after `trigger`, or none if etcd says that any changed.
     private func rest(
         of known: Backlogs,
         after trigger: Trigger,

@@ -65,8 +65,9 @@ struct ClaimAttempt {
     var open: [Int] { outcomes.indices.filter { outcomes[$0] == nil } }
     var openItems: [ClaimItem] { open.map { items[$0] } }
 
-    /// Assigns the `decided` outcomes to the open items for which `holds` confirms that they took
-    /// effect.
+    /// Records the outcomes of the open items for which `holds` is true; the others stay open.
+    ///
+    /// `decided` has one outcome for each open item, in order.
     mutating func settle(_ decided: [ClaimOutcome], where holds: (ClaimItem) -> Bool) {
         for (index, outcome) in zip(open, decided) where holds(items[index]) {
             outcomes[index] = outcome

@@ -27,7 +27,9 @@ enum ClaimLayout {
         }
     }
 
-    /// Puts `jobs` and `shared` into `transaction`, which has its conditions already.
+    /// Adds the writes of `jobs` and `shared` to `transaction`, keeping its conditions.
+    ///
+    /// `isLost` builds the condition that another writer has changed a job since it was read.
     func fill(
         _ transaction: inout EtcdTransaction,
         with jobs: [JobWrite],
@@ -53,7 +55,7 @@ enum ClaimLayout {
         }
     }
 
-    /// Returns the result for each job from a committed transaction.
+    /// Extracts each job's result from `response`; `shared` is the number of shared operations.
     func steps(of response: TransactionResponse, after shared: Int) -> ArraySlice<OperationResponse>
     {
         switch self {

@@ -62,6 +62,7 @@ extension EtcdLeaseStore {
         throw outcomes.contains(where: \.isWon) ? failure.partlyApplied : failure
     }
 
+    /// Executes one part of a claim, including its writes, and returns the outcome of each item.
     private func outcomes(of attempt: ClaimAttempt) async throws(StoreError) -> [ClaimOutcome] {
         var attempt = attempt
         do throws(StoreError) {
@@ -72,7 +73,7 @@ extension EtcdLeaseStore {
         return attempt.outcomes.compactMap { $0 }
     }
 
-    /// Retries the claim until every item has an outcome.
+    /// Reads, decides and writes the claim, repeating on conflicts until each item has an outcome.
     private func decide(_ attempt: inout ClaimAttempt) async throws(StoreError) {
         let id = attempt.id
         var isCached = true
@@ -106,6 +107,7 @@ extension EtcdLeaseStore {
         }
     }
 
+    /// Decides the open items without writing, and returns the changed model and their outcomes.
     private func decide(
         _ attempt: ClaimAttempt,
         on slice: inout EtcdSlice
@@ -123,6 +125,7 @@ extension EtcdLeaseStore {
         return try await decide(on: &slice, claim)
     }
 
+    /// The keys of all tenants' quotas on concurrent runs.
     var quotaRange: KeyRange { .all(under: keys.ledger(RunQuota.prefix), .keysOnly) }
 
     /// Writes the decided outcomes; items that conflict with another writer stay open.
@@ -212,6 +215,8 @@ extension EtcdLeaseStore {
         return slice
     }
 
+    /// Reads what is needed to decide the open items, and adopts any outcomes of an earlier
+    /// attempt.
     private func load(
         for attempt: inout ClaimAttempt,
         _ dedupKeys: [EtcdKey]

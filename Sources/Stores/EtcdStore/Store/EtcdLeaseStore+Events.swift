@@ -62,8 +62,10 @@ extension EtcdLeaseStore {
         return EventPosition(epoch: try epoch(reading.responses[0]), commit: reading.revision)
     }
 
-    /// Returns the events after `position`, within ``EtcdSettings/historyRetention`` or etcd's own
-    /// compaction.
+    /// Returns the events after `position`, or `nil` if some are no longer available.
+    ///
+    /// Events are lost when the store is restored, and when history is compacted, either after
+    /// ``EtcdSettings/historyRetention`` or by etcd itself.
     package func events(
         after position: EventPosition,
         limit: Int
@@ -98,6 +100,7 @@ extension EtcdLeaseStore {
         try slice(head: response).head.epoch
     }
 
+    /// Decodes one past value of an event key, reading the runs from etcd if it lists only IDs.
     private func events(in state: KeyEntry) async throws(StoreError) -> EventsValue {
         guard state.key == keys.claimEvents else {
             return try decoding("an event") { try EventsValue(state.value) }

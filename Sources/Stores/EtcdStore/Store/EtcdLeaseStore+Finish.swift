@@ -102,6 +102,7 @@ extension EtcdLeaseStore {
         return cache.remember(jobs, response.responses[first...], at: revision)
     }
 
+    /// Returns the reported runs and their jobs from the cache, or `nil` if etcd must be read.
     private func cachedSlice(for reports: [Completion]) -> EtcdSlice? {
         var slice = slice()
         for report in reports {

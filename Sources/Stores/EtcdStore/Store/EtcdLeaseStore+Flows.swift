@@ -22,7 +22,10 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Writes `model` and `writes` atomically; on a conflict, waits for the next round instead.
+    /// Atomically writes the changes from `slice` to `model`, and the key-value records `writes`.
+    ///
+    /// The outcome of `request` is stored too, to answer retries. On a conflict nothing is written,
+    /// and this waits until the caller may try again.
     ///
     /// - Returns: Whether they were written.
     func writeOrWait(
@@ -41,7 +44,10 @@ extension EtcdLeaseStore {
         return failed == []
     }
 
-    /// Runs `call` on `slice`, a partial copy of the store, loading missing data until it has all.
+    /// Runs `call` on a copy of the data in `slice`, and returns the changed copy and the result.
+    ///
+    /// A slice is only a part of the store. If `call` lacks data or trigger IDs, these are loaded
+    /// or reserved and it is run again. Its changes are not written to etcd.
     func decide<Answer>(
         on slice: inout EtcdSlice,
         _ call: (inout StoreModel) throws(StoreError) -> Answer

@@ -23,13 +23,16 @@ extension EtcdLeaseStore {
         )
     }
 
-    /// Checks that the store is reachable and identified; called before any other request.
+    /// Checks that the store is reachable and identified, and starts any maintenance that is due.
+    ///
+    /// It is called before any other request.
     func ready() async throws(StoreError) {
         try reachability.check()
         if identity == nil { _ = try await findIdentity() }
         maintainIfDue()
     }
 
+    /// Reads and caches the store's identity, creating one if the key prefix is still empty.
     private func findIdentity() async throws(StoreError) -> IdentityValue {
         while true {
             let anything = KeyRange.all(under: keys.everything, limit: 1, .keysOnly)
@@ -110,6 +113,7 @@ extension EtcdLeaseStore {
         try decoding("the key \(key)") { try keys.jobAndRest(key, under: keys.jobs).0 }
     }
 
+    /// Ends every live session, and writes the key that keeps new ones from being opened.
     private func endAllSessions(at now: Instant) async throws(StoreError) {
         while true {
             let reading = try await read([
@@ -150,6 +154,7 @@ extension EtcdLeaseStore {
         }
     }
 
+    /// Records the new epoch and its counters, and lets nodes open sessions again.
     private func beginEpoch(beyond past: UInt32) async throws(StoreError) {
         for attempt in 1... {
             let reading = try await read([

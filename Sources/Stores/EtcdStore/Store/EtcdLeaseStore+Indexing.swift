@@ -59,7 +59,9 @@ extension EtcdLeaseStore {
         if pagesLeft > 0 { update.state.resumeKey = [] }
     }
 
-    /// Whether less than half of the quota is in use; some etcd releases report that only to root.
+    /// Whether less than half of etcd's storage quota is in use.
+    ///
+    /// This is assumed if the size is unknown: some etcd releases report it only to root.
     private func hasSpaceForIndex() async -> Bool {
         guard let status = await ifAvailable({ try await gateway.status() }) else { return true }
         return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 2
@@ -100,7 +102,12 @@ extension EtcdLeaseStore {
                 )
             )
             guard response.isSuccess, let revision = response.header.revision else {
-                throw .unavailable("another node has taken over updating etcd's index of runs")
+                throw .unavailable(
+                    """
+                    only this update of the index of runs was stopped, because another node is \
+                    updating it. etcd itself is working, and no action is needed
+                    """
+                )
             }
             update.written = revision
         }

@@ -36,7 +36,10 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Applies `writes` to `model`, but only if `model` differs from `slice`, the data read.
+    /// Adds the ledger `writes` that accompany a call to `model`, without sending them.
+    ///
+    /// They are dropped if the call changed nothing, that is, if `model` still has the counters of
+    /// `slice`, the data read from etcd.
     func post(
         _ writes: [LedgerWrite],
         _ slice: inout EtcdSlice,

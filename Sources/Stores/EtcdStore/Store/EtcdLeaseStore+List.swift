@@ -102,6 +102,7 @@ extension EtcdLeaseStore {
 
     // MARK: What a commit writes
 
+    /// Sends a commit in one transaction; returns `false` if it conflicted with another writer.
     private func write(
         _ slice: EtcdSlice,
         _ model: StoreModel,
@@ -134,7 +135,10 @@ extension EtcdLeaseStore {
         let width = EtcdTransaction.width - transaction.conditions.count
         guard width >= 16 else {
             throw .tooLarge(
-                "a commit may delete and recreate at most 100 jobs. Split it into smaller ones"
+                """
+                with etcd, one change can rename, or delete and recreate, at most 100 jobs. \
+                Apply the change in smaller parts
+                """
             )
         }
         transaction.success = EtcdTransaction.grouped(

@@ -4,6 +4,9 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore: MoveTarget {
+    /// Erases this store, whose ID must be `id`, and writes the counters and sessions of `header`.
+    ///
+    /// Until `activate`, the ticket of the move serves as its ID, and nodes cannot open sessions.
     package func beginMove(_ header: MoveHeader, replacing id: String) async throws(StoreError) {
         let ticket = header.ticket.text
         let head = HeadValue(

@@ -113,6 +113,7 @@ extension EtcdLeaseStore {
 
     // MARK: Tombstones
 
+    /// Removes the remains of jobs and other objects deleted before `oldest`; returns how many.
     private func pruneTombstones(
         _ jobs: [UID: EtcdSlice.StoredJob],
         before oldest: Instant

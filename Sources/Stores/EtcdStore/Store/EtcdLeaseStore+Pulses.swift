@@ -97,6 +97,7 @@ extension EtcdSlice {
     /// How many of a transaction's allowed operations to reserve for ``pulseWrite(to:)``.
     static let pulseWidth = 4
 
+    /// Whether `after` has advanced the trigger or kill pulse beyond what this slice read.
     func movesPulses(_ after: StoreModel) -> Bool { raising(counters, as: after) != counters }
 
     /// The operation that advances the pulses to match `after`, or `nil` if they are unchanged.

@@ -11,7 +11,7 @@ extension EtcdLeaseStore {
 
     /// Returns `wanted`, or the position of a reader with unread events if that is earlier.
     ///
-    /// Events are kept only until etcd is known to be short of space, because a full etcd stops
+    /// Readers are ignored once a quarter of etcd's quota is in use, because a full etcd stops
     /// everything.
     func revisionToCompact(upTo wanted: Int64) async throws(StoreError) -> Int64 {
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])

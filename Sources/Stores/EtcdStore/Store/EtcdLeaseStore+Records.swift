@@ -132,6 +132,7 @@ extension EtcdLeaseStore {
         return id.text >= lowest || summary.finishedAt >= time
     }
 
+    /// Decodes the run ID in an entry of the index of closed runs.
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
         try decoding("the index of closed runs") {
             try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)
@@ -187,6 +188,7 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
+    /// Decodes a stored range of skipped times.
     func skip(_ entry: KeyEntry) throws(StoreError) -> StoredSkip {
         try decoding("a skip") {
             let last = try keys.lastNumber(entry.key)

@@ -53,6 +53,7 @@ extension EtcdLeaseStore {
         return [.put(key, value.bytes), .put(keys.node(value.node.name), hexID)]
     }
 
+    /// Encodes `count` as the value of the key that counts sessions.
     func countBytes(_ count: Int64) -> [UInt8] { modified(ByteWriter()) { $0.put(count) }.bytes }
 
     func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
@@ -101,6 +102,7 @@ extension EtcdLeaseStore {
             .sorted { $0.id < $1.id }
     }
 
+    /// Ends `session` unless it was renewed after `observed`; returns whether this call ended it.
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
         try await ready()
         let nonce = random.next()
@@ -124,7 +126,9 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Returns the operations that end a session, without touching its runs.
+    /// Drops a session from the cache, and returns the operations that end it but not its runs.
+    ///
+    /// `nonce` is a random number by which a retried call recognizes its own write.
     func end(
         _ session: SessionID,
         _ value: SessionValue,

@@ -63,6 +63,7 @@ extension EtcdLeaseStore {
         try decoding("a timer") { try TimerRecord(keys.timerID(entry.key), entry.value) }
     }
 
+    /// Decodes keys of a job's timer queue, the index that orders its timers by state and time.
     func queueEntries(
         _ response: RangeResponse,
         of job: UID

@@ -11,6 +11,9 @@ extension EtcdLeaseStore {
     /// counts by scanning.
     package nonisolated var timerLimit: Int? { 100_000 }
 
+    /// Carries out `order` on a job's timers, and stores the key-value records `writes` with it.
+    ///
+    /// An order that is too large for one transaction is split, and is then not atomic.
     package func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
@@ -149,6 +152,7 @@ extension EtcdLeaseStore {
         return preferred.prefix(max(0, min(limit, claim.limit))).map(\.id).sorted()
     }
 
+    /// The index keys of the job's first waiting timers that are due, or will be due soon.
     private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
         func key(_ time: Instant) -> EtcdKey {
             keys.queueKey(TimerPosition(at: time, keyHash: TimerHash(0)), of: job, .waiting)
@@ -180,6 +184,7 @@ extension EtcdLeaseStore {
             ? [] : [.nested(EtcdTransaction(success: EtcdTransaction.grouped(steps, width: 48)))]
     }
 
+    /// Removes `job` from the index of jobs with timers, if it has no timer left.
     private func unlistJob(ifEmpty job: UID) async throws(StoreError) {
         let isEmpty = KeyCondition.isEmpty(.all(under: keys.timerQueue(of: job)))
         _ = try await send([.delete(keys.timerJob(job))], if: [isEmpty])

@@ -83,6 +83,7 @@ extension EtcdLeaseStore {
         }
     }
 
+    /// Records a request to kill a run, and returns the run's record, or `nil` if there is none.
     package func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]
@@ -122,7 +123,7 @@ extension EtcdLeaseStore {
         return slice.model.triggerOutlook(perJob: bounded(limit), at: now)
     }
 
-    /// Loads the triggers of one page of the index, and their jobs.
+    /// Loads the triggers listed in `entries`, a page of the index by due time, and their jobs.
     private func load(
         due entries: [KeyEntry],
         into slice: inout EtcdSlice

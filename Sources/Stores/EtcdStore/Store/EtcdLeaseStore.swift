@@ -29,7 +29,9 @@ package actor EtcdLeaseStore: LeaseStore {
     /// The run changes found by the last read, cached so that the next read fetches only newer
     /// ones.
     var knownRunChanges: RunChanges?
+    /// The cached triggers of the jobs that have many waiting.
     var backlogs = Backlogs()
+    /// The IDs that this process has reserved for new triggers.
     var triggerIDs = TriggerIDBlock()
     private let renewals: EtcdRenewals
 
@@ -169,8 +171,9 @@ package actor EtcdLeaseStore: LeaseStore {
         try await send(EtcdTransaction(conditions: checks, success: steps)).isSuccess
     }
 
-    /// Executes `steps` in preparation for a call, so a failure means that the call was not
-    /// applied.
+    /// Executes `steps` that precede a call's real write, such as reserving IDs.
+    ///
+    /// A lost response is reported as a definite failure, since the call itself was not yet sent.
     ///
     /// - Returns: The results of the reads among `steps`.
     func sendPreparation(_ steps: [KeyOperation]) async throws(StoreError) -> [RangeResponse] {
@@ -230,6 +233,7 @@ package actor EtcdLeaseStore: LeaseStore {
         min(max(0, limit), settings.rowLimit)
     }
 
+    /// Returns an empty slice, into which a call loads the data that it needs.
     func slice() -> EtcdSlice { EtcdSlice(settings: settings, keys: keys) }
 }
 

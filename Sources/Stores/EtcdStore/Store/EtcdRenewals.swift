@@ -26,6 +26,9 @@ actor EtcdRenewals {
         unsafe loop.asUnownedSerialExecutor()
     }
 
+    /// Forgets the highest etcd revision seen, so that renewals work after etcd was restored.
+    ///
+    /// The gateway otherwise rejects any response with a lower revision than an earlier one.
     nonisolated func resetRevision() {
         gateway.resetRevision()
     }

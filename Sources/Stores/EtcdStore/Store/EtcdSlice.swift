@@ -14,12 +14,15 @@ struct EtcdSlice {
     }
 
     let keys: StoreKeys
+    /// The decoded data as it was read; a call changes a copy, and writes the difference.
     var model: StoreModel
     var storedJobs: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
     /// The revision at which further data is loaded; 0 means the latest.
     var revision: Int64 = 0
+    /// The position of the job list's newest commit, and other store-wide metadata.
     var head = HeadValue()
+    /// The counters that signal new triggers and kill orders to nodes.
     var counters = CounterValue()
     /// The modification revisions of individually read keys, with 0 for a missing key.
     var revisions: [EtcdKey: Int64] = [:]

@@ -13,15 +13,18 @@ struct Housekeeping {
     /// Timestamped samples of the latest revision, oldest first, a minute apart.
     private var samples: [(at: MonotonicInstant, revision: Int64)] = []
     private var quotaWarning: Reason?
-    /// Whether compaction is permitted; etcd allows only root, and other users get a single
-    /// warning.
+    /// False if etcd refused the last compaction, as it does for users other than root.
+    ///
+    /// This only causes a warning; compaction is still attempted.
     var mayCompact = true
 
     var warnings: [Reason] {
         [mayCompact ? nil : Reasons.store.compactionRefused(), quotaWarning].compactMap(\.self)
     }
 
-    /// Whether maintenance is due, which it first is a full interval after the store was opened.
+    /// Returns whether maintenance is due, and if so, starts the next interval.
+    ///
+    /// The first call only starts the first interval.
     mutating func isDue(at now: MonotonicInstant) -> Bool {
         guard let last = lastRunAt else {
             lastRunAt = now

@@ -83,6 +83,7 @@ extension EtcdSlice {
         return write
     }
 
+    /// Adds the writes of a run's record and index entries, and updates the open runs in `cursor`.
     private func put(
         _ run: Changes<RunID, StoredRun>.Entry,
         _ cursor: inout CursorValue,

@@ -21,7 +21,9 @@ struct StoreKeys: Sendable {
     /// The prefix that is watched to detect edits, triggers and kills.
     var meta: EtcdKey { key("m/") }
     var identity: EtcdKey { key("m/store") }
+    /// The key with the position of the job list's newest commit.
     var head: EtcdKey { key("m/head") }
+    /// The key with the counters that signal new triggers and kill orders.
     var counters: EtcdKey { key("m/counters") }
     /// A key written to signal new triggers when the update of ``counters`` loses a race;
     /// `killPulse` does the same for kills.
@@ -49,6 +51,7 @@ struct StoreKeys: Sendable {
     // MARK: The job list and its change log
 
     var objects: EtcdKey { key("o/") }
+    /// The job list's commits, by sequence number.
     var batches: EtcdKey { key("b/") }
 
     func object(_ name: ObjectKey) -> EtcdKey {
@@ -61,6 +64,7 @@ struct StoreKeys: Sendable {
 
     func ledger(_ name: String) -> EtcdKey { key("l/", name) }
 
+    /// Returns the name of the record stored at `key`; the inverse of ``ledger(_:)``.
     func ledgerKey(of key: EtcdKey) -> String {
         String(decoding: key.bytes.dropFirst(prefix.count + 2), as: UTF8.self)
     }
@@ -73,6 +77,7 @@ struct StoreKeys: Sendable {
     func cursor(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/c") }
     func gate(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/g") }
 
+    /// Triggers (starts that wait to be claimed), by job.
     var waiting: EtcdKey { key("w/") }
     func waiting(of uid: UID) -> EtcdKey { key("w/", uid.text, "/") }
     func waiting(_ trigger: TriggerID, of uid: UID) -> EtcdKey {
@@ -85,6 +90,7 @@ struct StoreKeys: Sendable {
         key("t/", hex(time.unixMilliseconds), "/", hex(trigger.rawValue))
     }
 
+    /// The ranges of scheduled times that did not run, by job and end time.
     var skips: EtcdKey { key("k/") }
     func skips(of uid: UID) -> EtcdKey { key("k/", uid.text, "/") }
     func skip(of uid: UID, through time: Instant) -> EtcdKey {
@@ -197,12 +203,15 @@ struct StoreKeys: Sendable {
 
     // MARK: Sessions and requests
 
+    /// The prefix of all live sessions; one that ends is moved under `deadSession`.
     var liveSession: EtcdKey { key("s/") }
     func liveSession(_ session: SessionID) -> EtcdKey { key("s/", hex(session.rawValue)) }
     var deadSession: EtcdKey { key("d/") }
     func deadSession(_ session: SessionID) -> EtcdKey { key("d/", hex(session.rawValue)) }
+    /// The key that reserves a node name, and holds the ID of its live session.
     func node(_ name: NodeName) -> EtcdKey { key("n/", name.text) }
 
+    /// The outcomes of recent requests, kept to answer retries and grouped by time bucket.
     var requests: EtcdKey { key("q/") }
     func requests(in bucket: Int64) -> EtcdKey { key("q/", hex(bucket), "/") }
     func request(_ id: RequestID, in bucket: Int64) -> EtcdKey {

@@ -34,6 +34,7 @@ struct CursorValue: Equatable {
 /// A job that may overlap without a limit can have thousands, and what is in the cursor is written
 /// anew with every claim. Beyond a few they are found through the index of all open runs.
 struct OpenRuns: Equatable {
+    /// The most run IDs that are listed; it does not limit how many runs may be open.
     static let limit = 8
 
     private(set) var count = 0

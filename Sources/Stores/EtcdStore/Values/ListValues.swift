@@ -70,7 +70,7 @@ extension CounterValue {
     }
 }
 
-/// Identifies the store that owns the prefix; the first key written, and never changed.
+/// Identifies the store that owns the prefix; written first, and changed only by a store move.
 struct IdentityValue: Equatable, StoredValue {
     static let marker = "rota store"
     static let schema: Int64 = 1
@@ -93,7 +93,7 @@ extension IdentityValue {
     }
 }
 
-/// A stored session, which is alive as long as its key exists.
+/// A node's session as stored, whether it is live or has ended.
 struct SessionValue: Equatable, StoredValue {
     var node: NodeIdentity
     var term: Duration

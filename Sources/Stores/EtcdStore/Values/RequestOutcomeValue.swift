@@ -7,6 +7,7 @@ internal import Vocabulary
 enum RequestOutcomeValue: Equatable, StoreEncodable {
     /// A claim's intended outcome per item; a win counts only if its run records exist.
     case claim([RememberedOutcome])
+    /// A change to the job list, with the sequence number that it was given.
     case commit(UInt64)
     case trigger(Trigger)
     case backfill([BackfillVerdict])
