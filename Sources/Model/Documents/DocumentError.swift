@@ -23,6 +23,7 @@ package struct DocumentError: Error, Equatable, Sendable {
         case alias(String)
         case tag(String)
         case tab
+        /// An unquoted YAML value that starts with a reserved character, such as `@`.
         case reservedStart(String)
         case notFinite(String)
         /// A message from libyaml, with Rota's advice.

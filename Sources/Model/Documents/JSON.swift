@@ -9,7 +9,7 @@ package enum JSON {
     /// Numbers stay exact or are rejected. A duplicate field is rejected, so that two parsers can
     /// never disagree on its value. A byte order mark at the start is skipped.
     ///
-    /// At most `limit` bytes are read, and 64 levels of nesting.
+    /// Input longer than `limit` bytes, or nested more than 64 levels deep, is rejected.
     ///
     /// - Parameters:
     ///   - bytes: The text.

@@ -10,12 +10,14 @@ struct JSONReader {
     var readsNumbersAsText = false
     /// The key paths of the members that are validated and kept as raw JSON.
     var verbatimPaths: [[String]] = []
+    /// Whether a number that cannot be held exactly is rounded to the nearest `Double`.
     var roundsNumbers = false
     /// The fields whose numbers and Booleans are read as strings, as written.
     private let textFields: TextFields
     private var path: [String] = []
     private var position = 0
     private var depth = 0
+    /// The number of values read so far.
     private var count = 0
 
     init(_ bytes: [UInt8], textFields: TextFields = .none) {
@@ -83,6 +85,7 @@ struct JSONReader {
         }
     }
 
+    /// Parses the value of the member `name`, keeping it as raw JSON if it is in `verbatimPaths`.
     private mutating func member(
         _ name: String,
         _ context: TextFields.Place

@@ -4,6 +4,9 @@ internal import Vocabulary
 
 extension Value {
     /// Creates the number written as `text` in JSON or YAML, without losing any digits.
+    ///
+    /// The result is `nearest`, the closest `Double`, if that has the same digits; otherwise it is
+    /// the text as raw JSON.
     init(decimal text: String, nearest: Double) {
         guard Self.digits(of: text) != Self.digits(of: nearest.description) else {
             self = .number(nearest)

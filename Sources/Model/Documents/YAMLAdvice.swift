@@ -53,10 +53,7 @@ struct YAMLAdvice {
         case "found unknown escape character": "this is not a valid escape"
         case "did not find expected <document start>": "a second value starts here"
         case "found unexpected document indicator":
-            """
-            a line starts with `---` or `...` inside a quoted string; close the quote, or indent \
-            the line
-            """
+            "a line starts with `---` or `...` inside a quoted string"
         case "block sequence entries are not allowed in this context":
             "a list cannot start on the line of its key"
         case "found incompatible YAML document": "this YAML version is not supported"
@@ -84,7 +81,7 @@ struct YAMLAdvice {
             "write two backslashes, or put the text in single quotes"
         case "did not find expected <document start>":
             "separate documents by a line with `---`"
-        case "found unexpected document indicator": "close the quote before it"
+        case "found unexpected document indicator": "close the quote, or indent the line"
         case "block sequence entries are not allowed in this context":
             "write each `- ` on a line of its own"
         case "found incompatible YAML document": "remove the line, or write `%YAML 1.2`"

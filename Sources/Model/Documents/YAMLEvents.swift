@@ -90,6 +90,7 @@ struct YAMLEvents: ~Copyable {
             || context == "while scanning an alias" || context == "while scanning an anchor"
     }
 
+    /// Returns the number, counted from 1, of the line that contains the byte at `offset`.
     private func lines(before offset: Int) -> Int {
         unsafe input.prefix(offset).count { $0 == UInt8(ascii: "\n") } + 1
     }

@@ -9,8 +9,11 @@ struct YAMLReader: ~Copyable {
     private let textFields: TextFields
     private var events: YAMLEvents
     private var depth = 0
+    /// The number of values read so far, with aliases expanded.
     private var count = 0
     /// The limit in bytes after expanding aliases; `nil` in Rota's own YAML, which forbids them.
+    ///
+    /// Setting it also allows `<<` merges, `!!str` tags and duplicate keys.
     var aliasLimit: Int?
     private var textBytes = 0
     private var deepest = 0
@@ -76,6 +79,7 @@ struct YAMLReader: ~Copyable {
         return anchor.value
     }
 
+    /// Reads the value that starts at `event`, without recording any anchor on it.
     private mutating func unanchored(
         _ event: YAMLEvent,
         _ context: TextFields.Place

@@ -39,7 +39,7 @@ package final class DecodingContext {
         return result
     }
 
-    /// Like ``result(zones:at:of:)``, but throws the refusal of a request.
+    /// Like ``result(zones:at:of:)``, but throws the errors as a `Problem` for an API response.
     package static func checked<Result>(
         zones: ZoneCatalog? = nil,
         at pointer: String = "#",

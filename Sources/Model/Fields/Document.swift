@@ -13,7 +13,7 @@ package protocol Document: Sendable {
 }
 
 extension Document {
-    /// The table's mapping.
+    /// The default format: a mapping with the fields in ``table``.
     package static var format: Format<Self> { table.format }
 
     /// Decodes and validates user input that is located at `pointer` in a request.

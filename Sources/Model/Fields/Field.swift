@@ -4,7 +4,8 @@ package import Vocabulary
 
 /// Ties a name in a document to a property of `Owner`.
 ///
-/// The field's default is the property's in ``Document/blank``, and is not written.
+/// The field's default is the value that the property has in ``Document/blank``. Encoding omits a
+/// field that has its default value.
 package struct Field<Owner: Document>: Sendable {
     /// A property that holds a field.
     package typealias Path<Content> = any WritableKeyPath<Owner, Content> & Sendable
@@ -19,6 +20,7 @@ package struct Field<Owner: Document>: Sendable {
     /// Encodes the field; returns `nil` if the owner has no value for it.
     private(set) var write: @Sendable (Owner) -> Value?
     private(set) var isEncoded: @Sendable (Owner) -> Bool
+    /// The condition for decoding the field; `nil` if it is decoded whenever it is present.
     private(set) var isRead: (@Sendable (MappingMembers<Owner>) -> Bool)?
     /// The error to report if the field is omitted.
     private(set) var missingError: Reason?
@@ -94,6 +96,8 @@ extension Field {
     }
 
     /// A copy that is always encoded, and is described as required.
+    ///
+    /// Unlike with ``required(write:)``, no error is reported if it is omitted.
     package var markedRequired: Self {
         var field = encoded { _ in true }
         field.description.presence = .required
@@ -116,7 +120,10 @@ extension Field {
         modified(self) { $0.description.traits.formUnion(traits) }
     }
 
-    /// Returns a copy that is one of several mutually exclusive fields, unless `other` is present.
+    /// Returns a copy that is one of several mutually exclusive fields.
+    ///
+    /// In a document that also has the field named `other`, this one does not count as a choice and
+    /// is not decoded, so the two do not conflict.
     package func alternative(unless other: String? = nil) -> Self {
         modified(self) { $0.description.presence = .alternative(unless: other) }
     }

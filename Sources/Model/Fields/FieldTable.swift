@@ -13,6 +13,7 @@ package struct FieldTable<Owner: Document>: Sendable {
 
     package private(set) var fields: [Field<Owner>] { didSet { index = FieldIndex(fields) } }
     private var index: FieldIndex
+    /// The names that the mapping accepts, with suggestions for those that it does not.
     package private(set) var known: KnownNames
     private var requiredNames: [String] = []
     private var choice: Choice?
@@ -94,7 +95,8 @@ package struct FieldTable<Owner: Document>: Sendable {
         return name ?? ""
     }
 
-    /// The table's format, which rejects a mapping that lacks a required field or its alternative.
+    /// The table's format, which rejects a mapping that lacks a required field, or does not have
+    /// exactly one of its mutually exclusive fields.
     package var format: Format<Owner> {
         Format(.mapping(descriptions)) { value, location in
             read(value, at: location).flatMap { $0.isWhole ? $0.document : nil }

@@ -147,7 +147,7 @@ extension Shape {
         return "From \(SizeText.format(range.lowerBound)) to \(SizeText.format(range.upperBound))."
     }
 
-    /// The sample spellings that can be typed as they are: `allow`, but not `allow(N)`.
+    /// The sample spellings without a placeholder: `allow`, but not `allow(N)`.
     fileprivate var plainForms: [String] {
         guard case .phrase(let forms, pattern: _) = self else { return [] }
         return forms.filter { !$0.contains(where: \.isUppercase) }

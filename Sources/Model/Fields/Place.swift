@@ -54,6 +54,8 @@ package struct Place {
     }
 
     /// Reports an error unless a constraint `holds`, and returns whether to accept the value.
+    ///
+    /// Lenient decoding accepts the value either way.
     package func require(_ holds: Bool, _ reason: @autoclosure () -> Reason) -> Bool {
         if holds || context.isLenient { return true }
         report(reason())

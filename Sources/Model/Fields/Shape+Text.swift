@@ -3,7 +3,7 @@
 package import Vocabulary
 
 extension TextFields {
-    /// Collects the `fields` that hold strings.
+    /// Collects the names of the `fields` that hold strings, and adds the names in `others`.
     ///
     /// Parsers match by name alone, so a name that takes a number or Boolean anywhere is excluded.
     package init(among fields: [FieldDescription], and others: Set<String> = []) {

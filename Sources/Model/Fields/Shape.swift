@@ -11,7 +11,7 @@ package indirect enum Shape: Sendable {
     case text(bytes: Int)
     /// One of these strings.
     case word([String])
-    /// Text of a small grammar: `forms` show it to people, the regular expression to programs.
+    /// Text of a small grammar, with samples for people (`forms`) and a regular expression.
     case phrase(forms: [String], pattern: String)
     case flag
     case integer(ClosedRange<Int>)

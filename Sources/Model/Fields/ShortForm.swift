@@ -42,6 +42,7 @@ extension Shape {
 }
 
 extension FieldDescription {
+    /// Returns `changes` plus those members of the expanded `short` value that it does not replace.
     fileprivate func completing(_ changes: [String: Value], ofShort short: Value) -> [String: Value]
     {
         var kept = shortForm?.members(of: short) ?? [:]

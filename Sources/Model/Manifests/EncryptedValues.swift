@@ -12,8 +12,9 @@ package import Vocabulary
 package struct EncryptedValues: Sendable {
     /// The body field that holds the encrypted values.
     package static let field = "sealed"
-    /// The body field for the time a user last set the values, as key rotation also edits the
-    /// object.
+    /// The body field for the time at which a user last set the values.
+    ///
+    /// The object's modification time cannot tell this, because key rotation also changes it.
     package static let timeField = "sealed_at"
 
     private let key: ObjectKey
@@ -53,7 +54,9 @@ package struct EncryptedValues: Sendable {
         return kind.descriptor.spec.encryptedFields(in: body[Manifest.Key.spec] ?? .null)
     }
 
-    /// Returns the body re-encrypted with `new`, or `nil` unless only `old` can decrypt it.
+    /// Returns the body with its values decrypted by `old` and encrypted again by `new`.
+    ///
+    /// Returns `nil` if `new` can already decrypt them, or if `old` cannot.
     package func body(movedFrom old: Vault, to new: Vault) -> [UInt8]? {
         guard decrypted(by: new) == nil, let values = decrypted(by: old) else { return nil }
         let ciphertext = Self.encrypt(values, for: key, by: new)

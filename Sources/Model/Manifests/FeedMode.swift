@@ -6,8 +6,8 @@ package enum FeedMode: String, CaseIterable, Sendable {
     case every
     /// The newest state of every changed object, including deletions.
     ///
-    /// It reaches back as long as records of deleted objects are kept, which is much further. An
-    /// object changed twice appears once, at its last change, so an older revision may arrive with
-    /// only some of its changes.
+    /// It reaches back as long as records of deleted objects are kept, which is much further than
+    /// the change log. An object changed twice appears once, at its last change. A commit that
+    /// changed several objects therefore arrives without those that changed again later.
     case latest
 }

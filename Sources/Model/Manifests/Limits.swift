@@ -26,14 +26,17 @@ package enum Limits {
     package static let redirects = 0...20
     package static let connectionBytes = 4_096
     package static let statementBytes = 1 << 20
+    /// The maximum number of values bound to one SQL statement.
     package static let parameters = 256
     package static let parameterBytes = 65_536
+    /// The allowed limits on the rows that an SQL task writes to its log.
     package static let printedRows = 0...1_000_000
     package static let secrets = 64
     /// The maximum number of parameters that one job declares.
     package static let jobParameters = 32
     package static let reasonBytes = 1_024
     package static let tags = 64
+    /// The size limit of a node's tag, and of other short names such as a time zone or a pool.
     package static let tagBytes = 256
     package static let nodes = 1_000
     package static let manifestEntries = 10_000
@@ -76,6 +79,7 @@ package enum Limits {
     package static let niceness = -20...19
     package static let exitCode = 0...255
     package static let exitCodes = 32
+    /// The allowed time to wait for a Pod to start.
     static let podWait = Duration.seconds(1)...Duration.seconds(7 * 86_400)
     static let mounts = 32
     static let pullTimeout = Duration.seconds(1)...Duration.seconds(86_400)

@@ -56,6 +56,7 @@ extension Manifest {
         return item.removingMember(Key.name.rawValue)
     }
 
+    /// Returns the fields in which a manifest of `subject` may name its tenant.
     private static func keysOfTenant(in subject: Subject?) -> [Key] {
         subject == .tenant ? [.tenant, .name] : [.tenant]
     }

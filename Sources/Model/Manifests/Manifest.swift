@@ -81,6 +81,8 @@ package struct Manifest: Equatable, Sendable {
     }
 
     /// Returns the spec with the applicable tenant defaults filled in.
+    ///
+    /// `present` is the stored object that this manifest updates, if any.
     package func spec(under settings: TenantSpec, replacing present: ObjectRecord?) -> Value {
         guard subject == .object(.job), takesTenantDefaults else { return spec }
         return settings.completing(spec, replacing: present)

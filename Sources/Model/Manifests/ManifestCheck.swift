@@ -103,6 +103,7 @@ package struct ManifestCheck {
         errors.append(ManifestError(index: index, pointer: pointer, detail: detail))
     }
 
+    /// Validates one manifest, and records its spec for checking the manifests that depend on it.
     private mutating func check(_ manifest: Manifest) throws(Problem) {
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             settings = try TenantSpec(manifest.spec, zones: zones)

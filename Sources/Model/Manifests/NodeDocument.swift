@@ -5,6 +5,7 @@ package import Vocabulary
 
 /// The body of a `node` object.
 package enum NodeDocument {
+    /// The reserved tenant under which node objects are stored.
     package static let tenant = "system"
 
     /// The key of the object that holds the desired state of the node `name`.

@@ -31,7 +31,9 @@ package struct Reference: Hashable, Sendable {
         ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
     }
 
-    /// Validates the recipients, except templates, for the channel `spec`; returns the first error.
+    /// Returns the first error in the recipients, as addresses of the channel defined by `spec`.
+    ///
+    /// Recipients that contain a `{{…}}` placeholder are not checked.
     package func errorInRecipients(byChannel spec: Value) -> String? {
         guard let channel = Channel(spec) else { return nil }
         return channel.recipients(recipients).filter { !$0.contains("{{") }

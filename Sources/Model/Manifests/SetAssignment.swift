@@ -8,7 +8,8 @@ package import Vocabulary
 /// An object is in at most one set. The set's name is stored in the object's body, so it is
 /// committed, backed up and deleted with the object.
 package struct SetAssignment: Equatable, Sendable {
-    /// The set being applied; with `nil`, objects stay in their current sets.
+    /// The set being applied; with `nil`, objects stay in their current sets unless ``takesOver``
+    /// is set.
     package var applySet: String?
     /// Whether objects may be moved out of their current sets.
     package var takesOver = false

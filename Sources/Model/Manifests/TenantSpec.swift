@@ -46,8 +46,8 @@ package struct TenantSpec: Equatable, Sendable {
 
     /// Returns a job's `spec` with omitted fields filled in from the defaults.
     ///
-    /// A field that the `present` job also omits stays omitted, so applying an export, or one
-    /// manifest twice, changes nothing.
+    /// `present` is the stored job that `spec` replaces, if any. A field that it also omits stays
+    /// omitted, so applying an export, or one manifest twice, changes nothing.
     package func completing(_ spec: Value, replacing present: ObjectRecord?) -> Value {
         guard !defaults.isEmpty, var fields = spec.object else { return spec }
         let old = present.flatMap { ObjectDocument.spec(of: $0) }

@@ -61,8 +61,10 @@ package struct TokenScope: Equatable, Sendable {
         app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
     }
 
-    /// The stored body; a limited token's role is nested so that release 0.1.0, which has no
-    /// limits, refuses it.
+    /// The stored body.
+    ///
+    /// For a token with an `app` or an expiry, the role is stored under `limited`. Release 0.1.0,
+    /// which would ignore those limits, then finds no role and refuses the token.
     package var body: [UInt8] {
         var body: Body = [
             .name: .string(name), .tenant: .string(tenant), .maker: creator.map(Value.string),

@@ -21,7 +21,9 @@ package struct ExecutorTask: Hashable, Sendable {
     /// The strategy for choosing which of the app's executors to try first.
     package enum Pick: String, CaseIterable, Sendable { case first, last, round, hash, idle }
 
-    /// The names of run inputs for the app's executors, and for the options of a manual start.
+    /// The names of run inputs, the named values that a start passes to its run.
+    ///
+    /// These three hold the app's executors, and the argument and addresses of a manual start.
     package static let executorsInput = "executor.all"
     package static let paramInput = "executor.param"
     package static let addressesInput = "executor.addresses"

@@ -42,6 +42,8 @@ package enum Base64Codec {
         return String(decoding: bytes, as: UTF8.self)
     }
 
+    /// Decodes Base64 text.
+    ///
     /// - Returns: `nil` if `text` is not base64 from its first to its last byte.
     package static func bytes(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         guard text.count % 4 == 0 else { return nil }

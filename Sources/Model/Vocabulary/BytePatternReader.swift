@@ -183,7 +183,9 @@ struct BytePatternReader {
             }
             let last = bytes[position + 1]
             guard byte <= last, last < 0x80, last != UInt8(ascii: "\\") else {
-                throw validationError("the range is backwards; write the lower character first")
+                throw validationError(
+                    "invalid range; write two unescaped ASCII characters, the lower one first"
+                )
             }
             position += 2
             set.formUnion(ByteSet(byte...last))

@@ -124,6 +124,7 @@ package struct Eligibility: Equatable, Sendable {
         package let app: AppName?
         let build: Int
         let hasContainer: Bool
+        /// The Kubernetes cluster that a node must reach, if the task is a Pod.
         let cluster: String?
 
         fileprivate var isZoned: Bool { !zone.isEmpty }
@@ -226,6 +227,7 @@ package struct Eligibility: Equatable, Sendable {
         }
     }
 
+    /// Excludes the nodes for which `ineligibility` gives a reason, unless no node would remain.
     private mutating func excludeUnlessAll(_ ineligibility: (Candidate) -> Ineligibility?) {
         guard eligible.contains(where: { ineligibility($0) == nil }) else { return }
         exclude(ineligibility)

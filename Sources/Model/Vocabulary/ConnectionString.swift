@@ -22,9 +22,10 @@ package struct ConnectionString: Hashable, Sendable {
         try check()
     }
 
-    /// Parses `template`, which has names in double braces for values that vary between runs.
+    /// Parses a connection string that still has its `{{…}}` placeholders, and rejects a password.
     ///
-    /// A template that is just one such name is accepted, as only the filled string can be checked.
+    /// A template that is just one placeholder is accepted, as only the filled string can be
+    /// checked.
     package init(template: String) throws(ValidationError) {
         let text = ConnectionReader.withPlaceholders(template)
         var reader = ConnectionReader(text)
@@ -58,6 +59,7 @@ package struct ConnectionString: Hashable, Sendable {
     /// The keys that name files to be loaded, read or written with the node's permissions.
     private static let fileKeys = ["filedsn", "savefile", "loadext"]
 
+    /// Rejects settings that would access files, or load an arbitrary library, on the node.
     private func check() throws(ValidationError) {
         for pair in pairs {
             if Self.fileKeys.contains(pair.key) || pair.key.hasPrefix("trace") {

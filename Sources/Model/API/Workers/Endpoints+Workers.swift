@@ -50,6 +50,10 @@ package struct WorkerView: PayloadStruct {
     package enum Kind: String, WireEnum { case worker, executor, drain }
 
     /// The current state of a worker, executor or host.
+    ///
+    /// A worker is `draining` if an operator stopped offers to it, `leaving` if it declined further
+    /// offers itself, and `silent` if it has not made contact lately. An executor is `registered`
+    /// or `draining`, and a host is `drained`.
     package enum State: String, WireEnum {
         case idle, working, draining, leaving, silent, registered, drained
     }

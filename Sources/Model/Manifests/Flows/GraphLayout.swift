@@ -9,7 +9,9 @@ extension JobGraph {
         package let row: Int
     }
 
-    /// Places each job one column after its last upstream job, as close to their rows as possible.
+    /// Places each job one column to the right of its rightmost upstream job.
+    ///
+    /// It takes the first free row at or below that of its topmost upstream job.
     ///
     /// - Complexity: O((jobs + edges) · log jobs).
     package func layout() -> [String: Place] {

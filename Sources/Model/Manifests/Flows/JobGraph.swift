@@ -49,6 +49,9 @@ package struct JobGraph: Sendable {
         }
     }
 
+    /// Validates and links the job `name`, and appends it to ``order`` after its upstream jobs.
+    ///
+    /// `path` holds the downstream jobs that led here, to detect cycles.
     private mutating func visit(_ name: String, from path: [String]) throws(LinkError) {
         guard chainRoots[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {

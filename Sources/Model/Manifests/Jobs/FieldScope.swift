@@ -98,6 +98,7 @@ extension JobSpec {
         return kinds.isEmpty ? [.manual] : kinds
     }
 
+    /// The fields that the spec sets, but that its task or one of its kinds of start ignores.
     private var mismatches: [(row: Row, mismatch: FieldScope.Mismatch, value: Value)] {
         let kinds = startKinds
         return Self.rows.compactMap { row in
@@ -106,6 +107,7 @@ extension JobSpec {
         }
     }
 
+    /// Reports an error for each field that is set outside its scope and is rejected there.
     static func checkScopes(_ spec: Self, _ members: MappingMembers<Self>) {
         // A stored spec is already validated, and an invalid schedule must not count as absent.
         guard !members.location.context.isStored,
@@ -128,7 +130,8 @@ extension JobSpec {
 
     /// Returns a warning for each field that the job's task, or one of its kinds of start, ignores.
     ///
-    /// The tenant's `defaults` apply to all jobs alike, and so get no warning.
+    /// It also warns of overridden fields and of an ignored `#!` line. The tenant's `defaults`
+    /// apply to all jobs alike, and so get no warning.
     package func ignoredFields(besides defaults: [String: Value] = [:]) -> [Reason] {
         let shell = shellOverridingShebang.map { [Reasons.warnings.shebangIgnored($0)] }
         return (shell ?? []) + overriddenFields(besides: defaults)

@@ -110,7 +110,10 @@ extension Job {
         pause?.parts.filter { $0.until ?? .endOfTime > time } ?? []
     }
 
-    /// Returns the job with the pauses due by `time` begun and ended, each as of its own time.
+    /// Returns the job with its pauses brought up to date at `time`.
+    ///
+    /// Planned pauses that are due begin, and an expired pause ends. Each change is recorded at the
+    /// time for which it was planned, not at `time`.
     private func advanced(to time: Instant) -> Job {
         var job = self
         job.plannedPauses.removeAll { $0.since <= time }

@@ -29,8 +29,10 @@ package enum JobDocument {
         spec.encoded
     }
 
-    /// Makes explicit the time from which a `stored` spec counts its interval (its anchor), so that
-    /// saving it again, even as a new job, keeps its scheduled times.
+    /// Returns a `stored` spec that keeps its scheduled times when saved again, even as a new job.
+    ///
+    /// If the spec has a start time but does not say from when its interval is counted (its
+    /// anchor), the Unix epoch is written in as the anchor.
     package static func keepingTimes(of stored: Value) -> Value {
         guard stored[ScheduleRules.name(of: \.bounds.first)] != nil,
             JobSpec(lenient: stored).lacksAnchor

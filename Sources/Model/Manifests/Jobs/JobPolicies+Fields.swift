@@ -12,7 +12,10 @@ extension RetryPolicy: Document {
             "backoff",
             \.backoff,
             .duration(in: Limits.backoff),
-            help: "The maximum delay before the first retry. It doubles with each attempt."
+            help: """
+                The delay before the first retry. It doubles with each attempt, and each wait is \
+                shortened at random by up to half.
+                """
         )
         .then { policy, _ in policy.backoffLimit = policy.defaultBackoffLimit },
         Field(

@@ -87,11 +87,16 @@ package final class JobReasons: Catalogue {
     )
     package let inputInCommand = PlainSentence(
         "input-in-command",
-        "a result or parameter cannot be inserted into a command; pass it in environment"
+        """
+        a result, parameter or timer value cannot be inserted into a command; pass it in environment
+        """
     )
     package let inputInStatement = PlainSentence(
         "input-in-statement",
-        "a result or parameter cannot be inserted into SQL; write ? and add it to parameters"
+        """
+        a result, parameter or timer value cannot be inserted into SQL; write ? and add it to \
+        sql.parameters
+        """
     )
     package let secretsOfApp = PlainSentence(
         "secrets-of-app",
@@ -180,7 +185,7 @@ package final class JobReasons: Catalogue {
     )
     package let timersOfOtherTask = Sentence<String>(
         "timers-of-other-task",
-        "timers can only start shell, http, sql and worker tasks, not {kind}"
+        "timers can only start shell, container, http, sql and worker tasks, not {kind}"
     )
     package let timersInChain = PlainSentence(
         "timers-in-chain",

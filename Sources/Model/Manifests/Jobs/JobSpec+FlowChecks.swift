@@ -16,6 +16,8 @@ extension JobSpec {
         spec.checkInputs(flow)
     }
 
+    /// Reports `serial` with an unsuitable `overlap`, and parameters that would have no value when
+    /// the job starts automatically.
     private func checkUse(of members: MappingMembers<FlowSpec>) {
         if flow.isSerial, !isFollower, overlap != .forbid, overlap != .queue {
             members.report(\.isSerial, Reasons.jobs.serialNeedsOverlap())
@@ -35,6 +37,8 @@ extension JobSpec {
         flow.after.isEmpty && timers == nil && (overlap == .forbid || overlap == .queue)
     }
 
+    /// Reports placeholders for parameters and upstream results (inputs) that are undeclared, or
+    /// are used where they could inject code.
     private func checkInputs(_ members: MappingMembers<FlowSpec>) {
         let declared = flow.parameters.keys.map(InputName.parameter)
         for name in inputNames.subtracting(declared).sorted() {
@@ -66,8 +70,9 @@ extension JobSpec {
         }
     }
 
-    /// Returns the upstream results that the input `name` could mean, as job names may have dots
-    /// too.
+    /// Returns each possible `RESULT` of a placeholder `name` of the form `after.JOB.RESULT`.
+    ///
+    /// There may be several, because the names of both jobs and results may contain dots.
     private func results(namedBy name: String) -> [Substring] {
         guard name.hasPrefix(InputName.resultPrefix) else { return [] }
         let rest = name.dropFirst(InputName.resultPrefix.count)

@@ -92,7 +92,8 @@ extension JobSpec {
         }
     }
 
-    /// Returns the warnings for a stored job, given its `uid`, which every reader can see.
+    /// Returns ``warnings``, or a warning that the job's secret `ping.uuid` equals its `uid`, which
+    /// every reader can see.
     package func warnings(ofJob uid: UID) -> [Reason] {
         let isExposed = task.pingTask?.uuid.flatMap(PingTask.digits(of:)) == uid.text
         return isExposed ? [Reasons.warnings.pingUUIDIsUID()] : warnings

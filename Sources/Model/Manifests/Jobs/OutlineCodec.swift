@@ -48,6 +48,9 @@ package enum OutlineCodec {
         return outline
     }
 
+    /// Appends the spec's scheduling fields to `outline`; returns whether the spec was readable.
+    ///
+    /// The task is replaced by a stub that keeps only what decides which nodes can run it.
     private static func appendSpec(
         _ scanner: inout FieldScanner,
         _ body: ArraySlice<UInt8>,

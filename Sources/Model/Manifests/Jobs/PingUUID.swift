@@ -47,7 +47,7 @@ package enum PingUUID {
         spec.with(["ping": (spec["ping"] ?? [:]).with(["uuid": .string(uuid)])])
     }
 
-    /// Whether `body` contains `uuid`; this check saves a feed from parsing nearly every job.
+    /// Whether `body` contains the word "uuid"; a cheap test that avoids parsing most jobs.
     private static func mentionsUUID(_ body: [UInt8]) -> Bool {
         body.indices.contains {
             body[$0] == UInt8(ascii: "u") && body[$0...].starts(with: "uuid".utf8)

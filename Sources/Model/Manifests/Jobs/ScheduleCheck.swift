@@ -45,7 +45,7 @@ enum ScheduleCheck {
         return (String(zone), String(body))
     }
 
-    /// Whether `zone` is valid; a fixed schedule keeps the job's own errors from showing here.
+    /// Returns whether `zone` is a known time zone, and reports an error if it is not.
     private static func isZone(_ zone: String, in zones: ZoneCatalog, at location: Place) -> Bool {
         do throws(ScheduleError) {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
@@ -56,6 +56,7 @@ enum ScheduleCheck {
         }
     }
 
+    /// Reports an error if the schedule is never due between `first_day` and `last_day`.
     private static func checkBounds(
         of spec: JobSpec,
         in zones: ZoneCatalog,

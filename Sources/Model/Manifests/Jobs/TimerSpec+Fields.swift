@@ -12,9 +12,10 @@ extension TimerSpec: Document {
             "keep",
             \.keep,
             .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
-            help:
-                "How long a done, cancelled or expired timer is kept, so that its key cannot start "
-                + "another run."
+            help: """
+                How long the key of a done, cancelled or expired timer cannot start another run. \
+                Done and cancelled timers are then removed; expired ones stay.
+                """
         ),
         Field(
             "deadline",

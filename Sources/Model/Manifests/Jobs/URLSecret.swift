@@ -2,6 +2,7 @@
 
 /// The secret that holds a job's URL password, and is created and deleted with the job.
 package enum URLSecret {
+    /// The name under which the job declares the secret in its `secrets` field.
     package static let variable = "URL_PASSWORD"
     package static let template = "{{secret.\(variable)}}"
 

@@ -6,7 +6,9 @@ internal import Vocabulary
 struct Clause {
     typealias ParseError = ScheduleSentence.ParseError
 
+    /// A repetition in seconds, minutes or hours, as in "every 5 minutes".
     private var interval: Phrase.Every?
+    /// A repetition in days or longer units, as in "every 2 weeks".
     private var period: Phrase.Every?
     private var days: Phrase.Days?
     private var months: Set<Int>?
@@ -91,6 +93,7 @@ struct Clause {
 
     // MARK: Times
 
+    /// Returns the time fields of each cron line: minute and hour, after the second if needed.
     private func timeFields() throws(ParseError) -> [String] {
         let written = times ?? window.map { [$0.from, $0.to] } ?? []
         guard !zip(written, written.dropFirst()).contains(where: { $0.isAmbiguous(before: $1) })
@@ -186,6 +189,10 @@ struct Clause {
         return days
     }
 
+    /// Returns the months that the clause names, or else those that its period implies.
+    ///
+    /// A quarter or year implies its first month, or its last if the `chosen` days count from the
+    /// end, as in "the last day of the quarter".
     private func chosenMonths(for chosen: Phrase.Days) throws(ParseError) -> Set<Int> {
         guard let period, period.unit == .quarter || period.unit == .year else {
             return months ?? Set(1...12)

@@ -60,6 +60,7 @@ struct ClockTime: Equatable {
 
     let hour: Int
     let minute: Int
+    /// The part of the day that was written with the time; `nil` reads it on a 24-hour clock.
     var half: DayPeriod?
     var hasLeadingZero = false
     /// Whether "at" directly precedes this time, as at the beginning of a clause.

@@ -99,8 +99,9 @@ extension ExecutorTask: Document {
 }
 
 extension FieldTable {
-    /// Builds a table of `app`, `handler` and `others`, which are checked only if those two are
-    /// valid.
+    /// Builds a table with the required fields `app` and `handler`, followed by `others`.
+    ///
+    /// The `others` are decoded only if both required fields could be decoded.
     fileprivate static func ofHandler(
         app: Field<Owner>.Path<String>,
         handler: Field<Owner>.Path<String>,

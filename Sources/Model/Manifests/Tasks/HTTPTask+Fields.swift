@@ -123,6 +123,9 @@ extension HTTPTask: Document {
         ),
     ]
 
+    /// Returns why `name` or the template `text` is invalid in a header, or `nil` if both are
+    /// valid.
+    ///
     /// - SeeAlso: RFC 9110, section 5.
     private static func headerError(_ name: String, _ text: String) -> String? {
         let isToken = name.utf8.allSatisfy {

@@ -206,6 +206,7 @@ extension Format<[String]> {
         list(of: Format<String>.text(bytes: Limits.commandBytes), count: Limits.arguments)
     }
 
+    /// Returns whether `arguments` are within the size limit, and reports an error if they are not.
     static func fitsCommandLine(_ arguments: [String], at location: Place) -> Bool {
         let limit = Limits.commandBytes
         let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }

@@ -41,8 +41,9 @@ extension ShellTask {
         (script?.interpreter ?? [shell]).flatMap { $0.split { " /".contains($0) } }
     }
 
-    /// Warns of several `#!` arguments, which Perl and `env -S` split but shells and plain `env` do
-    /// not.
+    /// A warning if the script's `#!` line has several arguments, which the kernel passes as one.
+    ///
+    /// Perl and `env -S` split that argument themselves, but shells and plain `env` do not.
     fileprivate var shebangWarnings: [Reason] {
         guard script != nil, isRunByShell || executable.hasSuffix("/env"),
             let argument = arguments.first,
@@ -51,6 +52,9 @@ extension ShellTask {
         return [Reasons.warnings.shebangOneArgument(argument.forDisplay)]
     }
 
+    /// Warnings about failures that the exit code would not show, and about `[[` without bash.
+    ///
+    /// A failure is hidden by a later command without `set -e`, or by a pipe without `pipefail`.
     fileprivate var hiddenFailureWarnings: [Reason] {
         guard let text = command ?? script?.text, isRunByShell else { return [] }
         // Code after a here-document or `case` cannot be checked without parsing the shell's

@@ -115,8 +115,8 @@ package final class TaskReasons: Catalogue {
     package let scheduleOfPing = PlainSentence(
         "schedule-of-ping",
         """
-        a ping job cannot have a schedule, because it only records incoming pings; to say when \
-        they are expected, write ping.period or ping.schedule instead
+        a ping job cannot have a schedule, after or shards, because it only records incoming \
+        pings; to say when they are expected, write ping.period or ping.schedule instead
         """
     )
     package let alertOnlyName = Sentence<String>(

@@ -68,6 +68,7 @@ package struct ByteReader {
 
     // MARK: Lenient reading
 
+    /// Reads an unsigned number in LEB128 encoding.
     @inlinable package mutating func unsigned() throws(UnreadableValue) -> UInt64 {
         var value: UInt64 = 0
         var shift: UInt64 = 0
@@ -160,6 +161,7 @@ package struct ByteReader {
         return value
     }
 
+    /// Reads the number of items in a list, which must not exceed `limit` or the remaining bytes.
     @inlinable package mutating func count(
         _ what: StaticString,
         upTo limit: Int = .max

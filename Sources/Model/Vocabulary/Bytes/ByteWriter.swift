@@ -28,6 +28,7 @@ package struct ByteWriter {
         put(UInt64(bitPattern: (number << 1) ^ (number >> 63)))
     }
 
+    /// Writes `number` in LEB128 encoding; a negative number is written as 0.
     @inlinable package mutating func put(unsigned number: Int) { put(UInt64(max(0, number))) }
 
     /// Eight bytes, the highest first.

@@ -29,6 +29,7 @@ package struct ContainerTask: Hashable, ProcessTask {
     package var directory: String?
     package var environment: [String: String] = [:]
     package var input: String?
+    /// The user of the host, not of the container, as whom podman runs.
     package var user: String?
     package var mounts: [Mount] = []
     package var network = Network.private
