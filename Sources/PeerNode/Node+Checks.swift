@@ -35,8 +35,8 @@ extension NodeContext {
             + (await PodController(self).checkResults())
     }
 
-    /// Checks that the key file is current on a disposable node, which has no other keys on
-    /// restart.
+    /// Checks that a transient node's key file has the current cluster key, since such a node keeps
+    /// no other keys across a restart.
     private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,

@@ -13,7 +13,8 @@ extension NodeContext {
     private static let interval = Duration.milliseconds(500)
     private static let roundsPerHostCheck = 2
 
-    /// Periodically checks this node's clock and time zone data, and publishes its status.
+    /// Periodically checks this node's clock, time zone data, disk, tenants, runner and session,
+    /// and publishes its status.
     func maintainStatus() async {
         var clock = ClockWatch()
         var zoneData = ZoneDataWatch(own: zones.release)
@@ -47,7 +48,8 @@ extension NodeContext {
         }
     }
 
-    /// Publishes this node's load, and the flags that keep it from claiming runs.
+    /// Gossips this node's load and health flags, and accepts or turns away workers' polls
+    /// accordingly.
     func publishStatus() async {
         let status = await dispatcher.status
         let conditions = health.conditions

@@ -13,7 +13,10 @@ extension NodeContext {
     /// How many nodes check maintenance windows, so that store load does not grow with the fleet.
     private static let windowManagers = 3
 
-    /// Catches up runs after maintenance windows; nodes do this so that it needs no master.
+    /// Requests the runs that were skipped by maintenance windows that have ended and are set to
+    /// catch up.
+    ///
+    /// Nodes do this so that it works without a master.
     func catchUpWindows() async {
         await monitor.loop("windows", every: .seconds(5)) {
             guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowManagers else {
@@ -95,6 +98,8 @@ extension NodeContext {
         }
     }
 
+    /// Removes old history from the store, sparing the run events that the notifier has not read
+    /// yet.
     private func pruneRecords(in store: any LeaseStore) async throws(StoreError) {
         var retention = StoreRetention()
         do throws(StoreError) {

@@ -22,6 +22,8 @@ extension NodeContext: NotifierHost {
         try await store.members(completing: members, as: .alive)
     }
 
+    /// Makes one attempt to send a message, through another node if this one does not serve its
+    /// tenant and another can.
     func deliver(_ delivery: Delivery) async -> Attempt {
         if !tenants.served.contains(delivery.message.tenant),
             let attempt = await DeliveryRelay(node: self).forward(delivery)

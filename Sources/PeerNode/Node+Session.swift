@@ -17,6 +17,8 @@ extension NodeContext {
         }
     }
 
+    /// The component that closes runs which the store lists as open on this node, but which are not
+    /// running here.
     private var forgottenRuns: ForgottenRuns {
         ForgottenRuns(
             store: store,

@@ -21,7 +21,8 @@ struct HostCapabilities: Equatable, Sendable {
     }
 }
 
-/// The host's rule as it was last read.
+/// Reads the host rule, and caches which tenants, containers and Kubernetes clusters it lets this
+/// node serve.
 final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = HostRuleCache()
@@ -37,7 +38,8 @@ final class TenantWatch: Sendable {
     var capabilities: HostCapabilities { known.withLock(\.self) }
     var served: ServedTenants { capabilities.served }
 
-    /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
+    /// Whether the host rule, reread on each access, restricts or separates tenants (with `serve`
+    /// or `tenant` lines); also `true` if it cannot be read.
     var mayRequireIsolation: Bool { currentRule()?.isolatesTenants ?? true }
 
     private func currentRule() -> HostRule? {
@@ -62,8 +64,8 @@ final class TenantWatch: Sendable {
 }
 
 extension NodeContext {
-    /// Applies edits to the rule while the node runs; `published` holds the capabilities from the
-    /// previous check.
+    /// Rereads the host rule and, if the capabilities differ from `published`, updates that value
+    /// and advertises them.
     func checkTenants(_ published: inout HostCapabilities) async {
         tenants.refresh()
         guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else {

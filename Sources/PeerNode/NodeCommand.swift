@@ -124,6 +124,8 @@ package enum NodeCommand {
         invocation.duration("grace") ?? .seconds(20)
     }
 
+    /// Returns the host's restrictions on tasks from the options, after validating the task user,
+    /// the allowed addresses and the host rule file.
     static func host(_ invocation: Invocation) throws -> RunnerHost {
         var host = RunnerHost()
         host.rulePath = invocation.text("host-rule")

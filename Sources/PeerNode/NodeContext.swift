@@ -20,11 +20,13 @@ struct NodeContext: Sendable {
     let log: DaemonLog
     let loop: EventLoop
     var services: MemberServices
+    /// The event streams that API clients can follow.
     let events: TopicFeed
     let logs: any LogReader
     /// Copies of other nodes' logs; `nil` where all nodes keep their logs in one place.
     let copies: LogCopies?
     let copier: LogCopier?
+    /// The connection to the separate process that executes tasks.
     var runner: RunnerConnection
     let completions: Completions
     let spans: SpanExporter?
@@ -35,8 +37,10 @@ struct NodeContext: Sendable {
     let counters = RunCounters()
     let eventQueue: Mailbox<NodeEvent>
     let client: MemberClient
+    /// Hands runs to the application workers that poll this node.
     let broker: WorkerBroker
     let operations: Operations
+    /// The endpoints that emulate other schedulers' APIs.
     let compat: CompatAPI
     let tenants: TenantWatch
     let restoredLogs: RestoredLogs
@@ -45,6 +49,7 @@ struct NodeContext: Sendable {
     let mailings = PendingSends()
     let notifierWakeUp = NotifierWakeUp()
     let triggerWatch = TriggerWatch()
+    /// Requests to save the session's ID to disk, so that a restarted node can resume it.
     let saveSessionTask = CoalescingTask<SessionID>()
     /// Requests to fetch the job list's latest edits from the store.
     let listTask = CoalescingTask<Void>()
@@ -69,6 +74,7 @@ struct NodeContext: Sendable {
         )
     }
 
+    /// Returns the results of the node's readiness checks.
     func checks() async -> [(name: String, isPassing: Bool)] {
         [
             ("session", await dispatcher.isTrusted),

@@ -7,9 +7,11 @@ package struct FlowSpec: Hashable, Sendable {
 
     /// The jobs that must have ended first, by name.
     package var after: [String: RequiredOutcome] = [:]
-    /// How long a scheduled time of the job's own schedule waits for the jobs in `after`.
+    /// For a job with both a schedule and `after`, how long a due run waits for those upstream
+    /// jobs.
     package var within = defaultWait
-    /// Whether the job's chain processes only one scheduled time at once.
+    /// Whether this job and the jobs that follow it must finish one scheduled time before the next
+    /// one starts.
     package var isSerial = false
     /// How long after the end of a run the next may start.
     package var cooldown: Duration?
@@ -80,7 +82,9 @@ package enum Sharding: Hashable, Sendable {
 
 /// A job's neighbours in its dependency graph, by name; the master updates them with every edit.
 package struct JobLinks: Hashable, Sendable {
+    /// The upstream jobs that this job waits for.
     package var after: [String: UID] = [:]
+    /// The downstream jobs that wait for this job.
     package var followers: [String: UID] = [:]
     /// If this job has a schedule, maps each job in `after` to the first job of its chain.
     package var chainRoots: [String: UID] = [:]

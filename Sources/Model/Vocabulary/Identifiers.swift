@@ -50,8 +50,10 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
     package var description: String { "session \(rawValue)" }
 }
 
-/// A session's renewal counter; a request to expire the session names the value at which it
-/// stalled.
+/// A counter that grows with each renewal of a session.
+///
+/// A request to expire a session carries the last value seen, so that it has no effect if the
+/// session has been renewed since.
 package struct Beat: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 

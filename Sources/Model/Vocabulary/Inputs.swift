@@ -4,8 +4,9 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
-    /// A timer run's inputs: its payload, and its version number if the timer has been replaced.
+    /// The input that holds the payload of the timer that started the run.
     package static let payload = RunVariable.payload.rawValue
+    /// The input that holds the timer's version number, if the timer has been replaced.
     package static let round = "timer-round"
     /// The size limit in bytes for the results passed to the next job, including their names.
     package static let resultByteLimit = 4_096
@@ -20,6 +21,7 @@ package enum InputName {
         Dictionary(uniqueKeysWithValues: values.map { (parameter($0), $1) })
     }
 
+    /// Whether `name` refers to a parameter or to a result of an upstream job.
     package static func matches(_ name: String) -> Bool {
         name.hasPrefix(resultPrefix) || name.hasPrefix(parameterPrefix)
     }
@@ -95,8 +97,10 @@ package struct FieldTemplate: Sendable {
 }
 
 extension JobSpec {
-    /// Parses an environment, payload or `param` string as a template; `nil` if it is passed
-    /// verbatim.
+    /// Parses an environment value, a string of a worker's payload or an XXL-JOB `param` as a
+    /// template.
+    ///
+    /// Returns `nil` if the task receives `text` verbatim.
     package func template(inData text: String) -> TaskTemplate? {
         possibleTemplate(in: text).flatMap { fills($0) ? $0 : nil }
     }

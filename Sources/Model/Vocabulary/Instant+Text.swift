@@ -44,6 +44,7 @@ private struct DigitScanner {
 
     var isAtEnd: Bool { rest.isEmpty }
 
+    /// Consumes `character`, in either case, if it comes next, and returns whether it did.
     mutating func accept(_ character: Unicode.Scalar) -> Bool {
         guard let first = rest.first, first | 0x20 == UInt8(ascii: character) | 0x20 else {
             return false

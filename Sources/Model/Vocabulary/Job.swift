@@ -13,7 +13,7 @@ package struct Job: Hashable, Sendable {
     /// ``JobSpec/eraLimit``; the oldest are dropped, except for a pending ``JitterChange``.
     package var eras: [Era]
     package var links = JobLinks()
-    /// The name of the apply set that the job belongs to, if any.
+    /// The name of the group of manifests with which `rota apply` manages this job, if any.
     package var applySet: String?
 
     package init(spec: JobSpec, pause: Pause? = nil, eras: [Era] = []) {
@@ -48,9 +48,11 @@ package struct Era: Hashable, Sendable {
     package var rules: ScheduleRules
     package var isPaused: Bool
     package var until: Instant
-    /// Whether the era ended with a jitter edit that preserves the delays of its scheduled times.
+    /// Whether the era ended with an edit of the jitter, and its scheduled times keep the delays
+    /// that the old jitter gave them.
     ///
-    /// Edits by releases up to 0.3.0 changed those delays.
+    /// It is `false` for edits by releases up to 0.3.0, which applied the new jitter to those times
+    /// too.
     package var keepsDelay = false
 
     package init(
@@ -77,8 +79,10 @@ package struct JobSpec: Hashable, Sendable {
     package var labels: [String] = []
     /// The addresses to which a run's output is mailed, as in cron.
     package var mailTo: [String] = []
-    /// Whether a job with timers explicitly sets `overlap: forbid`; stored so that the warning
-    /// persists.
+    /// Whether the user wrote `overlap: forbid` in a job that has timers.
+    ///
+    /// That policy does not apply to the runs of timers, so Rota warns about it. Since `forbid` is
+    /// also the default, ``overlap`` alone cannot tell whether the user asked for it.
     package var forbidsOverlapOfTimers = false
     /// Cron text, `@every`, `@at`; `nil`: started only manually or by other jobs and timers.
     package var schedule: String?
@@ -88,7 +92,11 @@ package struct JobSpec: Hashable, Sendable {
     package var task: TaskSpec
     /// Where nodes find the secrets that the task is given, by name.
     package var secrets: [String: SecretReference] = [:]
-    /// Whether every string in an environment, a payload or a `param` is a template.
+    /// Whether placeholders such as `{{job}}` are always expanded in environment values, worker
+    /// payloads and XXL-JOB's `param`.
+    ///
+    /// Otherwise such a string is expanded only if it uses a parameter, a result or a timer
+    /// variable.
     package var fillsNames = false
     /// The time limit for the task; `nil` for none.
     package var timeout: Duration?
@@ -173,6 +181,7 @@ package enum NodeLossPolicy: Hashable, Sendable {
 
 /// The handling of scheduled times that are due while the store is unavailable.
 package enum StoreLossPolicy: String, CaseIterable, Hashable, Sendable {
+    /// They wait until the store is back; the misfire policy then applies to any that are too late.
     case hold
     case skip
 }

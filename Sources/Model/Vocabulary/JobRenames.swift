@@ -39,6 +39,7 @@ package struct JobRenames: Sendable {
         }
     }
 
+    /// Returns `text` with the new job names in its `{{after.JOB.NAME}}` placeholders.
     private func template(_ text: String, among jobs: Set<String>) -> String {
         var result = ""
         var rest = text[...]

@@ -1,6 +1,6 @@
 // A task that sends messages.
 
-/// Messages through one channel, perhaps filled from the rows of a statement.
+/// A task that sends messages through one channel, optionally filled from the rows of an SQL query.
 package struct MessageTask: Hashable, Sendable {
     package static let rowPrefix = "row."
     /// The variables that message templates can use in addition to the standard ones.
@@ -9,14 +9,15 @@ package struct MessageTask: Hashable, Sendable {
     package static let rowBytes = 4 << 20
 
     package var channel: String
-    /// The name of a template, or its spec.
+    /// The name of a stored message template, or an inline definition of one.
     package var template: Value
     package var recipients: [String] = []
     /// The name of the file that the rows are attached as.
     package var attachment: String?
     /// A deduplication key template: a recipient gets one message per value, across all runs.
     package var key: String?
-    /// Whether the message log records only the recipients.
+    /// Whether the message's text is hidden from the message log and deleted once sending has
+    /// ended.
     package var isPrivate = false
     package var query: SQLTask?
 

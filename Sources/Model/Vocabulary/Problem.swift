@@ -2,7 +2,7 @@
 
 /// A refusal: what is wrong, where, and what to do instead.
 package struct Problem: Error, Equatable, Sendable {
-    /// The closed list of refusals.
+    /// The category of a refusal, which determines its HTTP status.
     package enum Kind: String, CaseIterable, Sendable {
         case notSignedIn = "not-signed-in"
         case notAllowed = "not-allowed"
@@ -10,7 +10,9 @@ package struct Problem: Error, Equatable, Sendable {
         case method = "method"
         case badRequest = "bad-request"
         case conflict = "conflict"
+        /// The requested revision is older than the history that is still kept.
         case revisionExpired = "rev-expired"
+        /// The object is no longer at the version that the request expects.
         case changed = "changed"
         case tooLarge = "too-large"
         case mediaType = "media-type"

@@ -56,9 +56,12 @@ package struct RunValues: Equatable, Sendable {
     package var startParameters: [String: String] = [:]
     /// The results passed downstream; set only for a job that others run after.
     package var results: [String: String] = [:]
+    /// The names of the results that were not passed on, each with the reason.
     package var dropped: [String: ResultLoss] = [:]
     /// Whether nothing ran, and the outcome was set by a user or by a lost run's late report.
     package var isMarkedOutcome = false
+    /// For a job that runs after others, the first job of its chain and the upstream run that led
+    /// to this one.
     package var origin: ChainOrigin?
     package var pod: PodReference?
     /// The extra time that the run may continue without the store, fixed when it was claimed.

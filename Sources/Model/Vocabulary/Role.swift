@@ -15,11 +15,13 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
     package static let allCases: [Self] = [.reader, .operator, .editor, .admin]
     package static let tokenRoles = allCases + [.worker]
 
+    /// Parses the name of a role that a token can have, which includes `worker`.
     package init?(tokenWord word: String) {
         guard let role = Self.tokenRoles.first(where: { $0.word == word }) else { return nil }
         self = role
     }
 
+    /// Parses the name of a role that a user can have, which excludes `worker`.
     package init?(word: String) {
         guard let role = Self.allCases.first(where: { $0.word == word }) else { return nil }
         self = role

@@ -32,6 +32,6 @@ package struct LastNode: Hashable, Sendable {
 }
 
 extension JobSpec {
-    /// Whether the job's current or past scheduled times depend on time zone data.
+    /// Whether the job has a schedule outside UTC, and so depends on time zone data.
     package var isZoned: Bool { schedule != nil && timeZone != "UTC" }
 }

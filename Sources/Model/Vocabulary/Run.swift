@@ -115,7 +115,8 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case lost
     /// The task reported that there was nothing to do.
     case skipped
-    /// The run was given back before its task began; the next attempt counts against no limit.
+    /// The node released the run before its task began; it is attempted again without using up a
+    /// retry.
     case returned
 
     package var isOpen: Bool { self == .open }
@@ -150,6 +151,7 @@ package struct RunRecord: Equatable, Sendable {
 
     package var id: RunID
     package var key: RunKey
+    /// The tenant and name of the run's job.
     package var name: ObjectKey
     package var cause: Cause
     package var fence: FencingToken
@@ -260,6 +262,7 @@ package struct SkipRange: Hashable, Sendable {
 package struct Trigger: Equatable, Sendable {
     package var id: TriggerID
     package var key: RunKey
+    /// The tenant and name of the job to run.
     package var name: ObjectKey
     package var cause: Cause
     /// Not to be claimed before this instant of the store's clock.

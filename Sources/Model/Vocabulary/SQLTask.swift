@@ -1,6 +1,6 @@
 // The definition of an SQL task.
 
-/// One statement, or several at once, on a database that ODBC reaches; its rows are the output.
+/// A task that runs one or more SQL statements through ODBC; the resulting rows are its output.
 package struct SQLTask: Hashable, Sendable {
     /// ODBC's connection string without a password, or a data source's name.
     package var connection: String

@@ -9,6 +9,7 @@ package struct ScheduleBounds: Hashable, Sendable {
         /// A point in time, truncated to whole seconds.
         case instant(Instant)
 
+        /// The description of the accepted syntax, for error messages.
         package static let form = "a date such as 2027-03-01, or a time as in 2027-03-01T09:00:00Z"
 
         /// Reads a date or a time of RFC 3339, from 1970 on; `nil` for anything else.

@@ -6,7 +6,8 @@ package struct ScheduleRules: Hashable, Sendable {
 
     /// The handling of wall times that clock changes skip or repeat.
     package var clockChanges = ClockChangePolicy.standard
-    /// The maximum delay, of which each job gets its own fraction; see ``JitterChange``.
+    /// The maximum delay added to scheduled times to spread load; each job is delayed by its own
+    /// fraction of it.
     package var jitter = Duration.zero
     /// The days on which the job may be due; `nil` allows any day.
     package var calendar: CalendarUse?

@@ -76,6 +76,7 @@ struct ShellStatement {
         return name == "read" ? Set(arguments.map(String.init)) : []
     }
 
+    /// Returns the variable's name if `word` is an assignment such as `X=1`.
     private static func target(of word: Substring) -> String? {
         let name = word.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
         return !name.isEmpty && word[name.endIndex...].first == "=" ? String(name) : nil
@@ -153,7 +154,8 @@ struct ShellScope {
         }
     }
 
-    /// Records the variables assigned by the statement that was entered last.
+    /// Records the variables assigned by the statement that was entered last, then opens and closes
+    /// the subshells that begin or end within it.
     mutating func set(_ names: Set<String>) {
         if isChained {
             chained.formUnion(names)

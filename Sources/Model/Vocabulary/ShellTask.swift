@@ -1,6 +1,6 @@
 // What a shell task runs, as whom, and within which limits.
 
-/// A command, run in a session of its own.
+/// A command line, program or script, run on the node in a POSIX session of its own.
 package struct ShellTask: Hashable, ProcessTask {
     /// The ways to specify what a shell task runs.
     package enum Form: Hashable, Sendable {

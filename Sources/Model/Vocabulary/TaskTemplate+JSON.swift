@@ -7,6 +7,7 @@ extension TaskTemplate {
     package struct JSONPlaceholder: Equatable, Sendable {
         /// The variable's name, without the `json.` prefix.
         package let name: String
+        /// Whether the placeholder has the `json.` prefix, so that its value is escaped.
         package let isEscaped: Bool
         package let isInString: Bool
     }
@@ -14,7 +15,8 @@ extension TaskTemplate {
     /// Whether the template uses `{{json.NAME}}`, which release 0.2.0 cannot fill.
     package var hasJSONNames: Bool { pieces.contains { $0 != $0.bare } }
 
-    /// The placeholders other than secrets, with their context if the surrounding text is JSON.
+    /// The placeholders other than secrets, each with whether it is inside a string if the template
+    /// is read as JSON.
     package var jsonPlaceholders: [JSONPlaceholder] {
         var placeholders: [JSONPlaceholder] = []
         var isInString = false

@@ -77,6 +77,7 @@ package struct TaskTemplate: Hashable, Sendable {
         if !text.isEmpty { pieces.append(.text(String(text))) }
     }
 
+    /// Appends the placeholder `name`, or throws if it is neither built in nor among `extraNames`.
     private mutating func append(_ name: String, _ extraNames: [String]) throws(ValidationError) {
         // A channel's templates belong to no run, so they do not accept the newer run variables.
         let belongsToRun = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
@@ -108,6 +109,7 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
+    /// The names of the secrets that the template uses.
     package var secrets: Set<String> {
         Set(
             pieces.compactMap {

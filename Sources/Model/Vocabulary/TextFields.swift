@@ -18,7 +18,10 @@ package struct TextFields: Sendable {
         case textOrTexts
         /// An application's own document, in which every value's type is inferred from its syntax.
         case data
-        /// A mapping, such as `pod`, with a field (`spec`) that is ``data`` here but not elsewhere.
+        /// A mapping with one field that counts as ``data`` only inside it.
+        ///
+        /// For example, `spec` within `pod` is Kubernetes' own document, while a job's `spec` is
+        /// not.
         case holder
 
         /// Whether a scalar here is text.

@@ -9,7 +9,8 @@ package struct Timings: Equatable, Sendable {
 
     /// How long an app may have no worker, as during a deployment, before that is reported.
     package var missingWorker = Duration.seconds(60)
-    /// How long processes may declare a job differently, as in a deploy, before that is reported.
+    /// How long an app's workers may declare conflicting definitions of a job, as during a
+    /// deployment, before that is reported.
     package var contestedJob = Duration.seconds(600)
     /// How long a due job may have no node, as during a restart, before that is reported.
     package var missingNode = Duration.seconds(10)

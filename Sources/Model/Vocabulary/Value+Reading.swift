@@ -8,6 +8,7 @@ extension Value {
 
     package func items(_ name: String) -> [Value] { self[name]?.array ?? [] }
 
+    /// Returns the value of the member `name` if it is an integer.
     package func count(_ name: String) -> Int? { self[name]?.integer.map { Int($0) } }
 
     package func duration(_ name: String) -> Duration? {

@@ -94,8 +94,11 @@ package struct VariableUses: Sendable {
         return found.sorted()
     }
 
-    /// The variables that are expanded or looked up before any assignment, except those that every
-    /// task gets.
+    /// The variables that the script evidently expects from its environment.
+    ///
+    /// Unlike ``needed``, this counts only explicit expansions and lookups, treats any earlier
+    /// assignment as effective, even a conditional one, and omits the variables that every task
+    /// gets.
     package var inherited: [String] {
         var own = Self.predefined
         var found: Set<String> = []

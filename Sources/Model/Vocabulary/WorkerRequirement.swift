@@ -27,6 +27,7 @@ package struct AppName: Hashable, Sendable {
 package struct WorkerRequirement: Hashable, Sendable {
     package let app: AppName
     package let handler: String
+    /// The lowest build number of the app that may run the job.
     package let build: Int
 
     /// Returns the requirements of a worker task, or `nil` for any other task.
@@ -36,7 +37,7 @@ package struct WorkerRequirement: Hashable, Sendable {
     }
 }
 
-/// The free slots of a worker whose poll is open.
+/// The free capacity of a worker that is currently long-polling this node for work.
 package struct WorkerSlots: Equatable, Sendable {
     package let app: AppName
     package let build: Int

@@ -101,6 +101,7 @@ struct DeliveryRelay: Sendable {
         }
     }
 
+    /// The receiving side: decrypts a forwarded delivery and has this node's runner attempt it.
     var route: Route {
         Route("POST", Self.path, .cluster, body: .bytes) { call async throws(Problem) in
             guard let encrypted = ifValid({ try JSON.parse(call.request.body).string }),

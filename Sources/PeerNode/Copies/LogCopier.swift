@@ -38,6 +38,8 @@ final class LogCopier: Sendable {
 
     private let pending = Mutex(PendingCopies())
     private let wakeUps = Mailbox<Void>()
+    /// The log retention of each timer run in progress, held until the run ends and its log is
+    /// queued.
     private let timerRunRetention = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let logs: any LogReader
@@ -206,7 +208,8 @@ final class LogCopier: Sendable {
         return true
     }
 
-    /// The logs that have something the neighbour does not.
+    /// Returns the logs whose output or end the neighbour still lacks, and stops tracking those
+    /// that ended empty.
     private func logsWithNewOutput(by lengths: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)]
     {
         pending.withLock(\.copies).compactMap { run, copy in

@@ -8,6 +8,7 @@ struct CompletionBatch {
     static let maxDelay = Duration.milliseconds(40)
 
     private var reports: [RunReport] = []
+    /// Whether the caller has already been told to flush the current batch immediately.
     private var isDue = false
     /// The sequence number of the current batch.
     private(set) var round = 0

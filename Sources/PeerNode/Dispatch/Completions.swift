@@ -17,7 +17,8 @@ package actor Completions: EventLoopActor {
         /// The timer that started the run, if any.
         package var timer: (job: UID, key: TimerKey)?
 
-        /// Whether other runs may start once this is recorded.
+        /// Whether other runs may be waiting for this completion, so that it is sent without a
+        /// batching delay.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
 
         /// Discards the results, marking them as too large for the store so that downstream jobs
@@ -30,7 +31,7 @@ package actor Completions: EventLoopActor {
         fileprivate var lane: Lane { timer.map { .timers($0.job) } ?? .runs(completion.lane) }
     }
 
-    /// What follows from a batch that the store has answered.
+    /// A notification to the rest of the node after the store has responded to a batch.
     package enum Update {
         /// The store has recorded the run's end, or never will.
         case recorded(RunID)

@@ -17,19 +17,23 @@ package enum TimerEvent: Sendable {
     case claimed(UID, TimerOutcome, JobDefinition)
     /// A claim failed; with `isUnknown`, the store may still have committed it.
     case failed(UID, isUnknown: Bool)
+    /// The job's running timers, read from the store in response to an `audit` action.
     case audited(UID, RunningTimers)
+    /// The time requested by a `wake` action has come.
     case deadlineReached
 }
 
 /// A timer action for the ``Dispatcher``, which must always respond to `readSummary` and `claim`.
 package enum TimerAction: Sendable {
     case readSummary
-    /// Read the job, give the claim its deadline, and send it.
+    /// Read the job's definition, copy its start deadline for timers into the claim, and send the
+    /// claim to the store.
     case claim(UID, TimerClaim)
-    /// Read the runs open since `through` or longer, to find orphaned ones and pending kills.
+    /// Read the job's open timer runs that were claimed at or before `through`, to find orphaned
+    /// ones and pending kills.
     case audit(UID, through: Instant)
     case kill(KillOrder)
-    /// Close a run that this node does not have.
+    /// Record in the store the end of an orphaned run, which no node is executing.
     case close(UID, TimerEnd)
     case wake(at: MonotonicInstant)
 }
@@ -42,12 +46,16 @@ struct TimerDispatch: Sendable {
     var summaryRequestedAt: MonotonicInstant?
     var nextSummary: MonotonicInstant?
     var summaryCount = 0
+    /// The time of the pending wake-up, if one has been requested.
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
     /// The most recent claims that got no response; any runs that they won were not started.
     var unconfirmedClaims: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
     /// The store's clock in the first claim response that this process received.
+    ///
+    /// An orphaned run of this session that was claimed before then counts as never started, not as
+    /// lost.
     var firstResponseTime = Instant.endOfTime
     var endedSessions = EndedSessions()
 }
@@ -160,6 +168,8 @@ extension DispatchMachine {
         } == true
     }
 
+    /// Notes when each job's earliest waiting timer is due, and requests audits of the running
+    /// timers that this node should check.
     private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {
         timers.summaryCount += 1
         let isUnsure = hasUnconfirmedClaims(at: now)
@@ -205,6 +215,10 @@ extension DispatchMachine {
         return actions
     }
 
+    /// Handles the response to a timer claim by starting the runs that it won.
+    ///
+    /// A run is refused instead if the session is no longer trusted or the job's definition differs
+    /// from the store's, and it fails if its inputs are invalid.
     private mutating func start(
         _ outcome: TimerOutcome,
         of job: UID,

@@ -20,7 +20,8 @@ package struct DispatchMachine: Sendable {
         case began
         /// An event that concerns only the scheduler; claims, slots and trust have their own cases.
         case scheduler(SchedulerEvent)
-        /// The triggers that may be claimed, and how many starts of each job wait.
+        /// The triggers (pending runs such as retries and manual starts) that may be claimed now,
+        /// and each job's number of pending starts.
         case triggers([Trigger], waiting: [UID: Int])
         /// The session, and until when it may be relied on; `nil`: there is none.
         case trusted(SessionID?, until: MonotonicInstant?)
@@ -28,7 +29,8 @@ package struct DispatchMachine: Sendable {
         case draining(Bool)
         /// Whether the runner has room for its journal, without which it starts nothing.
         case disk(isWritable: Bool)
-        /// Whether the runner is too old for the host's rule, and so is given no runs.
+        /// Whether the runner process is too old to enforce this host's restrictions on tasks, and
+        /// so is given no runs.
         case runner(isOutdated: Bool)
         /// This node is shutting down, and stays drained regardless of the job list.
         case stopping
@@ -56,6 +58,7 @@ package struct DispatchMachine: Sendable {
         /// Report why a run that was won is not started; its `finish` follows.
         case refuse(Grant, NotStartedReason)
         case finish(EndedRun)
+        /// Ask the store for each job's cursor, the last scheduled time that any node has handled.
         case readCursors([UID])
         /// Ask the store where these jobs last ran.
         case readLastNodes([UID])
@@ -69,7 +72,8 @@ package struct DispatchMachine: Sendable {
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
         case wake(at: Instant)
-        /// Look up the survey's jobs, and respond with `surveyed` unless that fails.
+        /// Read the definitions of running jobs and their chains, to predict when a conflicting run
+        /// could start; respond with `surveyed` unless that fails.
         case survey(JobSurvey)
         case timers(TimerAction)
     }
@@ -120,7 +124,10 @@ package struct DispatchMachine: Sendable {
     var openRuns: [RunID: OpenRun] = [:]
     /// The open runs that are only waiting for approval, and take no slot.
     private var approvals: Set<RunID> = []
-    /// The runs requested by claims that got no response, unless they were opened later.
+    /// The runs requested by claims that failed, which the store may have opened although this node
+    /// never started them.
+    ///
+    /// A run is removed if a later response grants it.
     private(set) var unconfirmedRuns: Set<RunID> = []
     private var successors = SuccessorForecast()
     private var recovery = OutageRecovery()
@@ -261,6 +268,8 @@ package struct DispatchMachine: Sendable {
 
     // MARK: The scheduler's actions
 
+    /// Passes `event` to the scheduler and turns its decisions into actions, recording each granted
+    /// run as open.
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
@@ -298,6 +307,8 @@ package struct DispatchMachine: Sendable {
         return actions
     }
 
+    /// Begins a claim by requesting its jobs' definitions, or resends it unchanged if it is a
+    /// retry.
     private mutating func claim(
         _ id: RequestID,
         _ items: [ClaimItem],
@@ -312,7 +323,10 @@ package struct DispatchMachine: Sendable {
         return [.loadDefinitions(id, items.map(\.job))]
     }
 
-    /// Sends a claim without the jobs whose definitions cannot be read, since they could not start.
+    /// Continues a claim once its definitions are loaded: sends the plain items, and queues the
+    /// others in their tenants' lanes.
+    ///
+    /// Jobs whose definitions cannot be read are withdrawn, since they could not start.
     private mutating func applyDefinitions(
         _ id: RequestID,
         _ found: [UID: JobDefinition],
@@ -431,6 +445,8 @@ package struct DispatchMachine: Sendable {
         if case .approval = order.spec.task { approvals.insert(grant.run) }
     }
 
+    /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
+    /// start.
     mutating func order(
         _ grant: Grant,
         of job: JobDefinition,
@@ -468,7 +484,8 @@ package struct DispatchMachine: Sendable {
         return isTrusted(at: now) ? nil : .untrusted
     }
 
-    /// Gives back a granted run that was never started.
+    /// Ends a granted run without starting it: as `returned`, so that it is claimed again, or as
+    /// `lost` if it must not start later or elsewhere.
     mutating func refuse(
         _ grant: Grant,
         _ why: NotStartedReason,

@@ -209,6 +209,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
+    /// Logs the start of a run and passes its order on to the runner.
     private func start(_ order: RunOrder) {
         let grant = order.grant
         defer { notify(.start(order)) }
@@ -249,6 +250,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         handle(.timers(.summary(await ifSuccessful { try await store.timerSummary() })))
     }
 
+    /// Reads the job's running timers that were claimed by `time`, for the machine to check for
+    /// orphans and kill orders.
     private func audit(_ job: UID, through time: Instant) async {
         let running = await ifSuccessful { try await store.runningTimers(of: job, through: time) }
         if let running { handle(.timers(.audited(job, running))) }

@@ -42,10 +42,11 @@ package struct EndedRun: Sendable {
 }
 
 extension RetryPolicy {
-    /// Returns the delay before `attempt`, which doubles from ``backoff`` up to a limit and is half
-    /// jitter.
+    /// Returns the delay before `attempt`: ``backoff``, doubled for each earlier retry up to a
+    /// limit, and then randomly shortened by up to half.
     ///
     /// `attempt` is the upcoming attempt, from 2. `chance` is a random number in `[0, 1)`.
+    ///
     /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.
     func delay(beforeAttempt attempt: Int, chance: Double) -> Duration {
         let doublings = min(max(0, attempt - 2), 30)

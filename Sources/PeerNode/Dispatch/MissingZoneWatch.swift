@@ -18,8 +18,10 @@ package struct MissingZoneWatch: Sendable {
         return newlyMissing.sorted()
     }
 
-    /// Whether it is time to check for newly installed zones; checks are spaced out as they read
-    /// files.
+    /// Returns whether it is time to check for newly installed zones, and if so records `now` as
+    /// the last check.
+    ///
+    /// Checks are spaced out because they read files.
     package mutating func isCheckDue(at now: MonotonicInstant) -> Bool {
         if let checkedAt, checkedAt.duration(to: now) < Self.interval { return false }
         checkedAt = now

@@ -22,8 +22,8 @@ final class NodeHealth: Sendable {
         var untrustedSince: MonotonicInstant?
         var clockSkewedSince: MonotonicInstant?
 
-        /// Whether to redirect workers to their next node, so that a wrong clock does not start
-        /// their jobs.
+        /// Whether to turn polling workers away because this node's clock is off, so that they move
+        /// to another node.
         ///
         /// This is true for only two seconds a minute, since a worker without another node must
         /// come back.

@@ -11,7 +11,10 @@ struct OutageRecovery: Sendable {
 
     private var claimsFrom: MonotonicInstant?
 
-    /// Whether claims must still wait, given whether the session was just renewed and had lapsed.
+    /// Records an update of the session, and returns whether claims must still wait.
+    ///
+    /// The wait begins when the same session is renewed (`isRenewal`) after the node had stopped
+    /// relying on it (`hadLapsed`). A new or lost session cancels the wait.
     mutating func delaysClaims(isRenewal: Bool, hadLapsed: Bool, at now: MonotonicInstant) -> Bool {
         // A further lapse does not prolong the wait, or a slow store would get no claims at all.
         if hadLapsed, claimsFrom == nil { claimsFrom = now + Self.delay }

@@ -11,7 +11,9 @@ internal import Vocabulary
 /// into their replica of the job list at once; the others first wait for gossip.
 package struct StoreWatch: Sendable {
     package enum Update: Sendable {
+        /// The store's pending runs, such as retries and manual starts, have changed.
         case triggers
+        /// The store's kill orders have changed.
         case kills
         /// The replica has been behind the store for ``staleAfter``, or has caught up again.
         case stale(Bool)

@@ -43,9 +43,8 @@ struct SuccessorForecast: Sendable {
         case nothing
         /// The task only waits for approval, so it does not even conflict with downstream jobs.
         case idle
-        /// A retry after node loss, or the next run in a pool.
-        ///
-        /// Another node can also adopt a Pod at once.
+        /// Runs that could start as soon as this node is declared dead: a retry after node loss,
+        /// the next run in a pool, or a run that takes over the Pod.
         case takeoverRuns
         /// The job's other runs.
         ///
@@ -89,10 +88,15 @@ struct SuccessorForecast: Sendable {
     private var entries: [RunID: Entry] = [:]
     /// The number of waiting starts for each job; `nil` until the store has reported it.
     private var waiting: [UID: Int]?
-    /// The due starts that are their job's only waiting one; the store may still count such a start
-    /// after it has begun here, and it must not be taken for its own successor.
+    /// The keys of due triggers that are their job's only waiting start.
+    ///
+    /// Just after such a run has begun here, `waiting` may still count it. This set keeps the run
+    /// from being mistaken for its own successor.
     private var due: Set<RunKey> = []
-    /// First jobs of chains that have just started, whose survey needs no read of the store.
+    /// The jobs that head a chain and have just started here, to be surveyed once the claim's
+    /// response has been handled.
+    ///
+    /// They have no upstream runs to look up, so their survey does not query the store.
     private var unsurveyed: Set<UID> = []
 
     /// Tracks a run that is about to start, and returns when its successor could begin.

@@ -39,9 +39,9 @@ struct TimerQueues: Sendable {
     /// How often the node reads the store's summary of all jobs' timers.
     static let summaryInterval = Duration.seconds(2)
     private static let batchLimit = 250
-    /// How overdue a timer must be for a node to claim it outside its lanes, or if it has no lanes
-    /// at all.
+    /// How overdue a timer must be before this node claims it outside its own lanes.
     private static let stealDelay = Duration.milliseconds(250)
+    /// How overdue a timer must be before a node with none of the job's lanes claims it.
     private static let lanelessStealDelay = Duration.seconds(1)
     private static let pauseAfterFailure = Duration.milliseconds(200)
 
@@ -52,6 +52,7 @@ struct TimerQueues: Sendable {
     /// The slots that claims under way may need.
     var reserved: Int { queues.values.reduce(0) { $0 + ($1.sent?.claim.limit ?? 0) } }
 
+    /// Returns the claim for `job` that is in flight, if any.
     func claim(of job: UID) -> TimerClaim? { queues[job]?.sent?.claim }
 
     /// Estimates the store's clock from its last reading.
@@ -65,7 +66,9 @@ struct TimerQueues: Sendable {
         clockSample = (clock, time)
     }
 
-    /// Records when the oldest timer of `job` may start, as of `clock`.
+    /// Plans a claim for the earliest waiting timer of `job`, due at `oldest`, if that is soon.
+    ///
+    /// A node that has none of the job's lanes plans one only if the timer is already overdue.
     mutating func recordOldest(
         _ job: UID,
         oldest: Instant,
@@ -80,6 +83,8 @@ struct TimerQueues: Sendable {
         queues[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
     }
 
+    /// Plans a claim for timers that another member has announced, slightly later if they are
+    /// outside this node's lanes.
     mutating func recordHint(_ hint: TimerHint, _ assignment: TimerAssignment) {
         guard !assignment.lanes.isEmpty else { return }
         let isOthers = assignment.lanes.isDisjoint(with: hint.lanes)
@@ -123,6 +128,8 @@ struct TimerQueues: Sendable {
         return claim
     }
 
+    /// Ends the claim in flight, and plans the next from the store's response; drops the queue if
+    /// no further claim is needed.
     mutating func recordOutcome(_ job: UID, _ outcome: TimerOutcome, in scope: CapacityScope) {
         guard var queue = queues[job], let sent = queue.sent else { return }
         recordClock(outcome.clock, requestedAt: sent.at)

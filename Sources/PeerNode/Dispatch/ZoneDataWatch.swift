@@ -15,6 +15,7 @@ package struct ZoneDataWatch: Sendable {
 
     /// The release that this node uses to evaluate schedules.
     private var own: String
+    /// The nodes already reported as differing, with their releases.
     private var known: [NodeName: String] = [:]
     private var installed: (release: String, since: MonotonicInstant)?
 
@@ -22,7 +23,8 @@ package struct ZoneDataWatch: Sendable {
         self.own = own
     }
 
-    /// Returns the release to switch to, once a different one has been installed for long enough.
+    /// Adopts and returns `found`, the release now on disk, once it has differed from the one in
+    /// use for long enough; otherwise returns `nil`.
     package mutating func renewal(found: String, at now: MonotonicInstant) -> String? {
         if installed?.release != found { installed = (found, now) }
         guard found != own, found != "unknown", let since = installed?.since,

@@ -16,7 +16,8 @@ extension RunnerConnection {
         case output(RunReport, of: JobSpec)
     }
 
-    /// Starts a runner; the closure is called once it has ended.
+    /// Starts a runner process and calls the given closure when it exits; returns `nil` if systemd
+    /// starts the runner instead.
     package typealias Launch =
         @Sendable (@escaping @Sendable () -> Void) throws(SystemError) -> DetachedProcess?
 

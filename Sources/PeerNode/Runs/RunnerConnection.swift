@@ -58,12 +58,14 @@ package actor RunnerConnection: EventLoopActor {
     private var known: [RunID: RunOrder] = [:]
     /// The latest trust update; the outer `nil` means that there has been none.
     private var trust: SessionTrust??
+    /// The session's lock file, which each new runner is asked to hold.
     private var holdPath: String?
     private var requestCount: Int64 = 0
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
     private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
     /// Maps each pending liveness probe to the delivery for which it was sent.
     private var probes: [Int64: Int64] = [:]
+    /// The callers waiting for the runner's response to a worker's report, by request number.
     private var reports: [Int64: CheckedContinuation<Value?, Never>] = [:]
     private var readyWaiters: [CheckedContinuation<Bool, Never>] = []
     private var stopWaiter: CheckedContinuation<Void, Never>?
@@ -103,7 +105,8 @@ package actor RunnerConnection: EventLoopActor {
         encodeNext()
     }
 
-    /// Queues `order`, or fails it if an older runner could not parse it and would drop it.
+    /// Queues `order`, or ends its run if the runner cannot take it; while no runner is ready, the
+    /// order is left for the next handshake.
     private func enqueue(_ order: RunOrder) {
         guard isReady else { return }
         if let mismatch, refusesRuns {
@@ -130,12 +133,14 @@ package actor RunnerConnection: EventLoopActor {
         fail(order, Reasons.endings.notStarted(why))
     }
 
+    /// Reports a run as failed without starting it; one that adopts a Pod is given back instead.
     private func fail(_ order: RunOrder, _ why: Reason) {
         let state: RunState = order.adoptedPod == nil ? .failed : .returned
         receive(.report(RunReport(order.grant, state, nil, RunEnding(why))))
     }
 
-    /// Whether the host's rule keeps tenants apart, and the runner would not.
+    /// Whether runs are withheld because the runner is too old, or uses another host rule file, to
+    /// enforce the required isolation of tenants.
     var refusesRuns: Bool { mismatch != nil && requirements.isolatesTenants() }
 
     /// Ends a run; one whose order still waits here never reaches the runner.
@@ -218,7 +223,9 @@ package actor RunnerConnection: EventLoopActor {
         return await withCheckedContinuation { deliveries[number] = $0 }
     }
 
-    /// Abandons a delivery if the runner hangs; one waiting for a provider still answers probes.
+    /// Pings the runner during a message delivery, and abandons the delivery if there is no reply.
+    ///
+    /// A runner that is merely waiting for a slow provider still replies.
     private func probeRunner(during delivery: Int64) {
         guard deliveries[delivery] != nil else { return }
         let ping = sendPing()
@@ -228,7 +235,8 @@ package actor RunnerConnection: EventLoopActor {
         }
     }
 
-    /// Returns whether the runner has long been silent or unavailable; call it twice a second.
+    /// Pings the runner if due, and returns whether it has long been silent or unavailable; call it
+    /// twice a second.
     func checkSilence() -> Bool {
         guard stopGrace == nil else { return false }
         if liveness.tick() { _ = sendPing() }
@@ -333,6 +341,7 @@ package actor RunnerConnection: EventLoopActor {
         channel?.send(request.line)
     }
 
+    /// Sends `request` once the orders to start `runs` have left the queue.
     private func send(_ request: RunnerRequest, after runs: [RunID]) {
         guard runs.contains(where: queue.contains) else { return send(request) }
         deferredRequests.append((request, runs))
@@ -344,6 +353,7 @@ package actor RunnerConnection: EventLoopActor {
 
     // MARK: Orders that wait
 
+    /// Encodes and sends queued orders, until the runner must acknowledge those already sent.
     private func encodeNext() {
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true

@@ -10,6 +10,7 @@ enum RunnerMismatch: Equatable, Sendable {
     /// The runner is of release 0.2.0 or earlier, which does not support `tenant` and `serve`
     /// lines.
     case olderRelease
+    /// The runner reads its host rule from `path`, which is not the file that the node now uses.
     case otherRule(path: String)
 
     private var text: String {

@@ -39,7 +39,8 @@ package struct SessionMachine: Equatable, Sendable {
         case renewed(SessionID, sentAt: MonotonicInstant)
         case renewFailed(SessionID, isLost: Bool)
         case observed([SessionView])
-        /// Kill orders, or other data that a renewal returns, have changed.
+        /// Asks for an immediate renewal, because data that a renewal returns, such as kill orders,
+        /// has changed.
         case renewNow
         case deadlineReached
     }
@@ -48,9 +49,11 @@ package struct SessionMachine: Equatable, Sendable {
         case open
         case resume(SessionID)
         case renew(SessionID)
+        /// Read all nodes' sessions from the store, and respond with `observed`.
         case observe
         /// How long the session may be relied on; `nil`: not at all.
         case trust(SessionID?, until: MonotonicInstant?)
+        /// End another node's session, unless its renewal counter has advanced beyond `observed`.
         case expire(SessionID, observed: Beat)
         /// Take over a session's runs; `endedFor` is how long this node has known that it has
         /// ended.
@@ -273,7 +276,8 @@ package struct SessionMachine: Equatable, Sendable {
 
 /// The timing of session renewals and liveness checks.
 package struct SessionSettings: Equatable, Sendable {
-    /// How long a session may go without a renewal; others act after 1.2 of it; default 10 s.
+    /// How long a session may go without a renewal (default 10 s); other nodes expire it after 1.2
+    /// times as long.
     package var term = Duration.seconds(10)
     /// How often other nodes' sessions are checked, which needs only a read; default 1 s.
     package var observationInterval = Duration.seconds(1)

@@ -31,9 +31,10 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
 package struct PodTask: Hashable, ProgramTask {
     /// The node tag that lists the clusters that the node can reach, separated by commas.
     package static let nodeTag = "rota.kubernetes"
-    /// The name of the run result that gives the reason while a Pod is waiting.
+    /// The key of the run result that says why the Pod has not started yet.
     package static let waitResult = "waits_for"
-    /// The name of the run result that identifies a machine that is late to report its Pod's end.
+    /// The key of the run result that names the Pod's Kubernetes node, set when that node is late
+    /// in confirming that the Pod has ended.
     package static let stuckResult = "stuck_on"
 
     package var site = PodSite()

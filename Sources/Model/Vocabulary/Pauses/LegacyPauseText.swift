@@ -30,6 +30,8 @@ enum LegacyPauseText {
         return part
     }
 
+    /// Parses the output of ``text(of:)``; any other text becomes a single part that ends at
+    /// `until`.
     static func parts(of text: String, until: Instant?) -> [Pause.Part] {
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         let parts = lines.compactMap(part(inLine:))

@@ -93,6 +93,7 @@ package struct Declaration: Sendable {
         Reason(code: code, values: values, text: wording.filled(with: values))
     }
 
+    /// Keys the `given` values by the names of their placeholders, omitting those that are `nil`.
     fileprivate func named<each Named: ReasonValue>(_ given: repeat each Named) -> [String: Value] {
         var all: [Value] = []
         for value in repeat each given { all.append(value.asValue) }

@@ -100,6 +100,7 @@ package final class EndingReasons: Catalogue {
         "machine-restarted",
         "the machine of its node was restarted"
     )
+    /// The run was still open in a restored store when an admin told the cluster to use that store.
     package let storeAccepted = PlainSentence(
         "store-accepted",
         "the store was restored and accepted"
@@ -125,6 +126,7 @@ package final class EndingReasons: Catalogue {
         "worker-stopped",
         "its worker {worker} has given it up, since it was told to stop"
     )
+    /// The run was waiting for approval, and another node takes over the wait.
     package let approvalMoved = Sentence<NodeName>(
         "approval-moved",
         "node {node} was drained, so another one asks"

@@ -39,6 +39,7 @@ package struct StoredSentences: Sendable {
         return declared(text) ?? .relaying(text)
     }
 
+    /// Returns the catalogue's reason whose wording matches the whole of `text`, if any.
     private func declared(_ text: String) -> Reason? {
         for (wording, declaration) in forms {
             guard let values = declaration.values(in: text, writtenAs: wording) else { continue }

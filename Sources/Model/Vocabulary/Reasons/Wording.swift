@@ -17,13 +17,17 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
     struct Step: Sendable {
         let literal: String
         var name: String?
+        /// The options after the placeholder's name: a list separator, or a singular and a plural
+        /// word.
         var forms: [String] = []
     }
 
     /// The template's source text.
     package let text: String
-    /// The segments with their alternatives; one outside brackets has just one, and is always
-    /// included.
+    /// The template split at `[[` and `]]`.
+    ///
+    /// A bracketed segment is optional and has one choice for each `||` alternative. Any other
+    /// segment has a single choice and is always included.
     private let segments: [(choices: [[Step]], isOptional: Bool)]
 
     package init(stringLiteral text: String) {

@@ -104,7 +104,7 @@ package struct TimerPosition: Hashable, Comparable, Sendable {
     }
 }
 
-/// One timer with its newest runs.
+/// A timer, which is a one-off delayed start of a job, with its newest runs.
 ///
 /// A *round* is one ``TimerPlan`` with all its attempts; replacing the timer begins another.
 package struct TimerRecord: Equatable, Sendable {
@@ -119,13 +119,14 @@ package struct TimerRecord: Equatable, Sendable {
     package var round = 1
     /// How many attempts this round has begun.
     package var started = 0
-    /// The number of this round's attempts that were returned before their task began.
+    /// The number of this round's attempts that a node claimed but released before the task began.
     package var returned = 0
-    /// How many attempts were retries after a failure, and how many after the loss of a node.
+    /// The number of attempts that were retries after a failure.
     package var retries = 0
+    /// The number of attempts that were retries after the loss of a node.
     package var losses = 0
-    /// The timer's due time as of its first claim, so that returned attempts do not extend the
-    /// deadline.
+    /// The due time at the first claim, from which the start deadline is counted even if a node
+    /// releases the timer and it is claimed again.
     package var firstDueTime: Instant?
     /// The retained attempts of all rounds, oldest first.
     package var attempts: [TimerAttempt] = []

@@ -2,7 +2,8 @@
 
 /// The settings that enable and configure timers for a job.
 package struct TimerSpec: Hashable, Sendable {
-    /// How long a done, cancelled or expired timer is kept.
+    /// How long a done or cancelled timer is kept; expired ones stay as long as the job accepts
+    /// timers.
     package var keep = Duration.seconds(86_400)
     /// How late a timer's first attempt may start; with `nil`, timers never expire.
     package var deadline: Duration?
@@ -10,7 +11,8 @@ package struct TimerSpec: Hashable, Sendable {
     package init() {}
 }
 
-/// How requests from outside set a job's timers.
+/// A job's webhook: how requests are authenticated, filtered and turned into timers that start the
+/// job.
 package struct HookSpec: Hashable, Sendable {
     /// The signature scheme that authenticates a request.
     package enum Scheme: String, CaseIterable, Sendable {
@@ -18,14 +20,16 @@ package struct HookSpec: Hashable, Sendable {
     }
 
     package var scheme = Scheme.standard
-    /// The name of one of the tenant's secrets.
+    /// The name of the tenant's secret with which requests are authenticated.
     package var secret = ""
     /// The header for the `token` scheme; `nil` for a `Bearer` token in `Authorization`.
     package var header: String?
-    /// The source of a delivery's ID for the `token` scheme; `nil` to use the body's digest.
+    /// For the `token` scheme, the part of the request whose value identifies a repeated delivery;
+    /// `nil` to use the body's digest.
     package var key: HookSelector?
     /// The values that a request must have to start a run.
     package var only: [HookSelector: String] = [:]
+    /// For each job parameter, the part of the request that supplies its value.
     package var parameters: [String: HookSelector] = [:]
     /// Whether the task gets the body.
     package var passesBody = true
