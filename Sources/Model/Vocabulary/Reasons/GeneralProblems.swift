@@ -16,7 +16,7 @@ package final class GeneralProblems: Catalogue {
         "too-often",
         .rateLimited,
         "{why}",
-        hint: "again in {seconds} s"
+        hint: "Try again in {seconds} s"
     )
     package let roleTooLow = ProblemType<String, String, String>(
         "role-too-low",

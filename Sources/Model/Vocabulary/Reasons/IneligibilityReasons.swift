@@ -21,7 +21,7 @@ package final class IneligibilityReasons: Catalogue {
     package let nodeDraining = PlainSentence("node-draining", "is draining")
     package let nodeHasNoWorker = Sentence<String, Int?, String?>(
         "node-has-no-worker",
-        "has no worker of {app}[[ from build {build} on]][[ (last seen {last_seen})]]"
+        "has no worker of {app}[[ with build {build} or later]][[ (last seen {last_seen})]]"
     )
     package let nodeClockOff = Sentence<Duration?>(
         "node-clock-off",
