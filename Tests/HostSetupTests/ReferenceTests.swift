@@ -13,7 +13,7 @@ import Testing
 
             `rota-node` reads `/etc/rota/node.conf`, and `rota-master` `/etc/rota/master.conf`.
             Each setting has the name of its flag, and a flag wins over it.
-            Standard values stand in brackets.
+            Defaults are shown in parentheses.
             [Managing hosts](../operate/hosts.md) says how to change one, and
             [rota.md](rota.md#environment) has those of the command line.
             This page is generated.

@@ -285,7 +285,7 @@ extension ClusterYard {
             )
             async let resumed = desk.rota("job resume report --continue")
             try await requireEventually {
-                desk.state.withLock { $0.outcome.errors.contains("until its serial chain is free") }
+                desk.state.withLock { $0.outcome.errors.contains("until its chain finishes") }
             }
             for _ in 1...2 {
                 try await requireEventually {

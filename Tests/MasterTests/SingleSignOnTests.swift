@@ -97,7 +97,7 @@ struct `Single sign-on` {
         let address: [String: Value] = ["email": "ada@example.org"]
         for claims in [address, address.merging(["email_verified": false]) { $1 }] {
             let page = try await provider.signIn(Browser(yard), claims)
-            #expect(page.status == 403 && page.text.contains("no verified address"))
+            #expect(page.status == 403 && page.text.contains("no verified email address"))
         }
         provider.change {
             $0.userInfo = Value.object(address).with(["sub": "7", "email_verified": true])

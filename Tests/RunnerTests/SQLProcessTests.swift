@@ -41,7 +41,7 @@ import Vocabulary
         kill(try await begin(order, in: world), SIGKILL)
         let report = try await world.report(of: order)
         #expect(report.state == .failed)
-        #expect(report.reason.hasPrefix("its driver's process has ended (signal 9"))
+        #expect(report.reason.hasPrefix("the database driver exited unexpectedly (signal 9"))
         #expect(report.reason.contains("It is unknown whether the statement took effect"))
         #expect(await world.manager.active == [other.grant.run])
         await world.manager.kill(other.kill())

@@ -35,8 +35,8 @@ export default {
   'How long a run is kept.': '运行记录的保留时长。',
   'How long a run may take before it is killed. No limit by default.':
     '运行超过此时长将被终止。不填则不限时。',
-  'How long a done, cancelled or expired timer is kept, so that its key cannot start another run.':
-    '定时器完成、取消或过期后，其键在多长时间内不再启动任何运行。',
+  'How long the key of a done, cancelled or expired timer cannot start another run. Done and cancelled timers are then removed; expired ones stay.':
+    '定时器完成、取消或过期后，其键在多长时间内不再启动任何运行。此后已完成和已取消的会被删除，已过期的仍保留。',
   'The delay after the previous level.': '距上一级的时长。',
   'How long a scheduled run waits for the jobs in after.':
     '任务自身的计划时间到达后，最多等待 after 中的任务多久。',
@@ -44,7 +44,7 @@ export default {
     '群聊和邮件等待多久，以便将多条告警合并为一条消息。',
   'How long connecting may take.': '建立连接的时限。',
   'How long to wait for a decision.': '等待审批的时长。',
-  'How long the log keeps its messages.': '消息在日志中的保留时长。',
+  'How long messages sent to this channel stay in the message log.': '消息在日志中的保留时长。',
   'How many files each process may have open.': '每个进程最多可打开的文件数。',
   'The process limit for the run; without cgroups, for its user.':
     '一次运行的进程数上限；没有 cgroups 时按其用户计。',
@@ -109,7 +109,8 @@ export default {
   "The channel, if not the policy's own.": '通知渠道，默认使用告警策略的渠道。',
   'The exit codes that mean there was nothing to do.': '表示无事可做的退出码。',
   'The exit codes that count as success. If not given: 0.': '视为成功的退出码。默认：0。',
-  'The maximum delay before the first retry. It doubles with each attempt.': '首次重试间隔的上限，此后每次翻倍。',
+  'The delay before the first retry. It doubles with each attempt, and each wait is shortened at random by up to half.':
+    '首次重试的间隔，此后每次翻倍；每次等待会随机缩短，最多缩短一半。',
   "The working directory: a path, or ~ for the user's home folder. If not given: $ROTA_FILES if the task has a script or a file, else /, or the node's data folder if neither job nor node names a user.":
     '启动目录：路径，或用 ~ 表示用户的主目录。默认：有脚本或文件时为 $ROTA_FILES；否则为 /，若任务和节点均未指定用户，则为节点的数据目录。',
   'The maximum value.': '允许的最大值。',
@@ -135,7 +136,7 @@ export default {
   'The oldest build of the application that may run it.': '可运行此任务的最低应用构建号。',
   'The allowed values.': '仅允许这些值。',
   'The password, as a reference to a secret.': '密码，填写密钥名称。',
-  'The password, token or key, which is stored encrypted; or secret:NAME, or file:PATH on every node.':
+  'The password, token or key, which is stored encrypted; or secret:NAME for a stored secret, or file:PATH for a file on every node.':
     '密码、令牌或密钥，会加密保存；也可填 secret:NAME，或每个节点上的 file:PATH。',
   "The path of the provider's message id in a JSON response.": '服务商的消息 ID 在 JSON 响应中的路径。',
   'The pool in which each run needs a slot.': '每次运行都需占用名额的资源池。',
@@ -197,13 +198,13 @@ export default {
     '何时运行：cron 表达式、句子、@every 5m、@at TIME，或它们的列表。不填则手动启动，或在其他任务之后启动。',
   "When pings are expected, as a cron expression in the job's zone, instead of period.":
     '预期收到心跳的时间，写成 cron 表达式，按任务的时区计算，用于代替 period。',
-  'The destination URL, or secret:NAME, or file:PATH on every node. Chat and webhook URLs are stored encrypted.':
+  'The destination URL, or secret:NAME for a stored secret, or file:PATH for a file on every node. Chat and webhook URLs are stored encrypted.':
     '发送地址，或 secret:NAME，或每个节点上的 file:PATH。群聊或 Webhook 的地址会加密保存。',
   'Whether a 202 response keeps the run open until the server calls Rota-Callback.':
     '202 是否仅表示工作已开始，需调用 Rota-Callback 才结束。',
   'Makes the statement take effect exactly once, using a marker row in the same transaction.':
     '是否在同一事务中写入一行记录，以保证恰好生效一次。',
-  "Whether a single alert in a chat or mail shows the end of the run's log.":
+  "Whether chat and mail alerts, unless grouped, show the end of the run's log.":
     '群聊或邮件中的单条告警是否附上运行日志的末尾。',
   'Whether runs that are due while the store is unavailable wait for it or are skipped.':
     '存储不可用期间到达的计划时间，是等待其恢复还是跳过。',

@@ -270,7 +270,7 @@ export default {
   'cron-step-zero': '步长为 0 永远不会前进',
   'cron-no-step': '"{text}" 不是步长',
   'cron-hash-step-wide': '步长大于可分散的 {count} 个值。请写不超过 {count} 的步长，或只写 H 取一个值',
-  'cron-special-not-alone': '"{text}"：L、W、# 和 H 不能[[{has_step}带步长||用于范围]]。请改写成列表，如 {example}',
+  'cron-special-not-alone': '"{text}"：[[{has_step}L、W 和 # 不能带步长||L、W、# 和 H 不能作范围的端点；H 的范围写作 H(1-5)]]。多个日期请写成列表，如 {example}',
   'cron-hash-without-job': '"H" 的值取自任务，而这里没有任务。请写数字，或把计划交给任务',
 
   // What a schedule says and probably does not mean.
@@ -416,7 +416,7 @@ export default {
   'not-an-instant': '[[{parameter}=]]{value} 不是时间；请按 RFC 3339 填写，如 2026-12-01T06:00:00Z。',
 
   // Why a crontab is not imported.
-  'crontab-too-long': ['crontab 超过 {limit} 行。', '请把较长的值移入文件，或分批导入：rota job import crontab'],
+  'crontab-too-long': ['crontab 超过 {limit} 行。', '请删除不需要的行，或分批导入：rota job import crontab'],
   'crontab-too-large': [
     '到第 {line} 行时，任务总大小已超过 {size}：每个任务都带有其上方变量的副本。',
     '请把较长的值移入文件，或分批导入：rota job import crontab',

@@ -84,7 +84,7 @@ import Vocabulary
             #expect(
                 refusal(rule, program: [program]) == """
                     this host's rule, /etc/rota/host.rule, does not allow the program \(program): \
-                    use one of /usr/bin/rsync, /opt/jobs/, in argv unless it is a shell
+                    use one of /usr/bin/rsync, /opt/jobs/; argv runs a program without a shell
                     """
             )
         }

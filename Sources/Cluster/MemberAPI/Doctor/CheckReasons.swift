@@ -151,7 +151,7 @@ package final class CheckReasons: Catalogue {
     package let saveKeys = PlainSentence(
         "check-save-keys",
         """
-        replace the key file with "keys" from a master's data folder: see Rota on Kubernetes, Keys
+        replace the key file with "keys" from a master's data folder: see Rota on Kubernetes
         """
     )
     package let newerImage = PlainSentence(
