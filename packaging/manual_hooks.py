@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import re
+from importlib import metadata
 from pathlib import Path
 from typing import Any
 
@@ -34,9 +35,11 @@ def on_config(config: MkDocsConfig) -> None:
 
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
-    """Adds the files from outside docs/, and leaves out source maps and the search in other languages."""
+    """Adds the theme's licence and the files from outside docs/, and leaves out source maps and the search in other languages."""
     for path in ADDED_FILES:
         files.append(File.generated(config, Path(path).name, abs_src_path=str(ROOT / path)))
+    (licence,) = [path for path in metadata.files("mkdocs-material") or [] if path.match("*.dist-info/licenses/LICENSE")]
+    files.append(File.generated(config, "assets/LICENSE.txt", content=licence.read_text()))
     for file in [file for file in files if file.src_uri.endswith(".map") or "/lunr/" in file.src_uri]:
         files.remove(file)
 

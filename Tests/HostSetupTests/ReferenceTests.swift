@@ -15,7 +15,7 @@ import Testing
             Each setting has the name of its flag, and a flag wins over it.
             Defaults are shown in parentheses.
             [Managing hosts](../operate/hosts.md) says how to change one, and
-            [rota.md](rota.md#environment) has those of the command line.
+            [rota](rota.md#environment) has those of the command line.
             This page is generated.
 
             ## Of every member

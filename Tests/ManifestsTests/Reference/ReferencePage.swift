@@ -36,8 +36,8 @@ struct ReferencePage {
                 notice,
                 "# \(subject.kindName.prefix(1).uppercased() + subject.kindName.dropFirst())",
                 subject.introduction, fenced(subject.example), "## Fields of `spec`",
-                "[manifest.md](manifest.md) has the fields around it, and "
-                    + "[README.md](README.md) says how values are written.",
+                "[Manifest](manifest.md) lists the fields outside `spec`, and "
+                    + "[Manifest syntax](README.md) says how values are written.",
             ] + page.legend(of: subject.spec.allFields) + page.table(of: subject.spec.mergedFields)
             + variants(of: subject.spec) + page.sections.flatMap { page.blocks(of: $0, subject) }
         return (blocks + (subject == .object(.job) ? scopes : [])).joined(separator: "\n\n") + "\n"
@@ -193,7 +193,7 @@ struct ReferencePage {
         guard !alternatives.isEmpty else { return [] }
         let exceptions = alternatives.compactMap { field -> String? in
             guard case .alternative(let other?) = field.presence else { return nil }
-            return " Beside \(other.code), \(field.name.code) may stand too."
+            return " You can combine \(other.code) with \(field.name.code)."
         }
         let names = alternatives.map(\.name.code).listed(with: "or")
         return ["Write exactly one of \(names).\(exceptions.joined())"]
