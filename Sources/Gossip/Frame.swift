@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The sender's identity and replica position, piggybacked on every probe.
+/// The sender's identity and the revision of its copy of the job list, sent with every probe.
 package struct Sender: Equatable, Sendable {
     package var name: NodeName
     package var bootEpoch: UInt64
@@ -70,6 +70,7 @@ package enum Frame: Equatable, Sendable {
     /// An indirect probe also timed out; without this, the requester would doubt its own health.
     case nack(UInt64)
     case statement(Statement)
+    /// One commit's changes to the job list, which the receiver pushes on to others.
     case batch(ChangeBatch)
     /// Announces the sender's position, so that peers that are behind can fetch changes.
     case have(Sender)
@@ -80,7 +81,7 @@ package enum Frame: Equatable, Sendable {
     /// A requested change, which the receiver does not push on to others.
     case requestedBatch(ChangeBatch)
     case endOfBatches(Sender)
-    /// A signal, which requests a ``signalAck(_:)`` if its number is not 0.
+    /// A kill order or scheduling hint; a number other than 0 requests a ``signalAck(_:)``.
     case signal(UInt64, Signal, from: NodeName)
     case signalAck(UInt64)
 }
@@ -137,6 +138,7 @@ package enum StreamRequest: Equatable, Sendable {
     ///
     /// If `base` is given, only a replica with that position in its history may serve it.
     case snapshot(after: ObjectKey?, base: Position?)
+    /// Compares checksums of two copies of the job list, to find rows that differ.
     case audit(ReplicaAuditRequest)
     /// Checks that `target` is alive, as a fallback when datagrams are lost.
     case ping(target: NodeName)

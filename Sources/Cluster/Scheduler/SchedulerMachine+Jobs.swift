@@ -1,4 +1,7 @@
 // Adds, updates and removes jobs, each known by its slot (row in the job table), and tracks phases.
+//
+// A plan is a compiled schedule that jobs share. A job's cursor is the time up to which its runs
+// are claimed or skipped. Nodes take turns, in the order of their ranks, to claim a due run.
 
 internal import LockLease
 internal import Vocabulary
@@ -160,17 +163,17 @@ extension SchedulerMachine {
     /// If that time is not known for certain, the job's cursor is read from the store first.
     mutating func waitUntilDue(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
-        guard jobs[slot].knowsCursor, !isPassedIntoFuture(slot, at: now) else {
+        guard jobs[slot].knowsCursor, !hasLeftFutureRuns(slot, at: now) else {
             return requestRead(slot)
         }
         enter(slot, .resting)
         enqueueNext(slot)
     }
 
-    /// Whether the job was left to other nodes up to a time that is still in the future.
+    /// Whether this node, while its clock was fast, left runs that are not due yet to other nodes.
     ///
-    /// This node's clock was ahead then, and the other nodes may be gone when a run is due.
-    func isPassedIntoFuture(_ slot: JobSlot, at now: Moment) -> Bool {
+    /// It must then reread the cursor, since those nodes may be gone when the runs are due.
+    func hasLeftFutureRuns(_ slot: JobSlot, at now: Moment) -> Bool {
         let job = jobs[slot]
         return job.isAhead && job.position > now.wall + settings.noteLead
     }
@@ -227,6 +230,7 @@ extension SchedulerMachine {
         fires.alarm(slot, at: now.wall + duration, &jobs)
     }
 
+    /// Queues the job's run at `due` for this node to claim.
     mutating func makeReady(_ slot: JobSlot, due: Instant, at now: Moment) {
         enter(slot, .ready)
         let key = jobs[record: slot].key
@@ -344,7 +348,9 @@ extension SchedulerMachine {
         lanes.stagger = min((lanes.latency.p99 ?? .zero) * 4, settings.staggerLimit)
     }
 
-    /// The time up to which peers report the job's runs as decided, if any node may run the job.
+    /// The time up to which peers report all runs in this job's group as claimed or skipped.
+    ///
+    /// It is `.startOfTime` for a job that does not use the default order of nodes.
     mutating func settledThrough(_ slot: JobSlot) -> Instant {
         guard let audience = audience(of: slot), ranking.usesDefaultOrder(audience) else {
             return .startOfTime

@@ -121,7 +121,7 @@ extension SchedulerMachine {
                     found += 1
                     fires.remove(slot, &jobs)
                     rereadAndClaim(slot)
-                } else if isPassedIntoFuture(slot, at: now) {
+                } else if hasLeftFutureRuns(slot, at: now) {
                     found += 1
                     waitUntilDue(slot, at: now)
                 }

@@ -48,7 +48,10 @@ package enum XXLJob {
             if groups[group]?["addressType"]?.isOn == true {
                 job.fields["jobGroup"] = .changed(
                     .executors,
-                    "the app's executors were entered manually; register them with /jobgroup/save"
+                    """
+                    the app's manually entered executor addresses are not imported; send them to \
+                    /jobgroup/save in Rota's XXL-JOB API
+                    """
                 )
             }
             return job

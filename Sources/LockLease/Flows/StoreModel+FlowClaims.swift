@@ -4,7 +4,10 @@
 internal import Vocabulary
 
 extension StoreModel {
-    /// Returns `job` with `open` counting active scheduled times, not runs, for the overlap check.
+    /// Returns a copy of the job's state for the overlap check.
+    ///
+    /// Its `open`, normally the number of unfinished runs, counts active scheduled times, so that
+    /// all shards of one time count once.
     mutating func overlapView(_ job: JobCursor) -> JobCursor {
         guard job.gate.flow?.defersStart == true else { return job }
         var job = job
@@ -18,18 +21,22 @@ extension StoreModel {
         return job
     }
 
-    /// Creates triggers for a scheduled time that its job defers instead of starting now.
+    /// Handles a scheduled time that does not start at once.
+    ///
+    /// During a cooldown it queues a trigger. Otherwise the step waits for upstream jobs, is
+    /// skipped or is sharded; if none of these applies, it queues a trigger for now.
     mutating func postpone(_ key: RunKey, _ cause: Cause, of job: JobCursor) {
-        let end = hold(job)
-        guard end != nil || !holdOrShard(key, cause, of: job) else { return }
+        let cooldownEnd = hold(job)
+        guard cooldownEnd != nil || !holdOrShard(key, cause, of: job) else { return }
         // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
-        add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : end ?? now)
+        add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : cooldownEnd ?? now)
     }
 
     /// Decides a claim of `trigger`: `nil` if a run may start, and otherwise the reply to the node.
     ///
     /// If the step is instead sharded, skipped or made to wait for upstream jobs, the trigger is
-    /// consumed and the reply is a win with no runs.
+    /// consumed and the reply is a win with no runs. After `.taken` (the run cannot start yet) and
+    /// `.early` (this node must wait), the trigger stays pending.
     mutating func outcomeWithoutRun(
         of trigger: Trigger,
         _ job: JobCursor,

@@ -1,4 +1,4 @@
-// How manifests are read from, and written as, JSON and YAML.
+// Which manifest fields stay strings even if they look like numbers, and the order of keys.
 
 internal import Fields
 package import Vocabulary

@@ -17,7 +17,7 @@ struct Audit: CommandHandler {
     static let subjects = Option.repeated(
         "subject",
         "NAME",
-        "Only actions on this job, user or other object"
+        "Only actions on the object of this name, such as report"
     )
 
     let session: Session

@@ -128,7 +128,7 @@ package final class EditProblems: Catalogue {
         "would-be-unreadable",
         .fieldInvalid,
         """
-        This change was refused, because Rota could not read the saved {name} back afterwards: \
+        This change was not saved, because it would leave {name} in a form that Rota cannot read: \
         {fault}
         """
     )

@@ -76,8 +76,8 @@ package final class WindowProblems: Catalogue {
         "window-skips-unexplained",
         .conflict,
         """
-        Rota cannot tell whether this window was the only reason {job} was paused. If it was: rota \
-        job backfill {job} --from {from} --to {to}
+        The skipped runs of {job} were not caught up, because it may also have been paused for \
+        another reason. To run them: rota job backfill {job} --from {from} --to {to}
         """
     )
     package let interruptionUnexplained = ProblemType<String, Instant>(

@@ -5,9 +5,14 @@ internal import Manifests
 internal import Vocabulary
 
 extension WindowService {
-    /// Throws now if catching up `starts` runs of `job` would be rejected later.
-    func requireCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
-    {
+    /// Throws if the runs that a window skips could not run after it.
+    ///
+    /// There may be too many (`starts`), or they may bypass an approval that `caller` may not give.
+    func checkCanCatchUp(
+        of starts: Int,
+        _ job: ObjectRecord,
+        _ caller: Caller
+    ) async throws(Problem) {
         guard starts <= BackfillOptions.defaultLimit else {
             throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }
@@ -24,18 +29,21 @@ extension WindowService {
         _ caller: Caller
     ) async throws(Problem) -> [Reason] {
         let name = record.key.name
-        let entersWindow =
+        let hasUpstreamOutside =
             job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)
-        guard entersWindow || !job.links.followers.keys.allSatisfy(window.covers) else { return [] }
+        guard hasUpstreamOutside || !job.links.followers.keys.allSatisfy(window.covers) else {
+            return []
+        }
         let graph = try await editor.graph(around: name, tenant: window.tenant)
         let warnings = graph.followers(of: name)
             .filter { !window.covers($0) && graph.members[$0]?.job.spec.isFollower == false }
             .map { Problems.windows.preconditionPaused($0) }
-        guard entersWindow, let first = graph.chainRoots[name], !window.covers(first) else {
+        guard hasUpstreamOutside, let first = graph.chainRoots[name], !window.covers(first) else {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)
         let timeline = try await editor.timeline(of: head.record, head.job)
+        // Each start of the first job during the window runs as far as this job, and stops there.
         let interruptions = window.countStarts(in: timeline)
         if window.plan.catchesUp {
             try await runs.requireApprover(before: [record], caller)

@@ -108,7 +108,7 @@ package struct WindowService: OperationService {
             let starts =
                 job.isPing
                 ? 0 : window.countStarts(in: try await editor.timeline(of: record, job))
-            if window.plan.catchesUp { try await requireCatchUp(of: starts, record, caller) }
+            if window.plan.catchesUp { try await checkCanCatchUp(of: starts, record, caller) }
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
             let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
