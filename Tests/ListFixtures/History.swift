@@ -118,12 +118,12 @@ package final class ListFolder: Sendable {
     }
 }
 
-extension ReplicatedList {
+extension Replica {
     /// Everything in the copy, page by page.
     package func everything(pageLimit: Int = 1_000) async throws -> [ObjectRecord] {
         var records: [ObjectRecord] = []
         while true {
-            let page = try await chunk(after: records.last?.key, limit: pageLimit).chunk.records()
+            let page = try await snapshot(after: records.last?.key, limit: pageLimit).records
             if page.isEmpty { return records }
             records += page
         }

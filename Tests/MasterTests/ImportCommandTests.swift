@@ -105,7 +105,11 @@ import Vocabulary
         let row = "- {id: 7, jobGroup: 1, appname: shop, executorHandler: h}"
         let line = "job import xxl-job " + (try folder.write(row, to: "rows.yaml"))
         for _ in 1...2 { await desk.done(line) }
-        #expect(await desk.rota(line + " --prefix old/").output.contains("job/h-7 has this id"))
+        #expect(
+            await desk.rota(line + " --prefix old/").output.contains(
+                "job/h-7 already has this XXL-JOB id"
+            )
+        )
         try await desk.yard.end()
     }
 

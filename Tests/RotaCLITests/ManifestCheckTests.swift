@@ -27,7 +27,8 @@ import Vocabulary
     @Test func `tells every fault of every file`() async {
         #expect(await fake.rota(line: "apply --check -f /bad") == .failed)
         let beginnings = [
-            "✕ /bad/b.yaml cannot be read: ", "✕ job/a is in /bad/a.yaml and again in /bad/c.yaml",
+            "✕ /bad/b.yaml cannot be read: ",
+            "✕ job/a is defined in /bad/a.yaml and again in /bad/c.yaml",
             "✕ /bad/a.yaml: job/b: spec/shedule: there is no field",
             "✕ /bad/c.yaml: pool/c: spec/limit: this is missing",
         ]

@@ -31,7 +31,7 @@ actor DevMembers {
         let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
             throw Failure(
-                "rota dev needs \(program), which is neither next to rota nor on the PATH",
+                "rota dev needs \(program), which is neither in its own folder nor on the PATH",
                 next: "install the package \(program), or unpack Rota's tar file"
             )
         }

@@ -70,7 +70,7 @@ extension Attempt: Document {
             help: "Whether the sending node caused the failure, so another might succeed."
         ),
         Field("held_up", \.isHeldUp, .flag, help: "Whether the sending node was too slow."),
-        Field("final", \.isFinal, .flag, help: "Whether the address is permanently gone."),
+        Field("final", \.isFinal, .flag, help: "Whether a webhook answered 410 Gone."),
         Field("provider_id", \.providerID, .anyText, help: "The provider's id for the message."),
         Field("request", \.request, .anyText, help: "The request sent for a test message."),
     ])
