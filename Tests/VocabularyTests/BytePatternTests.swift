@@ -31,6 +31,7 @@ import Vocabulary
             ("[a-c]x", "bx", true), ("[^a-c]x", "bx", false), ("[]a]", "]", true),
             ("[a-]", "-", true), ("[\\d_]{3}", "1_2", true), ("\\w+@\\w+", "me@here", true),
             ("\\S\\s\\S", "a b", true), ("(?i)oK", "xOkx", true), ("oK", "ok", false),
+            ("(?i)[^a]", "aA", false), ("(?i)[a]", "A", true),
             ("\"status\": *\"(up|ready)\"", #"{"status":  "ready"}"#, true),
             ("ünï", "xünïx", true), ("(?:ab){2}", "abab", true), ("(){1000}", "", true),
         ] {

@@ -83,7 +83,7 @@ struct BytePatternReader {
                 throw validationError("unmatched (; write \\( to match it literally")
             }
             return inner
-        case "[": return .bytes(foldingCase(try set()))
+        case "[": return .bytes(try set())
         case ".": return .bytes(ByteSet([0x0A]).inverted)
         case "^": return .anchor(.atStart)
         case "$": return .anchor(.atEnd)
@@ -190,7 +190,7 @@ struct BytePatternReader {
             position += 2
             set.formUnion(ByteSet(byte...last))
         } while !accept("]")
-        return isInverted ? set.inverted : set
+        return isInverted ? foldingCase(set).inverted : foldingCase(set)
     }
 
     // MARK: Steps
