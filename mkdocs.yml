@@ -23,6 +23,11 @@ theme:
       scheme: slate
       primary: black
       toggle: {icon: material/weather-sunny, name: Switch to light mode}
+plugins:
+  - search:
+      separator: '[\s\-,:!?=\[\]()"`/]+|\.(?!\d)'
+      # With the default weight, any title with "job" or "run" beats a section that has all the words.
+      fields: {title: {boost: 5}}
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences: {relaxed_headers: true}
