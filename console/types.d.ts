@@ -152,7 +152,7 @@ declare namespace API {
     to?: string;
     /** When the message was or will be created. */
     at: string;
-    /** The message's state; it is also `refused` while delivery is being retried. */
+    /** The delivery state. `refused` means that the last attempt was rejected, though Rota may still retry; `planned` means that the message will be created later. */
     state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn' | 'planned';
     /** The id of the notification's message, once it exists. */
     message?: string;
@@ -716,7 +716,7 @@ declare namespace API {
     silence: Silence | null;
     /** Whether the incident is flapping. */
     unstable?: boolean;
-    /** Whether its job is paused, which suspends escalation. */
+    /** Whether the affected job is paused, which suspends the incident's escalation. */
     paused?: boolean;
     /** When the problem stopped occurring; set while Rota waits to see if it returns before resolving the incident. */
     well_since?: string;
@@ -847,7 +847,7 @@ declare namespace API {
     days: Array<Totals>;
     /** The edits to the job's spec in this period, oldest first. */
     edits: Array<JobStatsEdit>;
-    /** The median duration of the last ten successful runs. */
+    /** The median duration of the last ten successful runs, in milliseconds; estimated from the daily totals if no such run is retained. */
     usual_ms: number | null;
     /** The duration trend; null if there are too few runs or little has changed. */
     trend: JobStatsTrend | null;
@@ -1519,7 +1519,7 @@ declare namespace API {
     shard: string;
     /** Why the run starts, such as `schedule`, `manual`, `retry` or `after`. */
     cause: string;
-    /** The user who requested the run, or the run being retried. */
+    /** Depending on `cause`: the user who requested the run, the id of the run being retried, the timer's key, or the node that a shard is meant for; otherwise empty. */
     cause_detail: string;
     /** The fencing token, which increases with every run of the job. */
     fence: number;
@@ -2090,7 +2090,7 @@ declare namespace API {
     attempt: number;
     /** Why the run starts, such as `schedule`, `manual`, `retry` or `after`. */
     cause: string;
-    /** The user who requested the run, or the run being retried. */
+    /** Depending on `cause`: the user who requested the run, the id of the run being retried, the timer's key, or the node that a shard is meant for; otherwise empty. */
     cause_detail: string;
     /** The earliest time at which the run may start. */
     not_before: string;
