@@ -10,3 +10,6 @@ from guide_reader import GuideReader
 def set_up(reader: GuideReader) -> Iterator[None]:
     yield
     assert {(request.path, request.body) for request in reader.server.requests} == {("/customers/4712/remind", '{"total": 99}')}
+    # Commands that change nothing say so.
+    reader.expect("rota timer cancel remind 9999", "does not exist")
+    reader.expect("rota job resume remind", "was not paused")
