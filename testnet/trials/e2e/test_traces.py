@@ -102,7 +102,7 @@ def counted(cluster: Cluster, sample: str) -> float:
 
 
 def test_a_chain_with_a_retry_and_a_timer(cluster: Cluster, server: Server) -> None:
-    page = (ROOT / "docs/operate/traces.md").read_text()
+    page = "".join((ROOT / "docs" / name).read_text() for name in ("operate/traces.md", "reference/details/monitoring.md"))
     script = dict(FENCE.findall(page))["python"]
     worker = Worker("shop")
     worker.on("publish")(lambda run: run.set("told", run.traceparent))
