@@ -1,9 +1,9 @@
 // The manual's site, to which the console's views link.
 
-internal import SignIn
 internal import HTTPService
 internal import MemberAPI
 internal import Platform
+internal import SignIn
 internal import Vocabulary
 
 /// Serves the installed manual under `/manual/` to everybody, since it is the same in all clusters.
