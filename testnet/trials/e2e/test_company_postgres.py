@@ -43,7 +43,7 @@ def test_a_node_with_one_connection_keeps_its_logs(is_full: bool) -> None:
     with CompanyCluster(nodes=1) as cluster:
         cluster.prepare()
         cluster.add({"tick": {"schedule": "* * * * * *", "shell": "echo tick", "overlap": "allow", "misfire": "all(1000)"}})
-        eventually(lambda: psql(cluster.admin, "SELECT to_regclass('rota_logs.log')"))
+        eventually(lambda: psql(cluster.admin, "SELECT 1 FROM pg_tables WHERE schemaname = 'rota_logs' AND tablename = 'log'"))
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 1")
         psql(cluster.admin, f"{DROP_ALL} AND application_name !~ '/({cluster.pid_of('m1')}|{cluster.pid_of('n1')})$'")
         cluster.add({"report": {"shell": "echo first; sleep 1; echo last"}})
