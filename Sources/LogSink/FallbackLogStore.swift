@@ -72,7 +72,12 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
     }
 
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        let locally = try await local.prune(policy)
+        let locally: PrunedLogs
+        do { locally = try await local.prune(policy) } catch {
+            // A damaged local file must not let the server fill up.
+            _ = try await server.prune(policy)
+            throw error
+        }
         var pruned = try await server.prune(policy)
         pruned.count += locally.count
         pruned.overLimit += locally.overLimit

@@ -400,6 +400,8 @@ export default {
   'tenant-settings-kept': '其设置有差异但保持不变：只有其管理员可以修改',
   'set-may-undo': '它属于集合 {set}，下次应用该集合时可能撤销此修改',
   'lost-run-may-be-alive': '{job} 的运行 {run} 可能仍在 {node} 上执行，会与下一次运行重叠；请检查该主机',
+  'idempotency-key-repeated': '{job} 在这个计划时间已经成功过，并会再次发送相同的幂等键；记住该键的接收方会忽略这次请求',
+  'runs-despite-pause': '{job} 仍会运行，因为被跳过的任务也算已结束；继续执行任务链时它还会再运行一次。如需避免：rota job pause {job}',
   'lost-run-succeeded': '已丢失的运行 {run} 所在节点后来报告了成功，因此这次会重复执行其工作',
   'start-withdrawn': '{time} 的运行仍在等待随机延迟，现已被跳过；如仍需运行：rota job run {job}',
   'starts-still-wait': '之后不再有计划时间，但等待中的启动仍会运行：{count} 个；如需撤回：rota job cancel {job}',

@@ -194,6 +194,9 @@ package actor RunManager: EventLoopActor {
         guard runs[run] == nil, finished[run] == nil, unrecorded[run] == nil else { return }
         var rules = RunMachine.Rules(order.spec)
         rules.isAdopted = order.adoptedPod != nil
+        if let deadline = order.deadlineOfMovedApproval {
+            rules.timeout = max(.milliseconds(1), SystemClock.wall.duration(to: deadline))
+        }
         runs[run] = Active(order: order, machine: RunMachine(rules))
         var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil

@@ -44,6 +44,14 @@ package struct RunOrder: Equatable, Sendable {
 }
 
 extension RunOrder {
+    /// The deadline of an approval that has already waited on another node.
+    var deadlineOfMovedApproval: Instant? {
+        guard case .approval(let task) = spec.task,
+            let start = grant.inputs[ApprovalTask.waitStartInput].flatMap({ Int64($0) })
+        else { return nil }
+        return Instant(unixMilliseconds: start) + task.deadline
+    }
+
     /// Whether the order is small enough to encode in microseconds.
     package var isSmall: Bool {
         body.bytes?.count ?? .max <= 2_048 && grant.inputs.isEmpty && secrets.values.isEmpty

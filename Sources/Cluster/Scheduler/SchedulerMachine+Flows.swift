@@ -15,9 +15,10 @@ extension SchedulerMachine {
         creationTimes: [UID: Instant] = [:]
     ) -> ClaimContext {
         var snapshot = ClaimContext()
+        snapshot.isApproval = spec.task.kind == .approval
         snapshot.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
-            || spec.isFollower
+            || spec.isFollower || snapshot.isApproval
         if spec.flow.shards == .nodes, let plan = jobs.plan(of: item.job) {
             snapshot.nodes = ranking.selected(for: plans.audience(of: plan))
         }

@@ -255,13 +255,20 @@ extension LeaseStore {
     ) async throws(StoreError) -> [ClaimOutcome] {
         let outcomes = try await claim(session, id: id, items: items)
         var keys: [RunKey] = []
+        var laterApprovals: [RunID] = []
         for case (let item, .won(let grants)) in zip(items, outcomes)
         where item.snapshot?.needsInputs == true {
             keys += grants.map(\.key)
+            guard item.snapshot?.isApproval == true else { continue }
+            laterApprovals += grants.filter { $0.key.attempt > 1 }.map(\.run)
         }
         guard !keys.isEmpty else { return outcomes }
         let found: [RunKey: FlowStep?]
-        do { found = Dictionary(zip(keys, try await steps(of: keys))) { $1 } } catch {
+        var waitStarts: [RunID: Instant] = [:]
+        do {
+            found = Dictionary(zip(keys, try await steps(of: keys))) { $1 }
+            for id in laterApprovals { waitStarts[id] = try await run(id)?.claimedAt }
+        } catch {
             throw .unknown("\(error)")
         }
         return outcomes.map { outcome in
@@ -269,6 +276,8 @@ extension LeaseStore {
             for index in grants.indices {
                 let step = found[grants[index].key] ?? nil
                 grants[index].inputs = step?.inputs ?? [:]
+                grants[index].inputs[ApprovalTask.waitStartInput] =
+                    waitStarts[grants[index].run].map { "\($0.unixMilliseconds)" }
                 grants[index].withheld = step?.withheld ?? [:]
                 grants[index].firstJob = step?.origin?.first
             }

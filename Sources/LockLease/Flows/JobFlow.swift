@@ -144,6 +144,8 @@ package struct ClaimContext: Equatable, Sendable {
     package var scheduled: [Instant: [String: String]] = [:]
     /// Whether the job's runs must be given their inputs.
     package var needsInputs = false
+    /// Whether the job's task is an approval, whose wait continues when it moves to another node.
+    package var isApproval = false
 
     package init() {}
 }

@@ -167,7 +167,7 @@ extension StoreModel {
             node: node,
             session: session.id,
             state: .open,
-            claimedAt: now - length
+            claimedAt: startOfInterruptedApproval(before: key, cause) ?? now - length
         )
         if let step { record.values = step.values(for: key) }
         record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
@@ -178,6 +178,21 @@ extension StoreModel {
         openRuns.insert(id)
         emit(.claimed(record))
         return Grant(run: id, key: key, cause: cause, fence: fence, digest: job.digest)
+    }
+
+    /// When the approval began to wait, if the attempt `key` continues one that lost its node.
+    ///
+    /// The deadline counts from then, or it would never pass in a fleet whose nodes are replaced.
+    private mutating func startOfInterruptedApproval(before key: RunKey, _ cause: Cause) -> Instant?
+    {
+        guard claimContext?.isApproval == true, key.attempt > 1,
+            require(.history(key.job, key.scheduledTime)),
+            let former = runs.values.first(where: { $0.record.key.nextAttempt == key })?.record
+        else { return nil }
+        let isContinued =
+            former.state == .returned
+            || former.state == .lost && (cause.isShard || cause == .nodeLoss(of: former.id))
+        return isContinued ? former.claimedAt : nil
     }
 
     mutating func put(_ skip: SkipRange, of job: UID) {

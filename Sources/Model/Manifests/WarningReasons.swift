@@ -113,6 +113,20 @@ package final class WarningReasons: Catalogue {
         that is already done
         """
     )
+    package let idempotencyKeyRepeated = Sentence<String>(
+        "idempotency-key-repeated",
+        """
+        {job} already succeeded for this time, and sends the same idempotency key again; a \
+        receiver that remembers the key will ignore the request
+        """
+    )
+    package let runsDespitePause = Sentence<String>(
+        "runs-despite-pause",
+        """
+        {job} still runs, because a skipped job counts as ended, and it runs again if you continue \
+        the chain; to prevent that: rota job pause {job}
+        """
+    )
     package let startCancelled = Sentence<Instant, String>(
         "start-withdrawn",
         """

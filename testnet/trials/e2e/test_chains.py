@@ -146,3 +146,38 @@ def test_a_backfill_keeps_its_days_apart(store: str) -> None:
         # A run that was lost with its node may have done its work, and is repeated.
         order = [list(pair) for pair in dict.fromkeys(tuple(row[:2]) for row in ran)]
         assert order == pairs(STEPS, days), "and all 30 days went through the chain in order"
+
+
+@pytest.mark.parametrize("store", STORES)
+def test_an_approval_keeps_its_deadline_when_it_moves(store: str) -> None:
+    with Cluster(store, nodes=2) as cluster:
+
+        def attempt(number: int, state: str = "running") -> dict:
+            return eventually(lambda: [run for run in cluster.all("runs", job="gate", state=state) if run["attempt"] == number])[0]
+
+        cluster.add({"gate": {"approval": {"deadline": "1h"}}})
+        cluster.rota("job", "run", "gate")
+        first = attempt(1)
+        cluster.rota("node", "drain", first["node"], "--yes")
+        assert attempt(2)["approval"]["deadline"] == first["approval"]["deadline"]
+        cluster.rota("node", "undrain", first["node"])
+        cluster.testnet("kill", attempt(2)["node"])
+        assert attempt(3)["approval"]["deadline"] == first["approval"]["deadline"]
+        cluster.rota("run", "refuse", attempt(3)["id"])
+        cluster.rota("run", "retry", "gate")
+        assert attempt(4)["approval"]["deadline"] > first["approval"]["deadline"], "a new request has a deadline of its own"
+
+
+def test_a_pause_and_a_repetition_warn_of_their_surprises() -> None:
+    with Cluster() as cluster:
+        cluster.add({
+            "first": {"shell": "true"}, "second": {"shell": "true", "after": "first"},
+            "send": {"http": f"{cluster.url}/healthz", "after": "second"}, "tidy": {"shell": "true", "after": {"send": "ended"}},
+        })
+        cluster.rota("job", "run", "first", "--graph")
+        cluster.rota("run", "retry", "second", "--again")
+        assert re.search(r"same\s+idempotency\s+key", cluster.notes) and "send" in cluster.notes
+        cluster.rota("job", "pause", "second")
+        assert "tidy still runs" in cluster.notes and "send still" not in cluster.notes
+        cluster.rota("job", "pause", "first")
+        assert "still runs" not in cluster.notes

@@ -41,7 +41,7 @@ struct PauseCommands: CommandHandler {
         let request = { Endpoints.pauseJob($0, body: body) }
         let jobs = try await changeEach(by: request) { job in
             let status = job.status
-            let held = status.blockedJobs.map { "; this blocks \($0.joined(separator: ", "))" }
+            let held = status.blockedJobs.map { "; this affects \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span = "from \(times.absolute(start)) until \(times.absolute(end))"
                 return "will be paused \(span)\(held ?? "")"
@@ -51,7 +51,10 @@ struct PauseCommands: CommandHandler {
             guard let pause = status.pause, pause.parts.count > 1 else { return "paused" + end }
             return "is paused: \(pause.reasons)"
         }
-        for job in jobs { warnIfZonesDiffer(of: job, during: body) }
+        for job in jobs {
+            session.printWarnings(job.status.warnings, about: Self.noun.title(job.head.name))
+            warnIfZonesDiffer(of: job, during: body)
+        }
     }
 
     /// Warns if the pause's times were parsed in the user's zone, and the job's UTC offset differs.

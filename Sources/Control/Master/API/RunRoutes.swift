@@ -38,6 +38,8 @@ struct RunRoutes: RouteGroup {
             return try await view(of: run)
         }
         Route(Endpoints.retryRun, .to(.retryRun)) { request in
+            // Afterwards, the retry's own success could be mistaken for an earlier one.
+            let repetitions = await master.repetitionWarnings(of: request.path)
             let trigger = try await operations.repairs.retry(
                 request.path,
                 isAgain: request.query.isRerun,
@@ -45,7 +47,7 @@ struct RunRoutes: RouteGroup {
                 try request.call.requestID()
             )
             var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
-            start.warnings += await master.repetitionWarnings(of: request.path)
+            start.warnings += repetitions
             return start
         }.markedIdempotent
         Route(Endpoints.planRetry, .to(.retryRun), plan)

@@ -16,9 +16,14 @@ struct ManualRoutes: Sendable {
     /// The names of the captures, one for each level of the site's folders.
     private static let levels = ["first", "second", "third", "fourth"]
 
+    /// The site's place relative to an installed program, and to one in a clone's `bin` or build.
+    private static let locations = [
+        "../share/rota/manual", "../.build/manual", "../../../.build/manual",
+    ]
+
     private var folder: String? {
         ProcessVariables.value(of: "ROTA_MANUAL_FOLDER")
-            ?? OwnProgram.sibling("../share/rota/manual")
+            ?? Self.locations.lazy.compactMap(OwnProgram.sibling).first
     }
 
     var routes: [Route] {

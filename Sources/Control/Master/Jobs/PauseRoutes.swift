@@ -28,6 +28,10 @@ struct PauseRoutes: RouteGroup {
                     try await operations.runs.graph(around: name, as: caller(request))
                 }
                 job.status.blockedJobs = graph?.followers(of: name)
+                let start = request.body.start ?? master.clock.now
+                for follower in graph?.followers(despitePauseOf: name, at: start) ?? [] {
+                    job.status.codedWarnings.append(Reasons.warnings.runsDespitePause(follower))
+                }
             }
         }
         Route(Endpoints.resumeJob, .to(.resumeJob), replying: resume)

@@ -35,11 +35,26 @@ extension MasterContext {
         }
     }
 
-    /// Warns that a lost run which is being retried has succeeded after all.
-    func repetitionWarnings(of run: RunID) async -> [Reason] {
+    /// Warns that a retry of the run `id` repeats work that has succeeded, where that may surprise.
+    func repetitionWarnings(of id: RunID) async -> [Reason] {
         await warnings {
-            let hasSucceeded = try await store.run(run)?.ending.lateState == .succeeded
-            return hasSucceeded ? [Reasons.warnings.lostRunSucceeded(run)] : []
+            guard let run = try await store.run(id) else { return [] }
+            var found =
+                run.ending.lateState == .succeeded ? [Reasons.warnings.lostRunSucceeded(id)] : []
+            for job in try await chain(from: run.key.job) {
+                guard let spec = try await replica.jobSpec(of: job), spec.task.kind == .http,
+                    job == run.key.job || spec.isFollower
+                else { continue }
+                // The shards that succeeded do not run again in the retry of a failure.
+                let success = try await runs(of: job, at: run.key.scheduledTime, limit: 50).first {
+                    $0.state == .succeeded && !$0.values.isMarkedOutcome
+                        && (job != run.key.job || $0.key.shard == run.key.shard)
+                }
+                if let success {
+                    found.append(Reasons.warnings.idempotencyKeyRepeated(success.name.name))
+                }
+            }
+            return found
         }
     }
 

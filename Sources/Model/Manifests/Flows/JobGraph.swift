@@ -91,17 +91,29 @@ package struct JobGraph: Sendable {
 
     /// The jobs that run after `first` in its chain if every run succeeds, in order.
     ///
-    /// Jobs that are paused at `time` are skipped; if it is `nil`, pauses are ignored.
-    package func followers(onSuccessOf first: String, at time: Instant? = nil) -> [String] {
+    /// The job `skipped`, and jobs that are paused at `time`, do not run.
+    package func followers(
+        onSuccessOf first: String,
+        at time: Instant? = nil,
+        skipping skipped: String? = nil
+    ) -> [String] {
         var run: Set = [first]
         return order.filter { name in
-            guard name != first, chainRoots[name] == first, let job = members[name]?.job,
+            guard name != first, name != skipped, chainRoots[name] == first,
+                let job = members[name]?.job,
                 time.map(job.isPaused) != true
             else { return false }
             return job.spec.flow.after.allSatisfy { other, required in
                 required.isMet(by: run.contains(other) ? .succeeded : .skipped)
             } && run.insert(name).inserted
         }
+    }
+
+    /// The downstream jobs that run at `time` although `name` is paused.
+    package func followers(despitePauseOf name: String, at time: Instant) -> [String] {
+        guard let first = chainRoots[name], first != name else { return [] }
+        let downstream = Set(followers(of: name))
+        return followers(onSuccessOf: first, at: time, skipping: name).filter(downstream.contains)
     }
 
     /// Returns all direct and indirect downstream jobs of `name`, in order.
