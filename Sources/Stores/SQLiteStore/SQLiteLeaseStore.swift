@@ -106,7 +106,7 @@ package actor SQLiteLeaseStore: LeaseStore {
 
     // MARK: Calls on other threads
 
-    package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
+    package nonisolated func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await renewals.renew(session)
     }
 
