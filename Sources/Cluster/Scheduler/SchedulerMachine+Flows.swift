@@ -15,7 +15,7 @@ extension SchedulerMachine {
         creationTimes: [UID: Instant] = [:]
     ) -> ClaimContext {
         var snapshot = ClaimContext()
-        snapshot.isApproval = spec.task.kind == .approval
+        if case .approval = spec.task { snapshot.isApproval = true }
         snapshot.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
             || spec.isFollower || snapshot.isApproval
