@@ -215,7 +215,7 @@ package struct GossipMachine: Sendable {
         var mine = me
         mine.load = load
         mine.healthScore = UInt8(prober.healthScore)
-        return (roster.records.map(\.member) + [mine]).sorted { $0.name < $1.name }
+        return (roster.records.map(\.member.published) + [mine]).sorted { $0.name < $1.name }
     }
 
     package var presentCount: Int { roster.presentCount + (isLeaving ? 0 : 1) }

@@ -41,6 +41,8 @@ package struct GossipTuning: Equatable, Sendable {
     package var failedRetention = Duration.seconds(72 * 3_600)
     /// How long a member that left is remembered.
     package var leftRetention = Duration.seconds(24 * 3_600)
+    /// How long an ephemeral node is remembered after it has failed or left.
+    package var ephemeralRetention = Duration.seconds(3_600)
     /// The most failed or departed members kept, or twice the present count if that is more.
     package var goneLimit = 64
     /// The largest packet before encryption: 1,232 bytes (IPv6's minimum MTU less its headers),

@@ -92,6 +92,8 @@ package struct Member: Equatable, Sendable {
     package var position: Position
     /// Whether the member's current process is known only indirectly, so ``position`` is unknown.
     package var isKnownIndirectly = false
+    /// Whether this ephemeral node counts as having left, although it only stopped responding.
+    package var hasVanished = false
     /// The member's software release, in human-readable form.
     package var release: String
     /// The newest wire format it reads.

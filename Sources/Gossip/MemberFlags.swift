@@ -32,5 +32,7 @@ package struct MemberFlags: OptionSet, Sendable {
 
 extension Member {
     /// Whether the member may still be running tasks while cut off from the cluster or the store.
-    package var mayBeCutOff: Bool { state != .left && (state != .alive || flags[.sessionLost]) }
+    package var mayBeCutOff: Bool {
+        hasVanished || state != .left && (state != .alive || flags[.sessionLost])
+    }
 }

@@ -66,7 +66,10 @@ extension Roster {
         }
         let kept = gone.filter { !isTooOld($0) }
             .sorted { ($0.since, $0.member.name) < ($1.since, $1.member.name) }
-        let reaped = (gone.filter(isTooOld) + kept.dropLast(goneLimit)).map(\.member)
+        // A stream of ephemeral nodes must not displace a failed member that needs attention.
+        let byImportance =
+            kept.filter(\.member.isEphemeral) + kept.filter { !$0.member.isEphemeral }
+        let reaped = (gone.filter(isTooOld) + byImportance.dropLast(goneLimit)).map(\.member)
         for member in reaped {
             if let slot = index(of: member.name) { remove(slot) }
         }
@@ -98,7 +101,8 @@ extension Roster {
     /// Whether `member` has been gone for longer than it is remembered.
     private func isExpired(_ member: Member, after age: Duration) -> Bool {
         let retention = member.state == .left ? tuning.leftRetention : tuning.failedRetention
-        return !member.isPresent && age >= retention
+        return !member.isPresent
+            && age >= (member.isEphemeral ? tuning.ephemeralRetention : retention)
     }
 
     /// Counts `accuser` as confirming an existing suspicion, which shortens the time to refute it.

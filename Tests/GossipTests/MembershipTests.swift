@@ -177,6 +177,22 @@ import Vocabulary
         #expect(cluster.wrongfulFailures == 0)
     }
 
+    @Test func `shows a silent ephemeral node as having left, and takes it back`() {
+        let cluster = Simulator(5, seed: 4)
+        cluster.startAll()
+        cluster.tell(.tags([Member.transientTag: Member.ephemeralValue]), on: 3)
+        cluster.tell(.tags([Member.transientTag: "yes"]), on: 4)
+        cluster.run(for: .seconds(5))
+        for index in 3...4 { cluster.freeze(index, for: .seconds(60)) }
+        cluster.run(for: .seconds(50))
+        let silent = cluster.nodes[0].machine.members.suffix(2)
+        #expect(silent.map(\.state) == [.left, .failed])
+        #expect(silent.map(\.isHidden) == [true, false])
+        #expect(silent.map(\.mayBeCutOff) == [true, true])
+        cluster.run(for: .seconds(60))
+        #expect(cluster.nodes[0].machine.members.allSatisfy { $0.state == .alive })
+    }
+
     @Test func `suspects nobody whom others can reach`() {
         let cluster = Simulator(6, seed: 14)
         cluster.startAll()
