@@ -79,8 +79,17 @@ package enum NodeCommand {
         _ shared: MemberOptions
     ) throws -> NodeSettings {
         var settings = NodeSettings(shared.settings)
-        settings.tags = try tags(invocation.texts("tag"))
-        if invocation.text("after-stop") == "forgotten" {
+        settings.tags = try NodeTags.parse(invocation.texts("tag"))
+        if invocation.text("ephemeral") == "yes" {
+            guard invocation.text("after-stop") != "listed" else {
+                throw MemberError.invalid(
+                    "after-stop",
+                    "listed",
+                    "An ephemeral node is always forgotten. Remove one setting"
+                )
+            }
+            settings.tags[Member.transientTag] = Member.ephemeralValue
+        } else if invocation.text("after-stop") == "forgotten" {
             settings.tags[Member.transientTag] = "yes"
         }
         settings.slots = invocation.number("slots") ?? settings.slots
@@ -164,25 +173,5 @@ package enum NodeCommand {
             }
         }
         return try Collector(endpoint: endpoint, headerLines: lines ?? "", from: path)
-    }
-
-    private static func tags(_ arguments: [String]) throws(MemberError) -> [String: String] {
-        var tags: [String: String] = [:]
-        for argument in arguments {
-            guard let sign = argument.firstIndex(of: "="), sign > argument.startIndex,
-                argument.utf8.count <= 256
-            else {
-                throw MemberError("--tag is \"\(argument)\". Write KEY=VALUE, as in disk=ssd")
-            }
-            tags[String(argument[..<sign])] = String(argument[sign...].dropFirst())
-        }
-        for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag, PodTask.nodeTag]
-        where tags[own] != nil {
-            throw MemberError("--tag \(own)= is set by the node itself; use another key")
-        }
-        guard tags.count < 32 else {
-            throw MemberError("More than 31 tags were given with --tag; leave some out")
-        }
-        return tags
     }
 }

@@ -8,7 +8,7 @@ import Vocabulary
     private let end = Instant(unixSeconds: 1_800_000_000)
     private var ticket: Ticket { Ticket(for: .node, until: end, key: key) }
     private var invitation: Invitation {
-        Invitation(address: "[::1]:8470", authority: "ours", ticket: ticket)
+        Invitation(addresses: ["[::1]:8470"], authority: "ours", ticket: ticket)
     }
 
     @Test func `is found in the line that was printed, unless that is cut`() throws {

@@ -55,7 +55,7 @@ struct `Hosts that are set up by init and join` {
             line.replacing("--name b", with: "--name a-master"): "already exists at",
             "\(line) --store \(store)": "is not the cluster's store",
             "rota-master init \(hosts.place("b")) --store \(store)": "already uses this store",
-            "cd ../a && rota-master init \(hosts.place("a"))": "is already set up",
+            "cd ../a && rota-master init \(hosts.place("b"))": "is already set up",
             "cd \(other.folder)/a && \(line)": "belongs to another cluster",
             "rota status --authority-file ../a/etc/authority.pem "
                 + "--url https://127.0.0.1:\(other.port(of: "a"))": "certificate is not trusted",

@@ -7,16 +7,16 @@ package import Vocabulary
 package struct Invitation: Equatable, Sendable {
     private static let scheme = "rota://"
 
-    /// A master's address, as `host:port`.
-    package let address: String
+    /// The masters to try, as `host:port`; a join token may name several, separated by commas.
+    package let addresses: [String]
     /// The permission to join; `nil` for a CLI client, which needs only the CA certificate.
     package let ticket: Ticket?
     /// A 128-bit hash of the cluster's CA certificate, in PEM.
     private let fingerprint: String
 
     /// Creates an invitation; `authority` is the response body of `GET /v1/cluster/authority`.
-    package init(address: String, authority: String, ticket: Ticket?) {
-        self.address = address
+    package init(addresses: [String], authority: String, ticket: Ticket?) {
+        self.addresses = addresses
         self.ticket = ticket
         fingerprint = Hashing.digest(Array(authority.utf8)).description
     }
@@ -26,23 +26,35 @@ package struct Invitation: Equatable, Sendable {
         let word = line.split { $0.isWhitespace || $0 == "'" }.first { $0.hasPrefix(Self.scheme) }
         let parts = (word ?? "").dropFirst(Self.scheme.count).split(separator: "/").map(String.init)
         guard (2...3).contains(parts.count), parts[1].count == 32,
-            parts[0].allSatisfy({ $0.isLetter || $0.isNumber || ".:-_[]".contains($0) })
+            parts[0].split(separator: ",", omittingEmptySubsequences: false).allSatisfy(
+                Self.isAddress
+            )
         else { throw .malformed }
-        address = parts[0]
+        addresses = parts[0].split(separator: ",").map(String.init)
         fingerprint = parts[1]
         ticket = parts.count == 3 ? try Ticket(parts[2]) : nil
     }
 
     /// The invitation string; with an unexpired ticket, it is as sensitive as the cluster's key.
     package var text: String {
-        "\(Self.scheme)\(address)/\(fingerprint)" + (ticket.map { "/" + $0.text } ?? "")
+        "\(Self.scheme)\(addresses.joined(separator: ","))/\(fingerprint)"
+            + (ticket.map { "/" + $0.text } ?? "")
     }
-    package var url: String { "https://" + address }
+    /// The URL of the first master.
+    package var url: String { "https://" + addresses[0] }
+
+    /// Whether `text` has only the characters of a host and a port.
+    package static func isAddress(_ text: Substring) -> Bool {
+        !text.isEmpty && text.allSatisfy { $0.isLetter || $0.isNumber || ".:-_[]".contains($0) }
+    }
 
     /// Verifies `response` against the fingerprint, and returns it as the CA certificate.
-    package func authority(in response: [UInt8]) throws(InvitationError) -> String {
+    package func authority(
+        in response: [UInt8],
+        from address: String? = nil
+    ) throws(InvitationError) -> String {
         guard Hashing.digest(response).description == fingerprint else {
-            throw .fingerprintMismatch(address)
+            throw .fingerprintMismatch(address ?? addresses[0])
         }
         return String(decoding: response, as: UTF8.self)
     }

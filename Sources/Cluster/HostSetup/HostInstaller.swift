@@ -33,6 +33,7 @@ struct HostInstaller {
                 "data",
                 "The data folder (/var/lib/rota; without root ~/.local/state/rota)"
             ),
+            .repeated("tag", "KEY=VALUE", "A tag that jobs can use to select this host's node"),
             .flag("no-start", "Write the files, but do not start the members"),
         ]
 
@@ -40,7 +41,9 @@ struct HostInstaller {
     /// The link that `packaging/folder/install` makes.
     private static let installedFolder = "/opt/rota/current"
 
-    private(set) var plan = HostPlan()
+    var plan = HostPlan()
+    /// What is already on the host; `nil` if it is not set up.
+    let installed: InstalledHost?
     /// The store URL from the command line, if one was given.
     let givenStore: String?
     private let programs: [MemberProgram]
@@ -63,6 +66,8 @@ struct HostInstaller {
             invocation.text("config-folder") ?? defaults.settingsFolder
         )
         plan.layout.dataFolder = Self.absolute(invocation.text("data") ?? defaults.dataFolder)
+        installed = try InstalledHost(plan.layout)
+        plan.tags = try NodeTags.parseForSettings(invocation.texts("tag"))
         plan.name = invocation.text("name") ?? plan.name
         plan.port = invocation.number("port") ?? plan.port
         if let text = invocation.text("address") {
@@ -103,8 +108,12 @@ struct HostInstaller {
     /// `seen` is the source address from which a master received this host's request, and is
     /// preferred if this host has it. The plan's address stays unset if the choice is the host's
     /// first address and a non-loopback IPv4 one, which members detect by themselves.
-    mutating func chooseAddress(seen: String? = nil) {
+    mutating func chooseAddress(seen: String? = nil) throws {
         guard plan.address == nil else { return }
+        // A host keeps the address with which it was set up, whichever master it asks now.
+        let configured =
+            installed == nil ? nil : try plan.layout.values(of: "advertise", for: .node).first
+        let seen = configured.map { SocketAddress($0)?.host } ?? seen
         let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }
         let chosen = own.first { $0.host == seen } ?? own[0]
         if chosen != own[0] || chosen.isLoopback || chosen.host.contains(":") {
@@ -131,21 +140,58 @@ struct HostInstaller {
         try FileStore.setOwner(folder, to: user.userID, group: user.groupID, mode: 0o700)
     }
 
-    /// Writes the settings, the cluster's keys, the store's URL and the certificate authority.
+    /// Throws unless the command line asks for exactly what is `installed`.
+    func requireSame(as installed: InstalledHost, for program: MemberProgram) throws {
+        let difference: String
+        if !installed.runs(program) {
+            difference = "as a node. To add a master: rota-master join --help"
+        } else if let givenStore, try givenStore != installed.storeURL() {
+            difference = "with another store URL. To change it, edit \(plan.layout.storeFile)"
+        } else if let file = try settingsTexts().first(where: {
+            try !Self.file($0.path, contains: $0.text)
+        }) {
+            difference = "with other settings. To change them, edit \(file.path)"
+        } else {
+            return
+        }
+        throw MemberError("this host is already set up, but \(difference)")
+    }
+
+    private static func file(_ path: String, contains text: String) throws -> Bool {
+        try FileStore.exists(path) && MemberProgram.text(at: path).trimmed == text.trimmed
+    }
+
+    /// Writes those of the host's files that differ, and starts the members with them.
     ///
     /// The cluster key is written last: until it exists, the whole setup can be repeated.
-    func write(_ ring: KeyRing, storeURL: String, authority: String, authorityKey: String?) throws {
+    func install(_ ring: KeyRing, storeURL: String, authority: String, authorityKey: String?) throws
+    {
         let layout = plan.layout
         let secret: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
-        for (path, text) in try settingsTexts() {
-            try write(text, to: path, mode: FileStore.mode(of: path) ?? 0o644)
+        var files = try settingsTexts().map {
+            ($0.path, $0.text, FileStore.mode(of: $0.path) ?? 0o644)
         }
-        try write(authority, to: layout.authorityFile, mode: 0o644)
-        if let authorityKey { try write(authorityKey, to: layout.authorityKeyFile, mode: secret) }
-        try write(storeURL + "\n", to: layout.storeFile, mode: secret)
-        try write(ring.text, to: layout.keyFile, mode: secret)
+        files.append((layout.authorityFile, authority, 0o644))
+        if let authorityKey { files.append((layout.authorityKeyFile, authorityKey, secret)) }
+        files.append((layout.storeFile, storeURL + "\n", secret))
+        if ring != installed?.ring { files.append((layout.keyFile, ring.text, secret)) }
+        // On a new host, even a file with the right text may lack its owner and mode.
+        if installed != nil { try files.removeAll { try Self.file($0.0, contains: $0.1) } }
+        guard !files.isEmpty else { return try reportUnchanged() }
+        for (path, text, mode) in files { try write(text, to: path, mode: mode) }
         try FileStore.sync(layout.settingsFolder)
         print("✓ settings and keys are in \(layout.settingsFolder)")
+        try start(programs)
+    }
+
+    /// Ends a repeated command, first starting any member that the earlier one did not get to.
+    func reportUnchanged() throws {
+        let line = "systemctl is-active --quiet $1 || ! systemctl cat $1 >/dev/null 2>&1"
+        let stopped = try programs.filter {
+            try mayStart && Terminal.run(line, arguments: [$0.name]) != 0
+        }
+        guard stopped.isEmpty else { return try start(stopped) }
+        print("✓ this host is already set up; nothing has changed")
     }
 
     private func settingsTexts() throws -> [(path: String, text: String)] {
@@ -162,7 +208,7 @@ struct HostInstaller {
     }
 
     /// Starts the members and enables them at boot with systemd, or prints how to start them.
-    func start() throws {
+    private func start(_ programs: [MemberProgram]) throws {
         for program in programs {
             guard mayStart else {
                 let path = plan.layout.settingsFile(of: program).shellQuoted

@@ -1,5 +1,6 @@
 // How one host is to be set up, and the settings that follow from it.
 
+internal import Membership
 internal import CommandTable
 package import Platform
 
@@ -16,8 +17,18 @@ package struct HostPlan: Sendable {
     /// The first of four consecutive ports: master HTTPS, node HTTPS, master gossip, node gossip.
     package var port = 8_470
     package var taskUser: String? = "rota-task"
+    /// The tags to add to the node's settings.
+    package var tags: [String: String] = [:]
+    package var isEphemeral = false
+    /// Whether the store, which must be PostgreSQL, also holds the logs.
+    package var keepsLogsInStore = false
 
     package init() {}
+
+    /// The URL at which other hosts reach this host's master.
+    var masterURL: String {
+        "https://" + SocketAddress.join(address?.host ?? Machine.hostName, port)
+    }
 
     func name(of program: MemberProgram) -> String { program == .master ? name + "-master" : name }
 
@@ -36,11 +47,23 @@ package struct HostPlan: Sendable {
             options: program.settings
         )
         let defaults = Self().values(of: program)
-        return values(of: program).sorted { $0.key < $1.key }
+        var values = values(of: program)
+        if keepsLogsInStore, !file.settings.contains(where: { $0.name.hasPrefix("log-store") }) {
+            values["log-store-file"] = layout.storeFile
+        }
+        let changed = values.sorted { $0.key < $1.key }
             .filter { name, value in
-                value != defaults[name] || !file.settings.contains { $0.name == name }
+                guard let present = file.values(of: name).first else { return true }
+                return value != defaults[name] && value != present
             }
             .reduce(text) { SettingsFile.setting($1.key, to: $1.value, in: $0) }
+        guard program == .node else { return changed }
+        // The last line for a key wins.
+        let present = try NodeTags.parse(file.values(of: "tag"))
+        return NodeTags.arguments(for: tags.filter { present[$0.key] != $0.value }).reduce(changed)
+        {
+            $0 + ($0.last?.isNewline == true ? "" : "\n") + "tag = \($1)\n"
+        }
     }
 
     private func values(of program: MemberProgram) -> [String: String] {
@@ -56,7 +79,9 @@ package struct HostPlan: Sendable {
         ]
         switch program {
         case .master: values["tls-authority-key"] = layout.authorityKeyFile
-        case .node: values["task-user"] = taskUser
+        case .node:
+            values["task-user"] = taskUser
+            if isEphemeral { values["ephemeral"] = "yes" }
         }
         return values
     }

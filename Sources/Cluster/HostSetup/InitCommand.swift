@@ -18,7 +18,8 @@ package enum InitCommand {
         details: """
             Creates the store, the cluster key, a certificate authority, settings for a master and \
             a node, and an admin token, which it saves in a rota context. On a terminal it prompts \
-            for the store. SQLite, the default, supports only this one host.
+            for the store. SQLite, the default, supports only this one host. PostgreSQL also holds \
+            the logs. Keep the recovery file that it writes. Repeating the command changes nothing.
             """,
         options: HostInstaller.options,
         examples: [
@@ -33,45 +34,41 @@ package enum InitCommand {
         ]
     )
 
-    /// Runs the command.
-    ///
-    /// `makeAdmin` receives the new store and the master's URL. It creates the first admin user and
-    /// token, and returns the token and a one-time sign-in link.
-    package static func run(
-        _ invocation: Invocation,
-        makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
-    ) async throws -> Int32 {
+    /// Creates an admin token in a store, given the master's URL, and the first user if needed.
+    package typealias MakeAdmin = (any LeaseStore, String) async throws -> (
+        token: AccessToken, link: String?
+    )
+
+    package static func run(_ invocation: Invocation, makeAdmin: MakeAdmin) async throws -> Int32 {
         var host = try HostInstaller(invocation, for: .master)
+        try host.chooseAddress()
         let layout = host.plan.layout
-        guard !FileStore.exists(layout.keyFile) else {
-            throw MemberError(
-                "this host is already set up: \(layout.keyFile) exists. To check it: rota doctor "
-                    + "--local"
-            )
+        if let installed = host.installed {
+            try host.requireSame(as: installed, for: .master)
+            try host.reportUnchanged()
+            return 0
         }
         let url =
             try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
-        _ = try StoreURL(url)
-        host.chooseAddress()
+        if case .postgres = try StoreURL(url) { host.plan.keepsLogsInStore = true }
         try host.prepareHost()
-        let address = SocketAddress.join(
-            host.plan.address?.host ?? Machine.hostName,
-            host.plan.port
-        )
-        let (token, link) = try await host.user.impersonate {
-            let store = try openStore(url)
-            try await requireUnused(store)
-            return try await makeAdmin(store, "https://\(address)")
-        }
-        print("✓ created the store")
         let ring = KeyRing(first: .random())
         let authority = try AuthorityCommand.makeAuthority()
         let trusted = authority.certificate.pem
-        try await save(
-            ClusterContext(urls: [masterURL(host.plan)], token: token.text, authority: trusted)
-        )
-        try host.write(ring, storeURL: url, authority: trusted, authorityKey: authority.key.pem)
-        try host.start()
+        var recovery = RecoveryFile(keys: ring.text, storeURL: url)
+        recovery.authority = (trusted, authority.key.pem)
+        recovery.keepsLogsInStore = host.plan.keepsLogsInStore
+        let (token, link) = try await host.user.impersonate {
+            let store = try openStore(url)
+            try await requireUnused(store)
+            try await RecoveryCommands.register(recovery, in: store, by: "init")
+            return try await makeAdmin(store, host.plan.masterURL)
+        }
+        print("✓ created the store")
+        let recoveryPath = try RecoveryCommands.write(recovery, into: layout.settingsFolder)
+        try await AdminContext.save(token, authority: trusted, for: host.plan)
+        try host.install(ring, storeURL: url, authority: trusted, authorityKey: authority.key.pem)
+        print(RecoveryCommands.advice(for: recoveryPath))
         if let link { print("Sign in as admin (one-time link): \(link)") }
         let isSingleHost = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
         print(
@@ -102,45 +99,8 @@ package enum InitCommand {
         guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }
         throw MemberError(
             "a cluster already uses this store; \(first.name) is a member. Use another store, or "
-                + "join that cluster: rota cluster invite --role master"
+                + "join that cluster: rota cluster invite --role master. If it has lost its "
+                + "masters: rota-master recover --help"
         )
-    }
-
-    /// Returns the master's loopback URL, which stays valid if the host's address changes.
-    private static func masterURL(_ plan: HostPlan) -> String {
-        let host = plan.address.flatMap { $0.isLoopback ? $0.host : nil } ?? "127.0.0.1"
-        return "https://" + SocketAddress.join(host, plan.port)
-    }
-
-    /// Saves the context for the current user and, under sudo, also for the invoking user.
-    private static func save(_ context: ClusterContext) async throws {
-        let environment = Terminal.environment
-        let person =
-            HostUser.ownID == 0 ? try environment["SUDO_USER"].flatMap(HostUser.named) : nil
-        // `sudo -E` keeps the invoking user's home, where a root-owned file would block that user.
-        let folders = UserFolders(person == nil ? environment : [:], home: HostUser.own.home)
-        try save(context, in: folders)
-        guard let person, person.userID != 0 else { return }
-        do {
-            try await person.impersonate {
-                try save(context, in: UserFolders([:], home: person.home))
-            }
-        } catch {
-            print("! cannot save a context for \(person.name): \(error). Use sudo rota")
-        }
-    }
-
-    private static func save(_ context: ClusterContext, in folders: UserFolders) throws {
-        let path = folders.contextFile
-        guard
-            var file = FileStore.exists(path)
-                ? ContextFile(try FileStore.read(path)) : ContextFile()
-        else {
-            throw MemberError("\(path) is not a valid context file. Move or delete it")
-        }
-        let name = file.add(context, like: "local")
-        try FileStore.makeFolder(folders.configuration, mode: 0o700)
-        try FileStore.replace(path, with: file.bytes)
-        print("✓ saved an admin token in \(path), as context \(name)")
     }
 }

@@ -3,9 +3,6 @@
 internal import API
 internal import ClusterAccess
 package import CommandTable
-internal import Documents
-internal import Fields
-internal import HTTPClient
 internal import LockLease
 internal import Membership
 internal import Platform
@@ -21,15 +18,23 @@ package enum JoinCommand {
             details: """
                 Verifies the master's certificate against the invitation, fetches the keys and the \
                 store's address, tests the store, and writes the settings. Specify a store only if \
-                this host reaches it at a different address than the master does.
+                this host reaches it at a different address than the master does. Repeating the \
+                command changes nothing, even after the invitation has expired.
                 """,
             arguments: [
                 Argument(
                     "INVITATION",
-                    "The output of rota cluster invite; - reads it from standard input"
+                    "An invitation or a join token; - reads it from standard input"
                 )
             ],
-            options: HostInstaller.options,
+            options: HostInstaller.options + [
+                .flag("ephemeral", "Have the node forgotten without an alert when it vanishes"),
+                .duration(
+                    "wait",
+                    "DURATION",
+                    "Keep trying for this long while no master can admit the host (0s)"
+                ),
+            ],
             examples: [
                 Example(
                     "\(program.name) join -",
@@ -57,72 +62,83 @@ package enum JoinCommand {
             )
         }
         var host = try HostInstaller(invocation, for: program)
-        let response = try await redeem(ticket, of: invitation, for: try host.names)
+        host.plan.isEphemeral = invocation.flag("ephemeral")
+        let client = JoinClient(invitation: invitation, request: try request(ticket, of: host))
+        let admission: (response: AdmissionView, master: String)
+        do {
+            // A member has no reason to wait for a master.
+            let wait = host.installed == nil ? invocation.duration("wait") : nil
+            admission = try await client.requestAdmission(retryingFor: wait ?? .zero)
+        } catch {
+            try host.chooseAddress()
+            guard await isMember(host, as: program, of: invitation) else { throw error }
+            print("! the invitation was not used: \(error)")
+            try host.reportUnchanged()
+            return 0
+        }
+        try await install(admission.response, from: admission.master, on: &host)
+        return 0
+    }
+
+    private static func request(_ ticket: Ticket, of host: HostInstaller) throws -> JoinRequest {
+        var request = JoinRequest()
+        request.ticket = ticket.text
+        request.names = try host.names
+        request.configuredNames = try host.installed?.names().values.sorted() ?? []
+        request.tags = try NodeTags.parse(host.plan.layout.values(of: "tag", for: .node))
+            .merging(host.plan.tags) { $1 }
+        return request
+    }
+
+    /// Whether `host` is already set up as planned, in the cluster that issued `invitation`.
+    private static func isMember(
+        _ host: HostInstaller,
+        as program: MemberProgram,
+        of invitation: Invitation
+    ) async -> Bool {
+        guard let installed = host.installed else { return false }
+        // If this cannot be established, the caller reports why the host was not admitted.
+        let isRemoved = await ifSuccessful {
+            _ = try invitation.authority(in: try FileStore.read(installed.layout.authorityFile))
+            try host.requireSame(as: installed, for: program)
+            return try await host.user.impersonate {
+                try await installed.isRemoved(fromStoreAt: try installed.storeURL())
+            }
+        }
+        return isRemoved == false
+    }
+
+    private static func install(
+        _ response: AdmissionView,
+        from master: String,
+        on host: inout HostInstaller
+    ) async throws {
         let secrets = response.secrets
-        let ring = try KeyRing(text: secrets.keys)
+        let offered = try KeyRing(text: secrets.keys)
         let url = host.givenStore ?? secrets.storeURL
-        try requireNoOtherCluster(than: ring, in: host.plan.layout)
-        try await host.user.impersonate { try await requireStore(response.storeID, at: url) }
-        print("✓ the master at \(invitation.address) and the store are reachable")
-        host.chooseAddress(seen: response.seenAt)
+        let installed = host.installed
+        try installed?.requireCluster(of: offered)
+        let ring = try await host.user.impersonate {
+            try await requireStore(response.storeID, at: url)
+            // A member gets new keys from the store, so its key file can stay as it is.
+            guard let installed, try await !installed.isRemoved(fromStoreAt: url) else {
+                return offered
+            }
+            return installed.ring
+        }
+        print("✓ the master at \(master) and the store are reachable")
+        if let scope = response.scope {
+            host.plan.tags.merge(scope.tags) { $1 }
+            host.plan.isEphemeral = host.plan.isEphemeral || scope.isEphemeral
+        }
+        host.plan.keepsLogsInStore = response.keepsLogsInStore
+        try host.chooseAddress(seen: response.seenAt)
         try host.prepareHost()
-        try host.write(
+        try host.install(
             ring,
             storeURL: url,
             authority: secrets.authority,
             authorityKey: secrets.authorityKey
-        )
-        try host.start()
-        return 0
-    }
-
-    /// Verifies the master's certificate, then exchanges `ticket` for the cluster's secrets.
-    private static func redeem(
-        _ ticket: Ticket,
-        of invitation: Invitation,
-        for names: [NodeName]
-    ) async throws -> AdmissionView {
-        let client = HTTPClient()
-        var first = HTTPCall(
-            url: invitation.url + Endpoints.authority().path,
-            maximumResponse: 1 << 20,
-            proxy: .none
-        )
-        first.identity.skipsServerVerification = true
-        var request = JoinRequest()
-        request.ticket = ticket.text
-        request.names = names
-        let join = Endpoints.join(body: request)
-        var call = HTTPCall(
-            method: join.method.rawValue,
-            url: invitation.url + join.path,
-            proxy: .none
-        )
-        call.identity.authorityText = try invitation.authority(
-            in: try await client.send(first).body
-        )
-        call.body = JSON.bytes(request.value)
-        let response = try await client.send(call)
-        let value = JSON.parseIfValid(response.body) ?? .null
-        guard response.status == 200 else {
-            let detail = value["detail"]?.string ?? "The master returned HTTP \(response.status)."
-            throw MemberError(
-                (detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).sanitized
-            )
-        }
-        return AdmissionView(lenient: value)
-    }
-
-    private static func requireNoOtherCluster(than ring: KeyRing, in layout: HostLayout) throws {
-        guard FileStore.exists(layout.keyFile) else { return }
-        let present = try KeyRing(
-            file: try FileStore.read(layout.keyFile, limit: KeyRing.fileLimit)
-        )
-        guard present.clusterID != ring.clusterID else { return }
-        throw MemberError(
-            "this host belongs to another cluster, \(present.clusterFingerprint). Stop its "
-                + "members, then move \(layout.keyFile) and the contents of \(layout.dataFolder) "
-                + "elsewhere"
         )
     }
 

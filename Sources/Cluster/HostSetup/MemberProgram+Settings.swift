@@ -34,6 +34,12 @@ extension MemberProgram {
             from: .choices(["child", "service"])
         ),
         .text(
+            "ephemeral",
+            "CHOICE",
+            "Whether the host may vanish at any time, and is then forgotten without an alert (no)",
+            from: .choices(["yes", "no"])
+        ),
+        .text(
             "after-stop",
             "HOW",
             "Whether the node stays in the member list after it stops (listed)",

@@ -152,6 +152,7 @@ package struct Master: Sendable {
                 await context.operations.rejections.saveRefusals(under: context.monitor)
             }
             group.addTask { await pruneLedger() }
+            group.addTask { await EphemeralNodeCleanup(master: context).run() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
             group.addTask {
                 await context.monitor.loop("drains", every: Self.pollTimeout) {

@@ -19,12 +19,14 @@ package enum MasterCommand {
         groups: [
             CommandGroup("key", "The key that all members share"),
             CommandGroup("authority", "The certificate authority that members and clients trust"),
+            CommandGroup("recovery", "The file that restores secrets and lost masters"),
             CommandGroup("token", "Tokens for people and programs"),
             CommandGroup("user", "People who sign in"),
             CommandGroup("store", "Direct access to the store, even while the cluster is stopped"),
         ],
         commands: [
-            InitCommand.command, JoinCommand.command(of: .master), LocalDoctor.command,
+            InitCommand.command, JoinCommand.command(of: .master), RecoveryCommands.recoverCommand,
+            LocalDoctor.command,
             Command(
                 "serve",
                 "Runs a master until it is stopped",
@@ -49,7 +51,7 @@ package enum MasterCommand {
                     )
                 ]
             ),
-            AuthorityCommand.command, UserCommand.link,
+            AuthorityCommand.command, RecoveryCommands.createCommand, UserCommand.link,
         ] + TokenCommands.all + StoreCommands.all
     )
 
@@ -59,6 +61,9 @@ package enum MasterCommand {
             switch invocation.path {
             case ["init"]: return try await InitCommand.run(invocation, makeAdmin: makeAdmin)
             case ["join"]: return try await JoinCommand.run(invocation, as: .master)
+            case ["recover"]:
+                return try await RecoveryCommands.recover(invocation, makeAdmin: makeAdmin)
+            case ["recovery", "create"]: return try await RecoveryCommands.create(invocation)
             case ["doctor"]:
                 return await LocalDoctor.run(invocation, as: .master) {
                     try MemberOptions($0).settings

@@ -1,5 +1,6 @@
 // `rota-master token …`: creates, lists and revokes tokens.
 
+internal import HostSetup
 internal import Platform
 internal import CommandTable
 internal import LockLease
@@ -201,16 +202,5 @@ enum TokenCommands {
         let writes = trail.writes(for: edit, replacing: try await store.object(edit.key))
         let guards = try await Tenancy(store).admit(to: [edit].growingTenants)
         _ = try await store.commit([edit], id: .random, author: author, posting: guards + writes)
-    }
-}
-
-extension AuditSource {
-    /// The audit source for the user who ran `rota-master words` on this host.
-    static func command(_ words: String) -> Self {
-        Self(
-            name: Terminal.environment["SUDO_USER"] ?? HostUser.own.name,
-            via: "rota-master \(words)",
-            master: Machine.hostName
-        )
     }
 }

@@ -24,6 +24,8 @@ package struct Timings: Equatable, Sendable {
     package var selfCheck = Duration.seconds(15)
     /// How long work may be overdue before that is reported.
     package var overdueWork = Duration.seconds(60)
+    /// How long an ephemeral node may be absent, as during a restart, before it is unregistered.
+    package var absentEphemeralNode = Duration.seconds(60)
 
     package init() {}
 
@@ -45,6 +47,7 @@ package struct Timings: Equatable, Sendable {
             case "failing-activity": failingActivity = duration
             case "self-check": selfCheck = duration
             case "overdue-work": overdueWork = duration
+            case "absent-ephemeral-node": absentEphemeralNode = duration
             default: return nil
             }
         }

@@ -1,5 +1,6 @@
 // Whether all nodes read the same time zone database.
 
+internal import Membership
 package import Vocabulary
 
 /// Detects nodes whose time zone database release differs from this node's.
@@ -7,7 +8,7 @@ package import Vocabulary
 /// Two releases may yield different times for one schedule, and each would be a valid claim.
 package struct ZoneDataWatch: Sendable {
     /// The tag in which every node reports its release.
-    package static let tag = "tzdata"
+    package static let tag = NodeTags.zoneData
 
     /// How long a new release must be present before use, since a package replaces files one by
     /// one.

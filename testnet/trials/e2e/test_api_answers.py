@@ -17,6 +17,8 @@ from providers import Providers
 NEVER_GRANTED = {
     "GET /v1/cluster/authority": "a testnet has no certificates",
     "POST /v1/cluster/invitations": "a testnet has no certificates",
+    "POST /v1/cluster/join-tokens": "a testnet has no certificates",
+    "DELETE /v1/cluster/join-tokens/{name}": "a testnet has no certificates",
     "POST /v1/cluster/members:join": "a testnet has no certificates",
 }
 NEVER_GRANTED_BY_NODES = {"POST /v1/runs/{id}/callback/{token}": "it answers no document"}
@@ -326,6 +328,7 @@ def members(api: API) -> None:
     eventually(lambda: api.send("POST /v1/cluster/keys/{id}:use", None, api.cluster.session, {"id": 1}).ok)
     api("DELETE /v1/cluster/keys/{id}", id=2)
     api.cluster.testnet("kill", "n2")
+    eventually(lambda: api.send("POST /v1/nodes/{name}:forget", None, api.cluster.session, {"name": "n2"}).ok)
     eventually(lambda: api.send("DELETE /v1/nodes/{name}", None, api.cluster.session, {"name": "n2"}).ok)
 
 

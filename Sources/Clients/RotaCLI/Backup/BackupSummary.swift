@@ -17,12 +17,15 @@ struct BackupSummary {
     private var backupIdentity = BackupMarkView()
     private var counts: [String: Int] = [:]
     private var missing: [Encoded<BackupContents.MissingLog>] = []
+    /// The recovery files that decrypt the secrets: none or one, unless it was just being replaced.
+    private(set) var recoveryFiles: Set<String> = []
 
     var id: String { backupIdentity.id }
     var createdAt: Instant { backupIdentity.created }
 
     mutating func add(_ page: BackupPage) {
         if let named = page.head.identity { backupIdentity = BackupMarkView(lenient: named) }
+        if let name = page.contents.recoveryFile { recoveryFiles.insert(name.sanitized) }
         counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
         missing += (page.contents.missing ?? []).prefix(Self.missingLogsInJSON - missing.count)
     }
@@ -60,6 +63,17 @@ struct BackupSummary {
             + "failed. Retry or cancel them: rota timer list JOB --state failed"
     }
 
+    /// What the operator must keep in order to restore the secrets; `nil` if there are none.
+    var noteOnWhatToKeep: String? {
+        guard let note = noteOnEncryptedValues else { return nil }
+        guard let name = recoveryFiles.min() else {
+            return note + " To avoid that, run rota-master recovery create on a master, "
+                + "keep the file that it writes, and back up again."
+        }
+        return "To restore the secrets, you will need the recovery file \(name). "
+            + "Keep it apart from the backup and from the cluster's hosts."
+    }
+
     /// A note on restoring encrypted values; `nil` if no object in the backup can have any.
     var noteOnEncryptedValues: String? {
         let kinds = ManifestKind.allCases.filter {
@@ -79,6 +93,7 @@ struct BackupSummary {
             "file": .string(file), "id": .string(id), "made": .of(createdAt),
             "missing": .array(missing.map(\.value)),
         ]
+        members["recovery_file"] = recoveryFiles.min().map(Value.string)
         for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
         let others = ["timers", "skips", "logs_expired", "logs_missing"]
         for name in Self.historyKinds.map({ $0 + "s" }) + others {

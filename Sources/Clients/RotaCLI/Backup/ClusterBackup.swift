@@ -1,5 +1,6 @@
 // Downloads a cluster's data into a file, one page (API response) at a time, and restores it.
 
+internal import ClusterAccess
 internal import API
 internal import CommandTable
 internal import Platform
@@ -7,6 +8,13 @@ internal import Vocabulary
 
 /// Commands that back up and restore a whole cluster; only masters interpret the pages.
 struct ClusterBackup: CommandHandler {
+    static let recoveryFile = Option.text(
+        "recovery-file",
+        "FILE",
+        "The old cluster's recovery file, which decrypts the secrets",
+        from: .files
+    )
+
     /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4
     private static let retryDelay = Duration.seconds(1)
@@ -25,7 +33,7 @@ struct ClusterBackup: CommandHandler {
             object: .object(summary.members(file: path)),
             as: "backup/\(summary.id)"
         )
-        if let note = summary.noteOnEncryptedValues { session.printNote(note) }
+        if let note = summary.noteOnWhatToKeep { session.printNote(note) }
         if let warning = summary.warning {
             session.warn(
                 warning + "\n  Try: rota node list, and back up again when all nodes are alive"
@@ -62,9 +70,10 @@ struct ClusterBackup: CommandHandler {
         session.showProgress("Checking \(path.sanitized)")
         let file = try BackupReader(path: path)
         let summary = file.summary
+        let recovery = try recoveryFile(for: summary)
         try await checkSizes(in: file)
         _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
-        let (taken, revision) = try await send(file, at: path)
+        let (taken, revision) = try await send(file, at: path, with: recovery)
         api.forgetMissingTenant()
         session.showProgress("")
         var members = summary.members(file: path)
@@ -80,13 +89,42 @@ struct ClusterBackup: CommandHandler {
             "Runs that were due since \(summary.createdAt) are skipped. Next: rota status"
         )
         if let note = summary.noteOnTimers { session.printNote(note) }
-        if let note = summary.noteOnEncryptedValues { session.printNote(note) }
+        let isDecrypted = recovery != nil && summary.recoveryFiles.count == 1
+        if let note = summary.noteOnEncryptedValues, !isDecrypted { session.printNote(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
             session.warn(
                 "\(name.sanitized) was not restored: the name is already in use in this cluster."
             )
         }
+    }
+
+    /// Reads the recovery file, if one is given, and checks that it belongs to the backup.
+    private func recoveryFile(for summary: BackupSummary) throws(Failure) -> RecoveryFile? {
+        let needed = summary.recoveryFiles.min()
+        guard let path = given.text(Self.recoveryFile) else {
+            guard let needed else { return nil }
+            session.showProgress("")
+            session.warn("To restore the secrets too, add --recovery-file \(needed)")
+            // Scripts go on, as they did before there were recovery files.
+            if session.canPrompt { try session.confirm("Restore without the recovery file") }
+            return nil
+        }
+        let bytes = try Failure.wrapping(as: "The recovery file cannot be read") {
+            try FileStore.read(path, limit: RecoveryFile.byteLimit)
+        }
+        let next = "use the file that was created as \(needed ?? "recovery-….key")"
+        guard let file = RecoveryFile(bytes) else {
+            throw Failure("\(path.sanitized) is not a recovery file", next: next)
+        }
+        guard needed == nil || summary.recoveryFiles.contains(file.name) else {
+            throw Failure(
+                "The recovery file does not belong to this backup, so nothing was changed",
+                why: "It was created as \(file.name).",
+                next: next
+            )
+        }
+        return file
     }
 
     /// Throws an error that names any objects in the backup that are too large for the store.
@@ -118,26 +156,34 @@ struct ClusterBackup: CommandHandler {
     /// Sends every page and finishes the restore; returns the names already in use in the cluster.
     private func send(
         _ file: BackupReader,
-        at path: String
+        at path: String,
+        with recovery: RecoveryFile?
     ) async throws(Failure) -> (taken: [String], revision: String) {
         let id = file.summary.id
         var taken: [String] = []
         do throws(Failure) {
             for (number, offset) in file.offsets.enumerated() {
                 session.showProgress("Restoring: page \(number + 1) of \(file.offsets.count)")
-                let page = try file.page(at: offset)
+                var page = try file.page(at: offset)
+                if let recovery, page.objects != nil {
+                    // A backup that is older than the file may still have the file's own keys.
+                    var addition = BackupContents()
+                    addition.keys = page.encryptedKeys.flatMap(recovery.decrypt) ?? recovery.keys
+                    page = Encoded(reading: page.value.with(addition.value.object ?? [:]))
+                }
                 taken += try await post(Endpoints.restorePage(id, passingOn: page)).taken
             }
             return (taken, try await post(Endpoints.finishRestore(id)).revision.description)
         } catch {
             // After a rejection, rerunning the command without the fix would fail the same way.
             let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
+            let option = given.text(Self.recoveryFile).map { " --recovery-file \($0)" } ?? ""
             throw Failure(
                 error.code,
                 "The restore is not finished",
                 why: "\(error.what). \(error.why)",
-                next: "\(remedy)rota cluster restore \(path.sanitized) again; data already "
-                    + "restored is kept"
+                next: "\(remedy)rota cluster restore \((path + option).sanitized) again; "
+                    + "data already restored is kept"
             )
         }
     }

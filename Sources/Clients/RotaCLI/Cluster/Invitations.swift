@@ -32,6 +32,9 @@ struct Invitations: CommandHandler {
             )
         }
         session.print(invitation.command.sanitized + "\n")
+        if let command = invitation.publicCommand {
+            session.printNote("Or connect through the public address: \(command.sanitized)")
+        }
     }
 
     /// Returns the URL of the inviting master and its verified certificate authority.

@@ -56,6 +56,13 @@ struct Nodes: CommandHandler {
         session.report("node/\(name)", "runs jobs again", change)
     }
 
+    func forget() async throws(Failure) {
+        try session.confirm("Forget \(name), and record its unfinished runs as lost")
+        let node = try await session.longTimeoutAPI.change(Endpoints.forgetMember(name)).response
+        let runs = node.lostRuns == 0 ? "" : "; \(node.lostRuns.counted("open run")) closed as lost"
+        session.report("node/\(name) forgotten\(runs)", object: node.value, as: "node/\(name)")
+    }
+
     func remove() async throws(Failure) {
         try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
         if session.canPrompt {
@@ -84,11 +91,17 @@ struct Nodes: CommandHandler {
             "If anyone else can read the removed member's disk, change the store's password and "
                 + "the secrets it held."
         )
+        for token in node.joinTokens.map(\.sanitized) {
+            session.warn(
+                "If the host had the join token \(token), it can join again. To prevent that: "
+                    + "rota cluster join-token rm \(token)"
+            )
+        }
         if node.hadAuthorityKey {
             session.printNote(
                 """
                 The member held the certificate authority's key. To replace that: rota-master \
-                authority generate --help
+                authority generate --help. Then create a new recovery file.
                 """
             )
         }

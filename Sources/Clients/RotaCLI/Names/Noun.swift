@@ -11,7 +11,7 @@ package enum Noun: Hashable, Sendable {
     /// A run by its id, or by the name of its job.
     case runOrJob(RunChoice)
     case node, key, worker, host, app, message, incident, silence, tenant, user, token, context
-    case backfill, window
+    case backfill, window, joinToken
 
     static let job = Self.object(.job)
     static let run = Self.runOrJob(.newest)
@@ -19,7 +19,7 @@ package enum Noun: Hashable, Sendable {
     private static let all: [Self] =
         ManifestKind.allCases.map(object) + RunChoice.allCases.map(runOrJob) + [
             .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill, .window,
+            .token, .context, .backfill, .window, .joinToken,
         ]
     /// The number of recent items fetched for numerous kinds, such as runs and messages.
     private static let recentLimit = 50
@@ -35,6 +35,7 @@ package enum Noun: Hashable, Sendable {
         switch self {
         case .object(let kind): kind.rawValue
         case .runOrJob: "run"
+        case .joinToken: "join-token"
         default: "\(self)"
         }
     }
@@ -84,7 +85,7 @@ package enum Noun: Hashable, Sendable {
 
     var listCommand: String {
         switch self {
-        case .key: "rota cluster key list"
+        case .key, .joinToken: "rota cluster \(word) list"
         case .host, .app: Self.worker.listCommand
         default: "rota \(word) list"
         }
@@ -153,6 +154,7 @@ package enum Noun: Hashable, Sendable {
         case .tenant: return try await names(Endpoints.tenants()) { ($0.name, "") }
         case .user: return try await names(Endpoints.users()) { ($0.name, $0.mail ?? "") }
         case .token: return try await names(Endpoints.tokens()) { ($0.id, $0.name ?? "") }
+        case .joinToken: return try await names(Endpoints.joinTokens()) { ($0.name, "") }
         case .context: return try Contexts.names(in: session.world)
         }
     }

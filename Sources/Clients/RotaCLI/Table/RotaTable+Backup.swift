@@ -10,7 +10,8 @@ extension RotaTable {
             details: """
                 Requires the admin role for all tenants. Jobs keep running during the backup. The \
                 file appears only once it is complete, and only you can read it. A warning lists \
-                any logs that could not be fetched. Members and their keys are not backed up.
+                any logs that could not be fetched. Members are not backed up. Secrets stay \
+                encrypted, and a restore needs the cluster's recovery file to decrypt them.
                 """,
             arguments: [Argument("FILE", "The file to write", from: .files)],
             options: [confirmed],
@@ -28,6 +29,7 @@ extension RotaTable {
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
             arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
+            options: [ClusterBackup.recoveryFile],
             examples: [
                 "rota cluster restore rota.backup": "Restore while the new cluster is running."
             ]

@@ -26,7 +26,8 @@ extension RotaTable {
             details: """
                 Any number of hosts can use the invitation until it expires, or until the \
                 cluster's key is changed. An invitation for a client contains no secret: it only \
-                identifies the master and its certificate authority.
+                identifies the master and its certificate authority. For an invitation that lasts, \
+                see rota cluster join-token.
                 """,
             options: [
                 .text(
@@ -43,6 +44,36 @@ extension RotaTable {
                     "Or send the invitation over SSH.",
             ]
         ).handled(by: Invitations.invite),
+        Command(
+            "cluster join-token create",
+            "Create a lasting invitation, for an autoscaler or a provisioning tool",
+            details: """
+                Any number of hosts can join with the token until you revoke it, even after the \
+                cluster's key has changed. It gives them the keys and the store's password.
+                """,
+            arguments: [JoinTokenCommands.name],
+            options: [
+                JoinTokenCommands.role, JoinTokenCommands.tag, JoinTokenCommands.ephemeral,
+                JoinTokenCommands.lifetime, JoinTokenCommands.address,
+            ],
+            examples: [
+                "rota cluster join-token create web --tag pool=web --ephemeral":
+                    "For the hosts of an autoscaling group."
+            ]
+        ).handled(by: JoinTokenCommands.create),
+        Command(
+            "cluster join-token list",
+            "List the join tokens, without their secrets",
+            examples: ["rota cluster join-token list": "Which hosts can join, and until when?"]
+        ).handled(by: JoinTokenCommands.list),
+        Command(
+            "cluster join-token rm",
+            "Revoke a join token",
+            details: "No further host can join with it. Hosts that have joined stay members.",
+            arguments: [JoinTokenCommands.existing],
+            options: [confirmed],
+            examples: ["rota cluster join-token rm web --yes": "Revoke the token web."]
+        ).handled(by: JoinTokenCommands.remove),
         Command(
             "cluster key list",
             "List the keys, and which members have them",

@@ -21,6 +21,7 @@ package enum RotaTable {
             CommandGroup("window", "Maintenance windows, during which jobs do not start"),
             CommandGroup("node", "The machines that run jobs"),
             CommandGroup("cluster", "The cluster's members, keys and backups"),
+            CommandGroup("cluster join-token", "Lasting credentials with which hosts join"),
             CommandGroup("cluster key", "The keys that encrypt traffic between members"),
             CommandGroup("worker", "Applications that run jobs"),
             CommandGroup("message", "Messages sent through channels"),
@@ -173,15 +174,26 @@ package enum RotaTable {
             examples: ["rota node undrain n2": "Return the node to service after maintenance."]
         ).handled(by: Nodes.undrain),
         Command(
+            "node forget",
+            "Remove a retired node or master, and keep the cluster's keys",
+            details: """
+                Closes the member's open runs as lost, and removes it from all lists. Stop it \
+                first. If it is started again, it rejoins by itself.
+                """,
+            arguments: [Noun.node.argument("The member's name")],
+            options: [confirmed],
+            examples: ["rota node forget n2 --yes": "Remove a decommissioned machine."]
+        ).handled(by: Nodes.forget),
+        Command(
             "node rm",
-            "Permanently remove a node or master",
+            "Remove a node or master that may be compromised, and rotate the keys",
             details: """
                 Closes the member's open runs as lost, rotates the keys that it held, and removes \
                 it from all lists. Stop it first. Its host needs a new invitation to rejoin.
                 """,
             arguments: [Noun.node.argument("The member's name")],
             options: [confirmed],
-            examples: ["rota node rm n2 --yes": "Remove a decommissioned machine."]
+            examples: ["rota node rm n2 --yes": "Lock out a stolen machine."]
         ).handled(by: Nodes.remove),
     ]
 

@@ -96,7 +96,7 @@ package final class CheckReasons: Catalogue {
     )
     package let startOrRemove = Sentence<String, NodeName>(
         "check-start-or-remove",
-        "systemctl start rota-{role}, or rota node rm {member}"
+        "systemctl start rota-{role}, or rota node forget {member}"
     )
     package let silent = PlainSentence("check-silent", "the member does not respond")
     package let stopped = PlainSentence("check-stopped", "the member was stopped")

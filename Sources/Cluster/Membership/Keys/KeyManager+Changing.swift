@@ -131,7 +131,7 @@ extension KeyManager {
         forgetting: Set<NodeName>,
         removing removed: NodeName?
     ) async throws(StoreError) -> [ObjectEdit] {
-        var members = try await registered().mapValues(\.identity)
+        var members = try await recipients()
         var edits: [ObjectEdit] = []
         for name in forgetting.sorted() where members.removeValue(forKey: name) != nil {
             edits.append(Self.edit(MemberDocument.key(of: name), nil, expecting: .any))

@@ -195,7 +195,8 @@ package final class KeyManager: Sendable {
             role: me.role,
             gossip: me.address.text,
             identity: local.identity.publicKey,
-            cluster: keys.ring.clusterFingerprint
+            cluster: keys.ring.clusterFingerprint,
+            isEphemeral: me.isEphemeral
         )
         let key = MemberDocument.key(of: local.name)
         let record = try await store.object(key)
@@ -232,7 +233,7 @@ package final class KeyManager: Sendable {
     }
 
     /// The condition that the stored object is still `record`, or is still absent.
-    private static func unchanged(_ record: ObjectRecord?) -> EditExpectation {
+    static func unchanged(_ record: ObjectRecord?) -> EditExpectation {
         guard let record, !record.isDeleted else { return .absent }
         return .version(record.version)
     }
@@ -302,6 +303,13 @@ package final class KeyManager: Sendable {
 
     // For masters.
 
+    /// Everybody for whom the ring is encrypted: the members, and the holder of the recovery file.
+    func recipients() async throws(StoreError) -> [NodeName: PublicIdentity] {
+        var found = try await registered().mapValues(\.identity)
+        found[RecoveryRecord.recipient] = try await RecoveryRecord.read(from: store)?.identity
+        return found
+    }
+
     /// Encrypts the current ring for members that have since joined or changed their identity.
     private func encryptForNewMembers() async throws(StoreError) {
         guard let record = try await ringRecord(),
@@ -309,7 +317,7 @@ package final class KeyManager: Sendable {
             encrypted.version == keys.ring.version,
             encrypted.cluster == keys.ring.clusterFingerprint
         else { return }
-        let wanted = try await registered().mapValues(\.identity)
+        let wanted = try await recipients()
         guard wanted.contains(where: { encrypted.recipients[$0.key] != $0.value }) else { return }
         do throws(StoreError) {
             try await commit([edit(keys.ring, to: wanted, over: record)])

@@ -13,16 +13,20 @@ package struct MemberDocument: Equatable, Sendable {
     package var identity: PublicIdentity
     /// The fingerprint of the cluster it belongs to.
     package var cluster: String
+    /// Whether masters delete the registration once the node is gone.
+    package var isEphemeral = false
 
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .member, name: name.text)
     }
 
     package var body: [UInt8] {
-        JSON.bytes([
+        var fields: [String: Value] = [
             "role": .string("\(role)"), "gossip": .string(gossip),
             "identity": .string(identity.base64), "cluster": .string(cluster),
-        ])
+        ]
+        if isEphemeral { fields["ephemeral"] = true }
+        return JSON.bytes(.object(fields))
     }
 }
 
@@ -36,5 +40,6 @@ extension MemberDocument {
             let cluster = value["cluster"]?.string
         else { return nil }
         self.init(role: role, gossip: gossip, identity: identity, cluster: cluster)
+        isEphemeral = value["ephemeral"] == true
     }
 }

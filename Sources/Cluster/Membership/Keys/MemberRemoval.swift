@@ -10,13 +10,16 @@ package import Vocabulary
 /// Its host cannot rejoin until it gets a newer key ring (the cluster's keys), by an invitation or
 /// manually.
 package struct MemberRemoval: Equatable, Sendable {
+    /// The removal of a member that is still trusted, and may return with the keys that it has.
+    static let forgotten = Self(ringVersion: -1)
+
     /// The version of the last ring that the member can have received.
     let ringVersion: Int64
 
     var body: [UInt8] { JSON.bytes(["removed_at_ring": .integer(ringVersion)]) }
 
     /// Whether the removal still applies to a member that holds `ring`.
-    func bars(_ ring: KeyRing) -> Bool { ring.version <= ringVersion }
+    package func bars(_ ring: KeyRing) -> Bool { ring.version <= ringVersion }
 
     static func removedError(of name: NodeName) -> MemberError {
         MemberError(

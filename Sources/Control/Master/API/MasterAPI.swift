@@ -39,6 +39,7 @@ enum MasterAPI {
             KeyRoutes(master: master).routes,
             MemberRoutes(master: master).routes,
             InvitationRoutes(master: master).routes,
+            JoinTokenRoutes(master: master).routes,
             BackupRoutes(master: master).routes,
             RestoreRoutes(master: master).routes,
             DoctorRoutes(master: master).routes,

@@ -146,7 +146,9 @@ struct MemberSnapshot: Sendable {
     func mismatches(of member: Member) -> [Reason] {
         guard member.isPresent else { return [] }
         var incidents: [Reason] = []
-        if member.state == .suspect { incidents.append(Reasons.health.memberSuspect()) }
+        if member.state == .suspect, !member.isEphemeral {
+            incidents.append(Reasons.health.memberSuspect())
+        }
         if hasSecrets, ![member].lacking(.storedSecrets).isEmpty {
             incidents.append(Reasons.health.cannotReadList(member.release))
         }

@@ -1,5 +1,6 @@
 // Routes that list, drain and remove nodes.
 
+internal import Membership
 internal import API
 internal import Gossip
 internal import LockLease
@@ -27,6 +28,15 @@ struct NodeRoutes: RouteGroup {
         }
         Route(Endpoints.undrainNode, .to(.drainNode)) { request in
             try await change(request, to: nil)
+        }
+        Route(Endpoints.forgetMember, .clusterRole(.admin)) { request in
+            let name = request.path
+            let audit = master.audit("node.forget", name.text, request.call)
+            var view = ForgottenMemberView()
+            view.name = name
+            view.lostRuns = try await MemberRemover(master: master, name: name).forget(audit: audit)
+            await master.gossip.dismiss(name)
+            return view
         }
         Route(Endpoints.removeMember, .clusterRole(.admin)) { request in
             let audit = master.audit("node.delete", request.path.text, request.call)

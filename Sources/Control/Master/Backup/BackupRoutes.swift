@@ -1,5 +1,7 @@
 // A backup of the whole cluster, page by page.
 
+internal import Membership
+internal import ClusterAccess
 internal import API
 internal import LockLease
 internal import Manifests
@@ -57,9 +59,12 @@ struct BackupRoutes: RouteGroup {
     ) async throws(Problem) -> (BackupContents, BackupCursor?) {
         switch cursor {
         case .objects(let key, let start):
+            // Read the keys first, since a rotation may remove the one that the objects still use.
+            try await master.withStore { _ in try await master.keys.fetch() }
+            let ring = master.keys.keys.ring
             let (objects, last) = try await backup.objects(after: key, since: start)
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
-            return (try Self.page(of: objects), next ?? .ledger(after: ""))
+            return (try await page(of: objects, encryptedWith: ring), next ?? .ledger(after: ""))
         case .ledger(let key):
             var entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
@@ -98,6 +103,20 @@ struct BackupRoutes: RouteGroup {
         }
     }
 
+    /// A page of objects; if any has a secret, it carries `ring`, encrypted for the recovery file.
+    private func page(
+        of objects: [SavedObject],
+        encryptedWith ring: KeyRing
+    ) async throws(Problem) -> BackupContents {
+        var page = try Self.page(of: objects)
+        guard objects.contains(where: \.mayHaveSecrets),
+            let recovery = try await master.withStore({ try await RecoveryRecord.read(from: $0) })
+        else { return page }
+        page.recoveryFile = RecoveryFile.name(for: recovery.identity)
+        page.encryptedKeys = RecoveryFile.encrypt(ring.text, for: recovery.identity)
+        return page
+    }
+
     private static func page(of objects: [SavedObject]) throws(Problem) -> BackupContents {
         let text = BackupCodec.text(of: objects)
         let records = objects.map(\.record).filter { !$0.isDeleted }
@@ -110,4 +129,8 @@ struct BackupRoutes: RouteGroup {
         page.counts = kinds.mapValues(\.count)
         return page
     }
+}
+
+extension SavedObject {
+    var mayHaveSecrets: Bool { record.key.kind.manifestKind?.hasEncryptedValues == true }
 }

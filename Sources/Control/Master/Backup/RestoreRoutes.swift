@@ -1,5 +1,8 @@
 // Routes that restore the pages of a backup into a new cluster.
 
+internal import Sealing
+internal import Membership
+internal import Manifests
 internal import API
 internal import Fields
 internal import LockLease
@@ -48,7 +51,7 @@ struct RestoreRoutes: RouteGroup {
             let page = request.body
             let past = try Self.read(page.history, by: BackupCodec.history)
             let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
-            let objects = try Self.read(page.objects, by: BackupCodec.objects)
+            let objects = try objects(in: page)
             let ledger = try Self.read(page.ledger, by: BackupCodec.ledger)
             let timers = try Self.read(page.timers, by: BackupCodec.timers)
             if !timers.isEmpty { try await restore.add(timers) }
@@ -66,6 +69,22 @@ struct RestoreRoutes: RouteGroup {
             let revision = view.revision.description
             master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
             return .json(view, headers: [view.revision.header])
+        }
+    }
+
+    /// The page's objects, with the secrets that its `keys` decrypt encrypted for this cluster.
+    private func objects(in page: BackupContents) throws(Problem) -> [SavedObject] {
+        let objects = try Self.read(page.objects, by: BackupCodec.objects)
+        guard let keys = page.keys else { return objects }
+        guard let old = ifValid({ try KeyRing(text: keys) })?.vault else { throw Self.unreadable }
+        return objects.map { object in
+            var record = object.record
+            guard object.mayHaveSecrets,
+                let body = EncryptedValues(of: record).body(movedFrom: old, to: master.vault)
+            else { return object }
+            record.body = body
+            record.digest = Hashing.digest(body)
+            return SavedObject(record, cursor: object.cursor)
         }
     }
 

@@ -97,6 +97,53 @@ package final class HostProblems: Catalogue {
         4096 bytes.
         """
     )
+    package let joinTokenRefused = ProblemType<String>(
+        "join-token-refused",
+        .notAllowed,
+        "The join token {name} was revoked, or is not valid for this cluster.",
+        hint: "rota cluster join-token list"
+    )
+    package let joinTokenExpired = ProblemType<String, Instant>(
+        "join-token-expired",
+        .notAllowed,
+        "The join token {name} expired at {time}.",
+        hint: "rota cluster join-token create --help"
+    )
+    package let tagsNotAllowed = ProblemType<String, [String]>(
+        "tags-not-allowed",
+        .notAllowed,
+        "The join token {name} does not allow these tags: {tags}.",
+        hint: "Remove them from the command and from node.conf, or use another token"
+    )
+    package let noSuchJoinToken = ProblemType<String>(
+        "no-such-join-token",
+        .notFound,
+        "There is no join token {name}.",
+        hint: "rota cluster join-token list"
+    )
+    package let joinTokenExists = ProblemType<String>(
+        "join-token-exists",
+        .nameTaken,
+        "A join token named {name} already exists, and its secret cannot be shown again.",
+        hint: "Choose another name, or revoke it: rota cluster join-token rm {name}"
+    )
+    package let joinTokenNameInvalid = ProblemType<String>(
+        "join-token-name-invalid",
+        .badRequest,
+        "{name} is not a valid name for a join token.",
+        hint: "Use up to 63 of a-z, 0-9 and -, beginning with a letter"
+    )
+    package let joinAddressInvalid = ProblemType<String, Int>(
+        "join-address-invalid",
+        .badRequest,
+        "Cannot use the address {address}; expected up to {limit} of the form HOST:PORT."
+    )
+    package let joinAddressNotCertified = ProblemType<String>(
+        "join-address-not-certified",
+        .conflict,
+        "This master's certificate is not valid for {host}, so hosts could not join there.",
+        hint: "Add tls-name = {host} to each master.conf, and restart the masters"
+    )
     package let memberNameTaken = ProblemType<NodeName, String>(
         "member-name-taken",
         .nameTaken,

@@ -19,34 +19,16 @@ struct InvitationRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.authority, .open) { _ in
-            .other(.text(try trustedCertificate()))
+            .other(.text(try master.trustedCertificate()))
         }
         Route(Endpoints.invite, .clusterRole(.admin), invite)
         Route(Endpoints.join, .open) { request in
-            try await admit(request.call)
+            try await HostAdmission(master: master, call: request.call).admit()
         }
         Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
             call async throws(Problem) in
             try issue(try CertificateRequest(call.document()))
         }
-    }
-
-    /// The certificate of the cluster's certificate authority, in PEM format.
-    private func trustedCertificate() throws(Problem) -> String {
-        guard let pem = master.client.certificates?.trusted.pem else {
-            throw Problems.hosts.noAuthority()
-        }
-        return pem
-    }
-
-    private func authority() throws(Problem) -> CertificateAuthority {
-        _ = try trustedCertificate()
-        do throws(MemberError) {
-            if let authority = try master.client.certificates?.authority() { return authority }
-        } catch {
-            throw Problem(.unavailable, .relaying("\(error)"), hint: "rota doctor --local")
-        }
-        throw Problems.hosts.authorityKeyMissing()
     }
 
     private func invite(
@@ -61,12 +43,12 @@ struct InvitationRoutes: RouteGroup {
             case .client: nil
             }
         let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
-        if role != nil { _ = try authority() }
+        if role != nil { _ = try master.authority() }
         let end = master.clock.now + lifetime
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.activeKey) }
         let invitation = Invitation(
-            address: master.address,
-            authority: try trustedCertificate(),
+            addresses: [master.address],
+            authority: try master.trustedCertificate(),
             ticket: ticket
         )
         let text = invitation.text.shellQuoted
@@ -82,52 +64,16 @@ struct InvitationRoutes: RouteGroup {
             role == nil
             ? "rota context add fleet --invitation \(text) --token-file -"
             : "rota-\(roleName) join \(text)"
-        view.expires = ticket?.expiry
+        if case .signed(let expiry)? = ticket?.kind { view.expires = expiry }
+        if role == nil, let url = master.api.publicURL {
+            view.publicCommand = "rota context add fleet --url \(url.shellQuoted) --token-file -"
+        }
         view.isForOneHost = master.settings.storeURL.hasPrefix("sqlite:")
         return view
     }
 
-    /// Verifies a joining host's ticket, and returns the cluster's keys and the store's URL.
-    ///
-    /// A joining master also gets the private key of the certificate authority.
-    private func admit(_ call: Call) async throws(Problem) -> AdmissionView {
-        guard call.request.body.count <= 4_096 else {
-            throw Problems.hosts.joinTooLarge()
-        }
-        let options = JoinRequest(lenient: try call.document())
-        let ring = master.keys.keys.ring
-        let ticket: Ticket
-        do throws(InvitationError) {
-            ticket = try Ticket(options.ticket)
-            try ticket.check(key: ring.activeKey, at: master.clock.now)
-        } catch {
-            throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
-        }
-        let names = options.names.map(\.text)
-        if let taken = master.members.first(where: {
-            $0.isPresent && names.contains($0.name.text)
-        }) {
-            throw Problems.hosts.memberNameTaken(taken.name, "\(taken.address)")
-        }
-        let store = try await master.withStore { try await $0.identify() }
-        let entry = master.audit("invitation.use", names.joined(separator: ","), call)
-        try await Ledger(master.store).post([.audit(entry)])
-        var admission = AdmissionView()
-        admission.secrets.keys = ring.text
-        admission.secrets.storeURL = master.settings.store.current()
-        admission.secrets.authority = try trustedCertificate()
-        admission.secrets.authorityKey = ticket.role == .master ? try authority().key.pem : nil
-        admission.storeID = store.id
-        admission.seenAt = call.request.peer
-        master.log.info(
-            "invitation.used",
-            ["names": names.joined(separator: ",").sanitized, "from": call.request.peer]
-        )
-        return admission
-    }
-
     private func issue(_ request: CertificateRequest) throws(Problem) -> HTTPResponse {
-        _ = try authority()
+        _ = try master.authority()
         guard
             let pem = ifSuccessful({
                 try master.client.certificates?.issue(request, at: master.clock.now)
@@ -140,5 +86,26 @@ struct InvitationRoutes: RouteGroup {
             ["to": request.name, "hosts": request.hosts.joined(separator: ",")]
         )
         return .text(pem)
+    }
+}
+
+extension MasterContext {
+    /// The certificate of the cluster's certificate authority, in PEM format.
+    func trustedCertificate() throws(Problem) -> String {
+        guard let pem = client.certificates?.trusted.pem else {
+            throw Problems.hosts.noAuthority()
+        }
+        return pem
+    }
+
+    /// The certificate authority with its key.
+    func authority() throws(Problem) -> CertificateAuthority {
+        _ = try trustedCertificate()
+        do throws(MemberError) {
+            if let authority = try client.certificates?.authority() { return authority }
+        } catch {
+            throw Problem(.unavailable, .relaying("\(error)"), hint: "rota doctor --local")
+        }
+        throw Problems.hosts.authorityKeyMissing()
     }
 }

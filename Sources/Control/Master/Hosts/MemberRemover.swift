@@ -9,7 +9,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `rota node rm`: closes the member's runs, marks it as removed, and rotates the keys.
+/// Closes a member's runs and unregisters it, with or without a rotation of the keys.
 ///
 /// Every step is idempotent, so an interrupted removal is finished by repeating the request.
 struct MemberRemover: Sendable {
@@ -20,10 +20,24 @@ struct MemberRemover: Sendable {
     let master: MasterContext
     let name: NodeName
 
-    /// Removes the member, and returns what was done.
+    /// Unregisters a member that is still trusted, and returns the number of its lost runs.
+    func forget(audit: AuditEntry?) async throws(Problem) -> Int {
+        let record = try await requireGone().record
+        let lost = try await closeRuns()
+        try await master.withStore { store in
+            try await store.report([], by: name, at: master.clock.now)
+            // An ephemeral node that is already unregistered needs no mark.
+            guard record?.isDeleted != true || audit != nil else { return }
+            try await master.keys.forget(name, registeredAs: record, audit: audit)
+        }
+        master.log.info("member.forgotten", ["name": name.text])
+        return lost
+    }
+
+    /// Removes a member whose host may be in the wrong hands, and returns what was done.
     func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
         let author = audit.source.name
-        let role = try await requireGone()
+        let role = try await requireGone().role
         let lost = try await closeRuns()
         let ring = try await master.withKeys { keys async throws(KeyChangeError) in
             try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
@@ -38,11 +52,13 @@ struct MemberRemover: Sendable {
         view.key = Int(key.rawValue)
         view.sameHostMembers = await stoppedMembersOnHost()
         view.hadAuthorityKey = role == .master && master.settings.tls?.authorityKeyFile != nil
+        view.joinTokens = try await JoinTokens(master.store).all()
+            .filter { !$0.hasExpired(at: master.clock.now) }.map(\.name)
         return view
     }
 
-    /// Throws unless the member is known and gone; returns its role if that is still known.
-    private func requireGone() async throws(Problem) -> MemberRole? {
+    /// Throws unless the member is known and gone; returns what is still known of it.
+    private func requireGone() async throws(Problem) -> (role: MemberRole?, record: ObjectRecord?) {
         let member = master.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Problems.hosts.memberStillActive(name, true) }
         let record = try await master.withStore {
@@ -52,7 +68,7 @@ struct MemberRemover: Sendable {
             let near = name.text.nearest(among: master.members.map(\.name.text))
             throw Problems.edits.noSuchNode(name, near)
         }
-        return member?.role ?? record.flatMap { MemberDocument($0.body)?.role }
+        return (member?.role ?? record.flatMap { MemberDocument($0.body)?.role }, record)
     }
 
     /// The member that `init` or `join` set up on the same host, if it is gone as well.

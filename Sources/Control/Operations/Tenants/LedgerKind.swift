@@ -88,6 +88,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case userTurn = "local/users"
     case user = "user/"
     case login = "login/"
+    /// A credential with which hosts join; backups omit it, since it names this cluster's masters.
+    case joinToken = "local/join-token/"
     case tokenUse = "token-use/"
     /// Present once the first user has been created.
     case welcome = "welcomed"
@@ -151,7 +153,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
-            .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile:
+            .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile,
+            .joinToken:
             .cluster
         }
     }

@@ -76,6 +76,9 @@ package struct BackupContents: PayloadStruct {
     package var logs: [Value]?
     package var missing: [Encoded<MissingLog>]?
     package var counts: [String: Int]?
+    package var recoveryFile: String?
+    package var encryptedKeys: String?
+    package var keys: String?
 
     /// The fields; a `null` in place of data to restore indicates corruption, and is rejected.
     package static let table = FieldTable<Self>([
@@ -84,6 +87,22 @@ package struct BackupContents: PayloadStruct {
         opaque("past", \.history, "Past runs or skipped times, in an opaque encoding."),
         opaque("timers", \.timers, "Timers, in an opaque encoding; restore them after their jobs."),
         Field.optional("logs", \.logs, "Chunks of the runs' logs.").readingNull,
+        .optional(
+            "recovery_file",
+            \.recoveryFile,
+            "The recovery file that decrypts `encrypted_keys`.",
+            as: "recovery-5f0c9a7e.key"
+        ),
+        opaque(
+            "encrypted_keys",
+            \.encryptedKeys,
+            "The keys of the secrets among `objects`, encrypted for the recovery file."
+        ),
+        opaque(
+            "keys",
+            \.keys,
+            "In a restore, the text of a key file with which to decrypt those secrets."
+        ),
         .optional("missing", \.missing, "The logs that could not be fetched completely."),
         .optional(
             "counts",

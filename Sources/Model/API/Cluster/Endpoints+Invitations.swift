@@ -57,6 +57,7 @@ package struct InvitationView: PayloadStruct {
     package var command = ""
     package var expires: Instant?
     package var isForOneHost = false
+    package var publicCommand: String?
 
     package static let table = FieldTable<Self>([
         .always(
@@ -78,6 +79,12 @@ package struct InvitationView: PayloadStruct {
             \.isForOneHost,
             "Whether the store is local to one host, so that other hosts cannot reach it."
         ),
+        .optional(
+            "public_command",
+            \.publicCommand,
+            "For a client, the command that connects through the master's `public-url`, if set.",
+            as: "rota context add fleet --url https://example.com/rota --token-file -"
+        ),
     ])
 }
 
@@ -85,10 +92,14 @@ package struct InvitationView: PayloadStruct {
 package struct JoinRequest: PayloadStruct {
     package var ticket = ""
     package var names: [NodeName] = []
+    package var configuredNames: [NodeName] = []
+    package var tags: [String: String] = [:]
 
     package static let table = FieldTable<Self>([
         .always("ticket", \.ticket, "The ticket from the invitation.", as: "TICKET"),
         .always("names", \.names, "The names of the members that the host will run."),
+        .defaulted("configured", \.configuredNames, "The members that the host already runs."),
+        .defaulted("tags", \.tags, "The tags that the host asks for.", as: ["disk": "ssd"]),
     ])
 }
 
@@ -117,6 +128,8 @@ package struct AdmissionView: PayloadStruct {
     package var secrets = Secrets()
     package var storeID = ""
     package var seenAt = ""
+    package var scope: JoinScope?
+    package var keepsLogsInStore = false
 
     package static let table = FieldTable<Self>([
         .always("secrets", \.secrets, "The secrets that the cluster's members share."),
@@ -127,5 +140,7 @@ package struct AdmissionView: PayloadStruct {
             as: "5f0c9a7e"
         ),
         .always("seen_at", \.seenAt, "The address that the request came from.", as: "192.0.2.7"),
+        .optional("scope", \.scope, "What the join token prescribes, if the host presented one."),
+        .defaulted("logs_in_store", \.keepsLogsInStore, "Whether the store also holds the logs."),
     ])
 }

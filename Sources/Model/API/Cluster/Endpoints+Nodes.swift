@@ -27,6 +27,13 @@ extension Endpoints {
         "/v1/nodes/{name}:undrain",
         "Lets a drained node accept runs again"
     )
+    package static let forgetMember = Endpoint<
+        NodeName, Nothing, EmptyRequest, ForgottenMemberView
+    >(
+        method: .post,
+        "/v1/nodes/{name}:forget",
+        "Removes a member without changing the cluster's keys"
+    )
     package static let removeMember = Endpoint<NodeName, Nothing, Nothing, RemovedMemberView>(
         method: .delete,
         "/v1/nodes/{name}",
@@ -148,6 +155,22 @@ package struct DrainView: PayloadStruct {
     ])
 }
 
+/// The result of forgetting a member.
+package struct ForgottenMemberView: PayloadStruct {
+    package var name = NodeName("")
+    package var lostRuns = 0
+
+    package static let table = FieldTable<Self>([
+        .memberName(\.name),
+        .always(
+            "lost_runs",
+            \.lostRuns,
+            "How many of its unfinished runs were recorded as lost.",
+            as: 0
+        ),
+    ])
+}
+
 /// The result of removing a member.
 package struct RemovedMemberView: PayloadStruct {
     package var name = NodeName("")
@@ -156,6 +179,7 @@ package struct RemovedMemberView: PayloadStruct {
     package var key = 0
     package var sameHostMembers: [NodeName] = []
     package var hadAuthorityKey = false
+    package var joinTokens: [String] = []
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),
@@ -183,6 +207,12 @@ package struct RemovedMemberView: PayloadStruct {
             "knew_authority",
             \.hadAuthorityKey,
             "Whether the member had the CA's private key."
+        ),
+        .defaulted(
+            "join_tokens",
+            \.joinTokens,
+            "The join tokens that are still valid. Revoke any that the member's host had.",
+            as: ["web"]
         ),
     ])
 }

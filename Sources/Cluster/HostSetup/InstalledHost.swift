@@ -1,0 +1,78 @@
+// What an earlier `init` or `join` has left on this host.
+
+internal import CommandTable
+internal import LockLease
+internal import Membership
+internal import Platform
+internal import StoreOpening
+internal import Vocabulary
+
+/// The files of a host that is already set up, which make those commands repeatable.
+struct InstalledHost {
+    let layout: HostLayout
+    /// The keys with which the host was set up.
+    let ring: KeyRing
+
+    /// Reads the host's key file; `nil` if it has none, which means that it is not set up.
+    init?(_ layout: HostLayout) throws {
+        guard FileStore.exists(layout.keyFile) else { return nil }
+        self.layout = layout
+        ring = try KeyRing(file: try FileStore.read(layout.keyFile, limit: KeyRing.fileLimit))
+    }
+
+    /// Whether the host was set up to run `program`.
+    func runs(_ program: MemberProgram) -> Bool {
+        program == .node || FileStore.exists(layout.authorityKeyFile)
+    }
+
+    func storeURL() throws -> String {
+        try MemberOptions.setting("store-file", in: layout.storeFile)
+    }
+
+    /// The name of each member that the host runs.
+    func names() throws -> [MemberProgram: NodeName] {
+        try MemberProgram.allCases.filter(runs).reduce(into: [:]) { names, program in
+            names[program] = try MemberOptions.name(layout.values(of: "name", for: program).first)
+        }
+    }
+
+    /// Throws unless the host belongs to the cluster that has the keys `other`.
+    func requireCluster(of other: KeyRing) throws {
+        guard ring.clusterID != other.clusterID else { return }
+        throw MemberError(
+            "this host belongs to another cluster, \(ring.clusterFingerprint). Stop its "
+                + "members, then move \(layout.keyFile) and the contents of \(layout.dataFolder) "
+                + "elsewhere"
+        )
+    }
+
+    /// Whether `rota node rm` has locked out one of the host's members, which then needs new keys.
+    func isRemoved(fromStoreAt url: String) async throws -> Bool {
+        let store = try openStore(url, mustExist: true)
+        for name in try names().values {
+            let record = try await withStoreRetries {
+                try await store.object(MemberDocument.key(of: name))
+            }
+            if MemberRemoval(record)?.bars(ring) == true { return true }
+        }
+        return false
+    }
+}
+
+extension HostLayout {
+    /// The values of the setting `name` in the settings file of `program`, if that exists.
+    func values(of name: String, for program: MemberProgram) throws -> [String] {
+        let path = settingsFile(of: program)
+        guard FileStore.exists(path) else { return [] }
+        return try SettingsFile(
+            try MemberProgram.text(at: path),
+            path: path,
+            options: program.settings
+        ).values(of: name)
+    }
+}
+
+extension SettingsFile {
+    /// The values of all lines that set `name`.
+    func values(of name: String) -> [String] { settings.filter { $0.name == name }.map(\.value) }
+}

@@ -1,0 +1,79 @@
+// A joining host's requests to the masters.
+
+internal import API
+internal import ClusterAccess
+internal import Documents
+internal import Fields
+internal import HTTPClient
+internal import Platform
+internal import Vocabulary
+
+/// Exchanges an invitation's ticket for the cluster's secrets, at whichever master responds.
+struct JoinClient {
+    /// A master's response other than an admission.
+    private struct Refusal: Error, CustomStringConvertible {
+        let status: Int
+        let description: String
+
+        /// Whether waiting cannot help; a conflict ends once the name's last owner is found dead.
+        var isFinal: Bool { (400..<500).contains(status) && ![409, 429].contains(status) }
+    }
+
+    private static let retryDelay = Duration.seconds(2)
+
+    let invitation: Invitation
+    let request: JoinRequest
+    private let client = HTTPClient()
+
+    /// Asks each master in turn, and repeats that for up to `wait` unless the ticket is refused.
+    func requestAdmission(
+        retryingFor wait: Duration
+    ) async throws -> (response: AdmissionView, master: String) {
+        let deadline = SystemClock.monotonic + wait
+        var reported = ""
+        while true {
+            var errors: [any Error] = []
+            for address in invitation.addresses {
+                do { return (try await requestAdmission(at: address), address) } catch {
+                    errors.append(error)
+                }
+            }
+            // One master's refusal says more than another's silence.
+            let error = errors.first { $0 is Refusal } ?? errors[0]
+            guard (error as? Refusal)?.isFinal != true, SystemClock.monotonic < deadline else {
+                throw error
+            }
+            if reported != "\(error)" {
+                reported = "\(error)"
+                Terminal.write(Array("Waiting to be admitted: \(reported)\n".utf8), to: .errors)
+            }
+            await Task.pause(for: Self.retryDelay)
+        }
+    }
+
+    /// Verifies the master's certificate, and only then sends the ticket.
+    private func requestAdmission(at address: String) async throws -> AdmissionView {
+        let url = "https://" + address
+        var first = HTTPCall(
+            url: url + Endpoints.authority().path,
+            maximumResponse: 1 << 20,
+            proxy: .none
+        )
+        first.identity.skipsServerVerification = true
+        let join = Endpoints.join(body: request)
+        var call = HTTPCall(method: join.method.rawValue, url: url + join.path, proxy: .none)
+        call.identity.authorityText = try invitation.authority(
+            in: try await client.send(first).body,
+            from: address
+        )
+        call.body = JSON.bytes(request.value)
+        let response = try await client.send(call)
+        let value = JSON.parseIfValid(response.body) ?? .null
+        guard response.status == 200 else {
+            let detail = value["detail"]?.string ?? "The master returned HTTP \(response.status)."
+            let hint = value["hint"]?.string.map { " Try: \($0)" } ?? ""
+            throw Refusal(status: response.status, description: (detail + hint).sanitized)
+        }
+        return AdmissionView(lenient: value)
+    }
+}

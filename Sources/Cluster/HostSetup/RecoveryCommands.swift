@@ -1,0 +1,219 @@
+// `rota-master recovery create` and `rota-master recover`.
+
+internal import ClusterAccess
+package import CommandTable
+package import LockLease
+internal import Membership
+internal import Platform
+package import Sealing
+internal import StoreOpening
+internal import Vocabulary
+
+/// Creates a recovery file, and brings back a master with one.
+package enum RecoveryCommands {
+    /// The master's settings that say what goes into the file.
+    private static let sources = [
+        "data", "cluster-key-file", "tls-authority", "tls-authority-key", "log-store",
+        "log-store-file",
+    ]
+
+    package static let createCommand = Command(
+        "recovery create",
+        "Creates the recovery file, for a cluster that has none or needs a new one",
+        details: """
+            The file decrypts the secrets in all later backups, and can bring back a lost master. \
+            It stays valid when the cluster key changes. Run this on a master's host.
+            """,
+        arguments: [
+            Argument(
+                "FOLDER",
+                "The folder to write the file to (the current one)",
+                count: .optional,
+                from: .files
+            )
+        ],
+        options: MemberOptions.storeOptions
+            + MemberProgram.master.settings.filter { sources.contains($0.name) } + [
+                .flag(
+                    "replace",
+                    "Replace the current file, which you then need only for older backups"
+                )
+            ],
+        examples: [
+            Example("rota-master recovery create", "Create the file after an upgrade from 0.3.0")
+        ]
+    )
+
+    package static let recoverCommand = Command(
+        "recover",
+        "Sets up a master on this host for a cluster that has lost all its masters",
+        details: """
+            Decrypts the cluster's current keys from the store, writes the settings for a master \
+            and a node, saves a new admin token, and starts both. Specify a store if its address \
+            or password has changed since the recovery file was created.
+            """,
+        arguments: [Argument("FILE", "The recovery file that init created", from: .files)],
+        options: HostInstaller.options,
+        examples: [
+            Example("rota-master recover recovery-5f0c9a7e.key", "Run this as root on the new host")
+        ]
+    )
+
+    // MARK: Creating the file
+
+    package static func create(_ invocation: Invocation) async throws -> Int32 {
+        let member = try MemberOptions.key(
+            at: invocation.text("cluster-key-file") ?? HostLayout.ofCaller.keyFile
+        )
+        let ring =
+            try invocation.text("data").map { try KeyFiles.ring(given: member, folder: $0) }
+            ?? member
+        let url = try MemberOptions.storeURL(invocation)
+        var file = RecoveryFile(keys: ring.text, storeURL: url)
+        if let certificate = invocation.text("tls-authority"),
+            let key = invocation.text("tls-authority-key")
+        {
+            file.authority = try (MemberProgram.text(at: certificate), MemberProgram.text(at: key))
+        }
+        let logStore = try invocation.text("log-store-file").map {
+            try MemberOptions.setting("log-store-file", in: $0)
+        }
+        file.keepsLogsInStore = invocation.text("log-store") ?? logStore == url
+        let store = try openStore(url, mustExist: true)
+        if let current = try await RecoveryRecord.read(from: store), !invocation.flag("replace") {
+            let name = RecoveryFile.name(for: current.identity)
+            throw MemberError(
+                "the cluster already has a recovery file, \(name). "
+                    + "If that is lost, leaked or outdated, add --replace"
+            )
+        }
+        // The file comes first, so that nothing is ever encrypted for a key that nobody has.
+        let path = try write(file, into: invocation.argument("FOLDER") ?? ".")
+        try await register(file, in: store, by: "recovery create")
+        print("✓ created the recovery file, for all backups from now on")
+        print(advice(for: path))
+        return 0
+    }
+
+    /// Writes `file` for the caller's eyes only, and returns its path.
+    static func write(_ file: RecoveryFile, into folder: String) throws -> String {
+        let path = "\(folder)/\(file.name)"
+        try FileStore.replace(path, with: file.bytes)
+        try FileStore.sync(folder)
+        return path
+    }
+
+    static func register(
+        _ file: RecoveryFile,
+        in store: any LeaseStore,
+        by command: String
+    ) async throws {
+        let audit = AuditEntry(
+            "recovery.create",
+            file.name,
+            by: .command(command),
+            at: SystemClock.wall
+        )
+        try await RecoveryRecord(file.identity.publicKey).write(to: store, audit: audit)
+    }
+
+    static func advice(for path: String) -> String {
+        """
+        ! Move \(path) to a safe place away from this host.
+          You need it to restore the secrets in a backup, or to replace a lost master.
+        """
+    }
+
+    // MARK: Recovering a master
+
+    /// Runs `recover`; `makeAdmin` is the same as for ``InitCommand``.
+    package static func recover(
+        _ invocation: Invocation,
+        makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
+    ) async throws -> Int32 {
+        let path = invocation.argument("FILE") ?? ""
+        guard let file = RecoveryFile(try FileStore.read(path, limit: RecoveryFile.byteLimit))
+        else {
+            throw MemberError(
+                "\(path) is not a recovery file. Use the one created as recovery-….key"
+            )
+        }
+        guard let authority = file.authority else {
+            throw MemberError(
+                "\(path) was created by a master without a certificate authority. Start a master "
+                    + "with a node's store and key file instead: rota-master serve --help"
+            )
+        }
+        var host = try HostInstaller(invocation, for: .master)
+        try host.chooseAddress()
+        try host.installed?.requireCluster(of: KeyRing(text: file.keys))
+        if let installed = host.installed, installed.runs(.master) {
+            try host.requireSame(as: installed, for: .master)
+            try host.reportUnchanged()
+            return 0
+        }
+        let url = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
+        host.plan.keepsLogsInStore = file.keepsLogsInStore
+        let (ring, token) = try await host.user.impersonate {
+            let store = try await openCluster(of: file, at: url)
+            return try await (
+                currentRing(for: file, in: store), makeAdmin(store, host.plan.masterURL).token
+            )
+        }
+        print("✓ recovered the cluster's keys from the store")
+        try host.prepareHost()
+        try await AdminContext.save(token, authority: authority.certificate, for: host.plan)
+        try host.install(
+            ring,
+            storeURL: url,
+            authority: authority.certificate,
+            authorityKey: authority.key
+        )
+        print("Next: rota node list, and rota node forget NAME for the lost host's members")
+        return 0
+    }
+
+    /// Opens the store at `url`, provided that `file` is its cluster's current recovery file.
+    private static func openCluster(
+        of file: RecoveryFile,
+        at url: String
+    ) async throws -> any LeaseStore {
+        let advice =
+            "Give its current URL with --store. If the store is lost too, run rota-master init "
+            + "and restore a backup"
+        let store: any LeaseStore
+        let record: RecoveryRecord?
+        do {
+            store = try openStore(url, mustExist: true)
+            record = try await withStoreRetries { [store] in
+                try await RecoveryRecord.read(from: store)
+            }
+        } catch {
+            throw MemberError("this host cannot reach the cluster's store: \(error). \(advice)")
+        }
+        guard let record else { throw MemberError("this is not the cluster's store. \(advice)") }
+        guard record.identity == file.identity.publicKey else {
+            let current = RecoveryFile.name(for: record.identity)
+            throw MemberError("this file is \(file.name), but the store's cluster needs \(current)")
+        }
+        return store
+    }
+
+    private static func currentRing(
+        for file: RecoveryFile,
+        in store: any LeaseStore
+    ) async throws -> KeyRing {
+        let saved = try KeyRing(text: file.keys)
+        if let ring = try await RecoveryRecord.currentRing(
+            after: saved,
+            in: store,
+            by: file.identity
+        ) {
+            return ring
+        }
+        throw MemberError(
+            "a master older than 0.4.0 changed the keys, and did not encrypt them for this file. "
+                + "Start a master with the file `keys` of a node: rota-master serve --help"
+        )
+    }
+}

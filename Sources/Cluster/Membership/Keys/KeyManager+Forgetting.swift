@@ -1,0 +1,30 @@
+// Takes members off the register without changing the keys.
+
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension KeyManager {
+    /// Unregisters the member of `record`, and ends its drain, which a new host must not inherit.
+    ///
+    /// A member that starts again registers again, unless it was removed with a change of keys.
+    ///
+    /// - Throws: ``StoreError/conflict`` if the registration has changed since it was read.
+    package func forget(
+        _ name: NodeName,
+        registeredAs record: ObjectRecord?,
+        audit: AuditEntry? = nil
+    ) async throws(StoreError) {
+        guard MemberRemoval(record) == nil else { return }
+        // Gossip lists other members for another day, so these leave a mark that hides them.
+        let isEphemeral = record.flatMap { MemberDocument($0.body) }?.isEphemeral == true
+        let body = isEphemeral ? nil : MemberRemoval.forgotten.body
+        var edits = [
+            Self.edit(MemberDocument.key(of: name), body, expecting: Self.unchanged(record))
+        ]
+        if let drain = try await store.object(NodeDocument.key(of: name)), !drain.isDeleted {
+            edits.append(Self.edit(drain.key, nil, expecting: Self.unchanged(drain)))
+        }
+        try await commit(edits, audit: audit)
+    }
+}
