@@ -118,7 +118,11 @@ extension GossipMachine {
             statements.append(statement(of: record, at: now))
         }
         guard !statements.isEmpty else { return }
-        statements = Array(statements.prefix(RosterSnapshot.limit))
+        sendByStream(Array(statements.prefix(RosterSnapshot.limit)), to: address)
+    }
+
+    /// Sends `statements` on a stream, whose response brings any corrections.
+    mutating func sendByStream(_ statements: [Statement], to address: PeerAddress) {
         let snapshot = RosterSnapshot(sender: sender, statements: statements)
         exchange(.pushPull(snapshot), with: address, for: .pushPull(with: address))
     }
@@ -222,6 +226,9 @@ extension GossipMachine {
         deadlines.leave = isAlone ? now : now + tuning.leaveTimeout
         orders.requiredLeaveAcks = min(Self.leaveQuorum, roster.presentCount + unverified.count)
         announceLeave(to: unverified)
+        for peer in roster.present.filter({ $0.streamOnlyReplies > 0 }).prefix(Self.leaveFanOut) {
+            sendByStream([ownStatement], to: peer.address)
+        }
         announceLeave(at: now)
         broadcasts.add(me.name, by: me.name, isUrgent: true)
     }

@@ -112,6 +112,8 @@ package struct Member: Equatable, Sendable {
     package var clockOffset: Duration?
     /// The round-trip time of our last successful probe of the member.
     package var roundTrip: Duration?
+    /// How many of our probes it has answered only by stream since its last direct answer by UDP.
+    var streamOnlyReplies = 0
 
     package init(
         name: NodeName,
@@ -142,6 +144,9 @@ package struct Member: Equatable, Sendable {
     package var state: MemberState { version.state }
     package var bootEpoch: UInt64 { version.bootEpoch }
     package var incarnation: UInt32 { version.incarnation }
+
+    /// Whether streams reach the member but datagrams do not, for longer than loss would explain.
+    package var isStreamOnly: Bool { streamOnlyReplies >= 3 }
 
     /// Whether the member is alive, or suspect but not yet declared failed.
     package var isPresent: Bool { state == .alive || state == .suspect }

@@ -11,7 +11,8 @@ struct NewcomerProbes: Equatable, Sendable {
         /// The number shared by the newcomer's datagram probe and stream probe.
         let number: UInt64
         var hasRepliedByDatagram = false
-        var hasRepliedByStream = false
+        /// What it said of itself on a stream, once it has replied there.
+        var streamReply: Sender?
         var triesLeft = NewcomerProbes.tries
         var due: MonotonicInstant
 
@@ -62,7 +63,7 @@ extension GossipMachine {
             send([.ping(newcomer.number, target: name, from: sender)], to: address)
         }
         let purpose = Purpose.verifyNewcomer(newcomer.number)
-        guard !newcomer.hasRepliedByStream, !purposes.values.contains(purpose) else { return }
+        guard newcomer.streamReply == nil, !purposes.values.contains(purpose) else { return }
         exchange(.ping(target: name), with: address, for: purpose)
     }
 
@@ -72,7 +73,13 @@ extension GossipMachine {
             guard newcomer.triesLeft > 1 else {
                 newcomers.pending.remove(at: index)
                 let member = newcomer.member
-                outbox.append(.report(.unreachable(member.name, at: member.address)))
+                if let reply = newcomer.streamReply {
+                    // Probes fall back to streams, so it will not be suspected.
+                    admit(newcomer, reply, at: now)
+                    roster.recordStreamOnlyReply(of: member.name, after: NewcomerProbes.tries)
+                } else {
+                    outbox.append(.report(.unreachable(member.name, at: member.address)))
+                }
                 continue
             }
             newcomers.pending[index].triesLeft -= 1
@@ -91,11 +98,19 @@ extension GossipMachine {
         guard let index = newcomers.index(of: number) else { return }
         var newcomer = newcomers.pending[index]
         guard responder.name == newcomer.member.name else { return }
-        if isStream { newcomer.hasRepliedByStream = true }
+        if isStream { newcomer.streamReply = responder }
         if !isStream { newcomer.hasRepliedByDatagram = true }
         newcomers.pending[index] = newcomer
-        guard newcomer.hasRepliedByDatagram, newcomer.hasRepliedByStream else { return }
+        guard newcomer.hasRepliedByDatagram, newcomer.streamReply != nil else { return }
         newcomers.pending.remove(at: index)
+        admit(newcomer, responder, at: now)
+    }
+
+    private mutating func admit(
+        _ newcomer: NewcomerProbes.Newcomer,
+        _ responder: Sender,
+        at now: MonotonicInstant
+    ) {
         _ = merge(modified(newcomer.statement) { $0.accuser = me.name }, at: now)
         roster.recordStatus(responder)
     }

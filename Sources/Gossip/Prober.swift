@@ -287,12 +287,21 @@ extension GossipMachine {
         if let probe = prober.probe, probe.number == number, probe.target == sender.name {
             // A relayed ack does not measure the direct path.
             if address == probe.address { measure(probe, answeredBy: sender, at: now) }
+            if address == nil { handleStreamOnlyReply(of: sender.name, at: now) }
             prober.recordSuccess()
         }
         if let index = prober.relays.firstIndex(where: { $0.number == number }) {
             let relay = prober.relays.remove(at: index)
             send([.ack(relay.requesterNumber, from: sender)], to: relay.requester)
         }
+    }
+
+    /// Counts the reply, and repeats by stream a suspicion that datagrams cannot deliver.
+    private mutating func handleStreamOnlyReply(of name: NodeName, at now: MonotonicInstant) {
+        roster.recordStreamOnlyReply(of: name)
+        guard let member = roster[name]?.member, member.isStreamOnly, member.state == .suspect
+        else { return }
+        sendByStream([statement(about: member, at: now)], to: member.address)
     }
 
     /// Returns a statement with our current view of `member`.

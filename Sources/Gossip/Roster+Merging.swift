@@ -90,6 +90,7 @@ extension Roster {
         }
         var record = Record(statement.member, since: now - statement.age)
         record.member.position = .start
+        record.member.streamOnlyReplies = 0
         record.member.isKnownIndirectly = true
         if statement.member.state == .suspect {
             record.suspicion = suspicion(by: statement.accuser, at: now)
@@ -161,6 +162,7 @@ extension Roster {
             }
             record.member.clockOffset = held.clockOffset
             record.member.roundTrip = held.roundTrip
+            record.member.streamOnlyReplies = held.streamOnlyReplies
             record.since = since
             record.suspicion = suspicion
         }

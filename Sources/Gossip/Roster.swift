@@ -129,10 +129,17 @@ struct Roster: Equatable, Sendable {
         records[slot].member.healthScore = sender.health.healthScore
     }
 
+    /// Records that `name` answered by stream after `count` datagrams went unanswered.
+    mutating func recordStreamOnlyReply(of name: NodeName, after count: Int = 1) {
+        guard let slot = slotsByName[name] else { return }
+        records[slot].member.streamOnlyReplies += count
+    }
+
     /// Records the round-trip time and clock offset measured by one probe.
     mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
         guard let slot = slotsByName[name] else { return }
         records[slot].member.roundTrip = roundTrip
+        records[slot].member.streamOnlyReplies = 0
         guard let clockOffset else { return }
         records[slot].offsets.append(clockOffset)
         if records[slot].offsets.count > ClockSkew.samplesPerMember {

@@ -80,6 +80,31 @@ import Vocabulary
         }
     }
 
+    /// Class: a firewall that passes only TCP.
+    @Test func `members without datagrams join, refute a suspicion and leave`() {
+        let cluster = Simulator(3, seed: 4, seeds: 2)
+        cluster.weather.loss = 1
+        for index in 0..<3 { cluster.start(index) }
+        cluster.run(for: .seconds(30))
+        #expect(cluster.member(2, seenBy: 0)?.isStreamOnly == true)
+        guard var suspect = cluster.member(2, seenBy: 0) else {
+            Issue.record("the member was not admitted")
+            return
+        }
+        suspect.version.state = .suspect
+        let rumour = Frame.statement(Statement(suspect, by: NodeName("other")))
+        cluster.tell(.packet([rumour], from: stranger), on: 0)
+        #expect(cluster.state(of: 2, seenBy: 0) == .suspect)
+        let failure = cluster.run(
+            until: { $0.state(of: 2, seenBy: 0) == .failed },
+            atMost: .seconds(30)
+        )
+        #expect(failure == nil && cluster.state(of: 2, seenBy: 0) == .alive)
+        cluster.tell(.leave, on: 2)
+        cluster.run(for: .seconds(30))
+        #expect(cluster.state(of: 2, seenBy: 0) == .left)
+    }
+
     /// Class: an advertised address that only its owner can use, behind NAT or in a container.
     @Test func `a newcomer at a wrong address is told of as unreachable and not as a member`() {
         let cluster = joined(3, seed: 5)
