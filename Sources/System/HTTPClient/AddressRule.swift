@@ -22,6 +22,13 @@ package struct AddressRule: Equatable, Sendable {
     }
 
     private let entries: [Entry]
+    /// The verb given for `proxy-dns`, if any.
+    private var proxyDNS: Verb?
+
+    /// Whether a proxy may resolve names itself; by default, only if the owner has denied nothing.
+    var allowsProxyDNS: Bool {
+        proxyDNS.map { $0 == .allow } ?? entries.allSatisfy { $0.verb == .allow }
+    }
 
     /// The built-in deny entries, which apply in addition to the configured ones.
     private static let builtIn: [Entry] = [
@@ -36,7 +43,8 @@ package struct AddressRule: Equatable, Sendable {
 
     /// Parses comma-separated verbs and networks, such as `deny 10.0.0.0/8, allow 10.1.2.3`.
     ///
-    /// A network without a verb uses the previous verb; `all` means every address.
+    /// A network without a verb uses the previous verb; `all` means every address. The word
+    /// `proxy-dns` stands for whatever address a proxy finds for a name.
     package init(_ text: String) throws(ValidationError) {
         var entries: [Entry] = []
         var verb: Verb?
@@ -53,7 +61,8 @@ package struct AddressRule: Equatable, Sendable {
                     ?? "\"\(part)\" must be preceded by deny or allow"
                 throw ValidationError(description: problem)
             }
-            for word in words {
+            if words.contains("proxy-dns"), proxyDNS != .deny { proxyDNS = verb }
+            for word in words where word != "proxy-dns" {
                 entries += try Self.networks(word).map { Entry(verb: verb, network: $0) }
             }
         }

@@ -6,7 +6,14 @@ internal import CCurl
 struct CheckedURL {
     /// The URL for messages, without user, password, query and fragment.
     let redacted: String
+    let scheme: String
     let host: String
+
+    /// The host in lower case, without the brackets of an IPv6 address or a final dot.
+    var bareHost: String {
+        host.lowercased().filter { $0 != "[" && $0 != "]" }.split(separator: ".")
+            .joined(separator: ".")
+    }
 
     init(_ text: String, isMail: Bool = false) throws(HTTPClientError) {
         guard !text.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F }) else {
@@ -24,6 +31,7 @@ struct CheckedURL {
         }
         redacted = unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
         self.host = host
+        self.scheme = scheme
         guard (isMail ? ["smtp", "smtps"] : ["http", "https"]).contains(scheme) else {
             throw HTTPClientError(.unsupportedScheme(scheme), url: redacted)
         }

@@ -9,12 +9,20 @@ struct EasyHandle: ~Copyable {
     let pointer: UnsafeMutableRawPointer
     /// The request headers or, for a mail, its recipient.
     private let headers: UnsafeMutablePointer<curl_slist>?
+    /// The address that a proxy connects to, in the form of `CURLOPT_CONNECT_TO(3)`.
+    private let tunnelTarget: UnsafeMutablePointer<curl_slist>?
     private let mailText: UnsafeMutablePointer<FILE>?
 
-    init(_ call: HTTPCall) {
+    init(_ call: HTTPCall, route: TransferRoute) {
         guard let made = unsafe curl_easy_init() else { preconditionFailure("out of memory") }
         unsafe pointer = made
         unsafe headers = Self.list(call)
+        if case .proxied(_, let address?) = route {
+            let host = address.contains(":") ? "[\(address)]" : address
+            unsafe tunnelTarget = curl_slist_append(nil, "::\(host):")
+        } else {
+            unsafe tunnelTarget = nil
+        }
         unsafe mailText = call.mail == nil ? nil : fmemopen(nil, call.body.count + 1, "w+")
         set(CURLOPT_NOSIGNAL, 1)
         // By default curl reads only 16 KB per call.
@@ -43,14 +51,34 @@ struct EasyHandle: ~Copyable {
             headers
         )
         setIdentity(call.identity)
-        if call.proxy == .none { set(CURLOPT_NOPROXY, "*") }
+        setRoute(route)
         if let mail = call.mail { setMail(mail, text: call.body) } else { setMethod(call) }
     }
 
     deinit {
         unsafe curl_easy_cleanup(pointer)
         unsafe curl_slist_free_all(headers)
+        unsafe curl_slist_free_all(tunnelTarget)
         if let file = unsafe mailText { unsafe fclose(file) }
+    }
+
+    private func setRoute(_ route: TransferRoute) {
+        // Empty strings keep libcurl from reading the environment.
+        set(CURLOPT_PROXY, route.proxy?.url ?? "")
+        set(CURLOPT_NOPROXY, "")
+        switch route {
+        case .direct: break
+        case .connectOnly, .resolveOnly:
+            set(CURLOPT_CONNECT_ONLY, 1)
+            set(CURLOPT_FRESH_CONNECT, 1)
+            // Otherwise a timeout blocks all transfers until the resolver's thread has ended.
+            set(CURLOPT_QUICK_EXIT, 1)
+        case .proxied(_, let address):
+            if let file = SystemAuthorities.file { set(CURLOPT_PROXY_CAINFO, file) }
+            guard address != nil else { return }
+            set(CURLOPT_HTTPPROXYTUNNEL, 1)
+            unsafe ccurl_set_list(pointer, CURLOPT_CONNECT_TO, tunnelTarget)
+        }
     }
 
     private func setMail(_ mail: MailEnvelope, text: [UInt8]) {

@@ -20,7 +20,9 @@ package struct HTTPCall: Sendable {
     /// The trusted authorities and the client certificate for TLS.
     package var identity: HTTPIdentity
     package var proxy: ProxyChoice
-    /// The rule that resolved addresses must pass, or `nil` to allow any.
+    /// The rule that the target's addresses must pass, or `nil` to allow any.
+    ///
+    /// It never applies to a proxy. Through a proxy, a call with a rule follows no redirects.
     package var addresses: AddressRule?
     /// Flow control that pauses the response body while it is closed.
     package var flowControl: TransferFlowControl?
@@ -78,13 +80,6 @@ package struct HTTPIdentity: Hashable, Sendable {
         self.certificate = certificate
         self.key = key
     }
-}
-
-/// Whether a request may use a proxy.
-package enum ProxyChoice: Sendable {
-    /// Follows `http_proxy` and the related environment variables.
-    case environment
-    case none
 }
 
 /// A complete response.

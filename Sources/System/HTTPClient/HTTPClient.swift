@@ -4,8 +4,7 @@ internal import Synchronization
 
 /// Sends requests and reuses connections.
 ///
-/// One client is enough for a process. It starts its one thread at the first request. Like any
-/// program that uses curl, it honours `http_proxy` and the related environment variables.
+/// One client is enough for a process. It starts its one thread at the first request.
 package final class HTTPClient: Sendable {
     /// The transfer loop, started lazily: libcurl starts OpenSSL, which costs megabytes that a node
     /// without HTTP tasks never needs.
@@ -44,17 +43,70 @@ package final class HTTPClient: Sendable {
         _ = try await perform(call, receive: receive)
     }
 
+    /// Checks that `proxy` accepts connections, without sending it a request.
+    package func connect(to proxy: Proxy) async throws(HTTPClientError) {
+        let call = HTTPCall(url: "http://\(proxy.address)", connectTimeout: .seconds(5))
+        _ = try await transfer(call, to: CheckedURL(call.url), by: .connectOnly).get()
+    }
+
     private func perform(
         _ call: HTTPCall,
         receive: (@Sendable (HTTPStreamEvent) -> Void)?
     ) async throws(HTTPClientError) -> HTTPClientResponse {
-        let loop = loop
         let url = try CheckedURL(call.url, isMail: call.mail != nil)
         try Self.check(call, url)
+        guard let proxy = call.proxy.proxy(for: url) else {
+            return try await transfer(call, to: url, by: .direct, receive: receive).get()
+        }
+        var call = call
+        var address: String?
+        if let rule = call.addresses {
+            address = try await checkedAddress(of: url, rule, proxy, within: call.connectTimeout)
+            // The rule would see neither a redirect nor a second request inside a mislabelled body.
+            call.redirectLimit = 0
+            call.headers.removeAll {
+                ["content-length", "transfer-encoding"].contains($0.name.lowercased())
+            }
+        }
+        let route = TransferRoute.proxied(proxy, address: address)
+        return try await transfer(call, to: url, by: route, receive: receive).get()
+    }
+
+    /// Applies `rule` to the host of `url`, and returns the address that `proxy` must use, if any.
+    private func checkedAddress(
+        of url: CheckedURL,
+        _ rule: AddressRule,
+        _ proxy: Proxy,
+        within timeout: Duration
+    ) async throws(HTTPClientError) -> String? {
+        let found = Mutex<[String]>([])
+        if NumericAddress.bytes(url.bareHost) == nil {
+            // In a closed network, the resolver may never answer for outside names.
+            let limit = rule.allowsProxyDNS ? min(timeout, .seconds(2)) : timeout
+            let lookup = HTTPCall(url: "http://\(url.host)", connectTimeout: limit)
+            let route = TransferRoute.resolveOnly { text in found.withLock { $0.append(text) } }
+            // This transfer always fails; its result is the addresses.
+            _ = await transfer(lookup, to: url, by: route)
+            if Task.isCancelled { throw HTTPClientError(.cancelled, url: url.redacted) }
+        }
+        switch rule.proxyTarget(for: url.bareHost, resolved: found.withLock { $0 }) {
+        case .unchanged: return nil
+        case .address(let address): return address
+        case .refused(let kind): throw HTTPClientError(kind, url: url.redacted, proxy: proxy)
+        }
+    }
+
+    private func transfer(
+        _ call: HTTPCall,
+        to url: CheckedURL,
+        by route: TransferRoute,
+        receive: (@Sendable (HTTPStreamEvent) -> Void)? = nil
+    ) async -> Transfer.Outcome {
+        let loop = loop
         let number = loop.nextNumber()
-        let outcome = await withTaskCancellationHandler {
+        return await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: CheckedContinuation<_, Never>) in
-                let order = TransferOrder(call: call, url: url, receive: receive) {
+                let order = TransferOrder(call: call, url: url, route: route, receive: receive) {
                     continuation.resume(returning: $0)
                 }
                 loop.send(.start(number, order))
@@ -65,7 +117,6 @@ package final class HTTPClient: Sendable {
         } onCancel: {
             loop.send(.cancel(number))
         }
-        return try outcome.get()
     }
 
     /// Refuses what would let a value smuggle in a header or a second request.

@@ -44,8 +44,11 @@ package struct HTTPClientError: Error, Equatable, Sendable {
     /// The URL without user, password, query and fragment, where webhooks carry their secrets.
     package let url: String
     package let kind: Kind
+    /// The proxy that was chosen for the request, if any.
+    package let proxy: Proxy?
 
-    package init(_ kind: Kind, url: String) {
+    package init(_ kind: Kind, url: String, proxy: Proxy? = nil) {
+        self.proxy = proxy
         self.kind = kind
         self.url = url
     }
@@ -63,6 +66,23 @@ extension HTTPClientError.Kind {
 
 extension HTTPClientError: CustomStringConvertible {
     package var description: String {
+        guard let proxy else { return directDescription }
+        switch kind {
+        case .cannotConnect(let reason):
+            return """
+                \(url): cannot connect through the proxy \(proxy): \(reason); check the proxy, or \
+                make an exception for this host
+                """
+        case .cannotResolve(let host):
+            return """
+                \(url): no address found for \(host), so it cannot be checked; to let the proxy \
+                \(proxy) resolve it, add "allow proxy-dns" to task-addresses or alert-addresses
+                """
+        default: return "\(directDescription) (using the proxy \(proxy))"
+        }
+    }
+
+    private var directDescription: String {
         switch kind {
         case .malformedURL: "\(url) is not a URL; write one like https://host:8080/path"
         case .unsupportedScheme(let scheme):

@@ -22,11 +22,15 @@ final class Transfer {
     private var mailProgress = MailProgress()
     /// The first address that the call's rule has refused.
     private var refusedAddress: String?
+    /// The status with which the proxy has refused a tunnel or its credentials.
+    private var proxyRefusal: Int?
+    /// Whether a connection was ever ready for the request; tracked only with a rule or a proxy.
+    private var wasReady = false
 
     init(_ number: TransferLoop.Number, _ order: TransferOrder) {
         self.number = number
         self.order = order
-        easy = EasyHandle(order.call)
+        easy = EasyHandle(order.call, route: order.route)
         // The handle is freed with this object, so its callbacks cannot outlive `context`.
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let header: curl_write_callback = { data, size, count, context in
@@ -44,7 +48,7 @@ final class Transfer {
             context
         )
         unsafe ccurl_set_receiver(handle, CURLOPT_WRITEFUNCTION, body, CURLOPT_WRITEDATA, context)
-        guard order.call.addresses != nil else { return }
+        if case .direct = order.route, order.call.addresses == nil { return }
         let openSocket: curl_opensocket_callback = { context, _, address in
             guard let address = unsafe address else { return CURL_SOCKET_BAD }
             return unsafe Transfer.at(context)?.openSocket(to: address) ?? CURL_SOCKET_BAD
@@ -70,7 +74,11 @@ final class Transfer {
         let bytes = unsafe withUnsafePointer(to: &address.pointee.addr) {
             unsafe NumericAddress.bytes(of: $0)
         }
-        guard let bytes, order.call.addresses?.allows(bytes) != false else {
+        if case .resolveOnly(let found) = order.route {
+            if let bytes { found(NumericAddress.text(bytes)) }
+            return CURL_SOCKET_BAD
+        }
+        guard mayConnect(to: bytes) else {
             refusedAddress = refusedAddress ?? bytes.map(NumericAddress.text) ?? "this address"
             return CURL_SOCKET_BAD
         }
@@ -81,12 +89,18 @@ final class Transfer {
     /// Checks a connection's address again, since a reused one may have been opened under another
     /// rule.
     private func allows(_ address: String) -> Bool {
-        let bytes = NumericAddress.bytes(address)
-        guard let bytes, order.call.addresses?.allows(bytes) != false else {
+        wasReady = true
+        guard mayConnect(to: NumericAddress.bytes(address)) else {
             refusedAddress = refusedAddress ?? address
             return false
         }
         return true
+    }
+
+    /// Applies the call's rule to a connection, unless that leads to a proxy.
+    private func mayConnect(to address: [UInt8]?) -> Bool {
+        guard case .direct = order.route, let rule = order.call.addresses else { return true }
+        return address.map(rule.allows) ?? false
     }
 
     /// Resumes the body after its `flowControl` has opened; callbacks may run during this call.
@@ -118,6 +132,12 @@ final class Transfer {
     /// redirect.
     private func handleHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
+        if order.route.proxy != nil, let status = Self.status(in: line),
+            status == 407 || (status >= 300 && !wasReady)
+        {
+            proxyRefusal = status
+            return false
+        }
         if order.call.mail != nil {
             mailProgress.record(line)
             // The reply to QUIT says nothing about the mail.
@@ -133,6 +153,12 @@ final class Transfer {
             sendHeadIfFinal()
         }
         return true
+    }
+
+    /// The code in a status line; `nil` for any other line.
+    private static func status(in line: [UInt8]) -> Int? {
+        guard line.starts(with: "HTTP/".utf8) else { return nil }
+        return Int(trimmed(line.drop { $0 != 0x20 }).prefix(3))
     }
 
     /// Trims surrounding whitespace (RFC 9110, section 5.6.3) and the line ending.
@@ -195,23 +221,39 @@ final class Transfer {
     }
 
     func fail(_ kind: HTTPClientError.Kind) {
-        order.finish(.failure(HTTPClientError(kind, url: order.url.redacted)))
+        order.finish(
+            .failure(HTTPClientError(kind, url: order.url.redacted, proxy: order.route.proxy))
+        )
+    }
+
+    private func describeRefusal(_ status: Int) -> String {
+        let text = "the proxy returned HTTP \(status)"
+        if status == 407 { return "\(text), asking for a valid user and password" }
+        guard case .proxied(_, let address?) = order.route else { return text }
+        return """
+            \(text) for a tunnel to \(address) (to send it the name instead, add "allow \
+            proxy-dns" to task-addresses or alert-addresses)
+            """
     }
 
     private func errorKind(of code: CURLcode) -> HTTPClientError.Kind {
         let reason = unsafe String(cString: curl_easy_strerror(code))
+        if let proxyRefusal { return .cannotConnect(describeRefusal(proxyRefusal)) }
+        // A request for a tunnel also counts as sent.
+        let hasSent = order.route.proxy == nil ? easy.hasSent : wasReady
         // curl sent the request on a reused connection, lost it, and could not reconnect.
         if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
             code
         ),
-            easy.hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
+            hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
         {
             return .broken("no response arrived, and reconnecting failed: \(reason)")
         }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:
             return .tooLarge(limit: order.call.maximumResponse)
-        case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY:
+        case CURLE_COULDNT_RESOLVE_PROXY: return .cannotConnect("no address found for the proxy")
+        case CURLE_COULDNT_RESOLVE_HOST:
             return .cannotResolve(host: order.url.host)
         case CURLE_COULDNT_CONNECT where refusedAddress != nil, CURLE_ABORTED_BY_CALLBACK:
             return .forbiddenAddress(refusedAddress ?? order.url.host)
@@ -234,10 +276,24 @@ final class Transfer {
     }
 }
 
+/// What a transfer connects to.
+enum TransferRoute: Sendable {
+    case direct
+    /// Goes through a proxy, and if `address` is given, through a tunnel to that address.
+    case proxied(Proxy, address: String?)
+    /// Connects to the host, and sends nothing.
+    case connectOnly
+    /// Reports each address of the host, and then fails without having opened a socket.
+    case resolveOnly(@Sendable (String) -> Void)
+
+    var proxy: Proxy? { if case .proxied(let proxy, _) = self { proxy } else { nil } }
+}
+
 /// A request with its callbacks, handed to the client's thread.
 struct TransferOrder: Sendable {
     let call: HTTPCall
     let url: CheckedURL
+    let route: TransferRoute
     let receive: (@Sendable (HTTPStreamEvent) -> Void)?
     /// Called exactly once, on the client's thread.
     let finish: @Sendable (Transfer.Outcome) -> Void

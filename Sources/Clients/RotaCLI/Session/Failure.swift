@@ -133,11 +133,18 @@ package struct Failure: Error, Equatable, Sendable {
     package init(response: ClientResponse) {
         let document = Wire.value(response.body)
         let problem = ProblemView(lenient: document ?? .null)
+        // A master sends these statuses only with a problem document.
+        let isFromProxy = problem.title.isEmpty && [413, 502, 504].contains(response.status)
+        let sender = isFromProxy ? "A proxy in front of the master" : "The master"
         let title =
-            problem.title.isEmpty ? "The master returned HTTP \(response.status)" : problem.title
+            problem.title.isEmpty ? "\(sender) returned HTTP \(response.status)" : problem.title
         self.init(Self.code(ofStatus: response.status), title.sanitized)
         why = Self.reason(in: problem).sanitized
         next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized
+        if isFromProxy, response.status == 413 {
+            why = "The request is larger than the proxy allows."
+            next = "raise the proxy's limit; in nginx, set client_max_body_size 4m"
+        }
         requestID = problem.requestID.sanitized
         errors = Self.errors(in: problem)
         newTenant = problem.newTenant

@@ -70,8 +70,8 @@ package final class HTTPTransport: APITransport {
             maximumResponse: 64 << 20,
             identity: identity
         )
-        // Bypass any proxy: it would connect to its own loopback, and would receive the token.
-        if call.url.hasPrefix("http://127.0.0.1:") { request.proxy = .none }
+        // A proxy would connect to its own loopback, and would receive the token.
+        request.proxy = .environment.exceptingLoopback
         return request
     }
 
