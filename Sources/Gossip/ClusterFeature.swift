@@ -79,6 +79,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case exactPayloads
     /// The `#!` line of a command is obeyed.
     case shebangs
+    /// Under a reverse proxy's path, the session cookie is limited to that path.
+    case scopedCookies
 
     package var since: Release {
         switch self {
@@ -89,7 +91,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs:
+            .shebangs, .scopedCookies:
             Release(0, 4, 0)
         }
     }
@@ -106,7 +108,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs:
+            .shebangs, .scopedCookies:
             false
         }
     }

@@ -55,7 +55,7 @@ extension ClusterFeature {
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
-            .shebangs:
+            .shebangs, .scopedCookies:
             false
         }
     }

@@ -109,6 +109,8 @@ package enum NodeCommand {
         settings.logStore = try logStore(invocation)
         settings.logStorePath = logStorePath(invocation)
         settings.collector = try collector(invocation)
+        settings.collector?.proxy = shared.proxy.choice
+        settings.callbackURL = try invocation.text("callback-url").map(callbackURL)
         settings.host = try host(invocation)
         settings.startsRunner = invocation.text("runner") != "service"
         return settings
@@ -141,6 +143,7 @@ package enum NodeCommand {
         host.secretFolders = invocation.texts("secrets")
         host.addresses = invocation.text("task-addresses") ?? ""
         host.taskUser = invocation.text("task-user")
+        host.proxyArguments = try ProxySettings(invocation).arguments
         // Fail now, rather than later when the runner cannot start.
         if let user = host.taskUser, try HostUser.named(user) == nil {
             throw MemberError(
@@ -174,4 +177,14 @@ package enum NodeCommand {
         }
         return try Collector(endpoint: endpoint, headerLines: lines ?? "", from: path)
     }
+
+    private static func callbackURL(_ text: String) throws(MemberError) -> String {
+        guard text.utf8.count <= 1_024, text.utf8.allSatisfy({ (0x21...0x7E).contains($0) }),
+            let match = text.wholeMatch(of: #/(https?://[^/?#@]+(?:/[^/?#]+)*)/*/#)
+        else {
+            throw .invalid("callback-url", text, "Write a URL such as https://example.org/web1")
+        }
+        return String(match.1)
+    }
+
 }

@@ -131,7 +131,7 @@ private struct NodeBuilder {
         return RunnerConnection(
             loop: loop,
             dataFolder: settings.member.dataFolder,
-            address: settings.member.tls == nil ? address : "https://" + address,
+            address: settings.callbackBase(ownAddress: address),
             log: log,
             requirements: requirements,
             launch: { ended throws(SystemError) in

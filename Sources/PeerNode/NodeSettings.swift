@@ -24,9 +24,17 @@ package struct NodeSettings: Sendable {
     package var scheduling = SchedulerSettings()
     /// The trace collector to which runs are exported as spans.
     var collector: Collector?
+    /// The public base URL for callbacks, without a trailing slash.
+    var callbackURL: String?
 
     package init(_ member: MemberSettings) {
         self.member = member
+    }
+
+    /// The base of callback URLs as runners take it, in which `http://` is implied.
+    func callbackBase(ownAddress: String) -> String {
+        if let callbackURL { return String(callbackURL.trimmingPrefix("http://")) }
+        return member.tls == nil ? ownAddress : "https://" + ownAddress
     }
 
     func path(of file: RunnerFile) -> String { file.path(in: member.dataFolder) }

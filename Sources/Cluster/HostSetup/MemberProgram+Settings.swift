@@ -26,6 +26,7 @@ extension MemberProgram {
             "RULE",
             "The addresses HTTP tasks may reach, as in deny 10.0.0.0/8, allow 10.1.2.3"
         ),
+        .text("callback-url", "URL", "The base URL at which servers call this node back (its own)"),
         .text("task-user", "USER", "The user for tasks that specify none (the node's user)"),
         .text(
             "runner",
@@ -70,7 +71,11 @@ extension MemberProgram {
             "RULE",
             "Like task-addresses, for the alerts that a master sends when no node is alive"
         ),
-        .repeated("trusted-proxy", "ADDRESS", "A reverse proxy whose X-Forwarded-For is trusted"),
+        .repeated(
+            "trusted-proxy",
+            "ADDRESS",
+            "A reverse proxy, or a network of them, whose X-Forwarded-For is trusted"
+        ),
         .number(
             "token-rate",
             "N",

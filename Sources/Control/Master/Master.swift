@@ -69,11 +69,7 @@ package struct Master: Sendable {
         let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendarCache, zones: zones)
         let sessions = Sessions(
-            site: .init(
-                master: settings.name.text,
-                ownURL: ownURL,
-                publicURL: api.publicURL
-            ),
+            site: .init(master: settings.name.text, ownURL: ownURL, publicURL: api.publicURL),
             operations: operations,
             authorizer: Authorizer(
                 replica: services.replica,
@@ -82,7 +78,9 @@ package struct Master: Sendable {
             ),
             provider: api.provider,
             log: log
-        )
+        ) { [gossip = services.gossip] in
+            !gossip.members.lacking(.scopedCookies).contains { $0.role == .master }
+        }
         let client = MemberClient(certificates: server.certificates) {
             services.keys.keys.memberToken
         }

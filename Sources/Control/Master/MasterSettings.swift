@@ -22,7 +22,7 @@ package struct APISettings: Sendable {
     var clusterName: String?
     /// The addresses that this master's own alerts may reach, written as an ``AddressRule``.
     var addresses: String?
-    var trustedProxies: Set<String> = []
+    var trustedProxies: [AddressRange] = []
     /// The requests per second allowed for each token; 0 means unlimited.
     var tokenRate = 2_000
     /// The requests per second allowed for each tenant; 0 means unlimited.
@@ -43,12 +43,14 @@ package struct APISettings: Sendable {
             publicURL = String(match.1)
         }
         for text in invocation.texts("trusted-proxy") {
-            guard let address = SocketAddress(SocketAddress.join(text, 0)) else {
-                throw MemberError(
-                    "--trusted-proxy is \(text.quoted). Expected a single IP address"
+            guard let range = AddressRange(text) else {
+                throw MemberError.invalid(
+                    "trusted-proxy",
+                    text,
+                    "Write an IP address or a network, as in 10.0.0.0/24"
                 )
             }
-            trustedProxies.insert(address.host)
+            trustedProxies.append(range)
         }
         clusterName = invocation.text("cluster-name")
         if let clusterName, !(1...Self.nameBytes).contains(clusterName.utf8.count) {

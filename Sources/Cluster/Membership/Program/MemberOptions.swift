@@ -32,6 +32,11 @@ package struct MemberOptions: Sendable {
                 The gossip IP address and port that others connect to; auto uses the host's address
                 """
             ),
+            .text(
+                "advertise-http",
+                "HOST:PORT",
+                "The HTTP address, or only the port, that others connect to (as in --listen)"
+            ),
             .repeated(
                 "join",
                 "HOST:PORT",
@@ -52,7 +57,7 @@ package struct MemberOptions: Sendable {
                 "debug, info, warning or error (info)",
                 from: .choices(["debug", "info", "warning", "error"])
             ),
-        ] + TLSSettings.options
+        ] + TLSSettings.options + ProxySettings.options
 
     /// The options that give the store's URL: directly, or in a file if it contains a password.
     package static let storeOptions: [Option] = [
@@ -102,6 +107,8 @@ package struct MemberOptions: Sendable {
             throw .invalid("join", invalid, "Write HOST:PORT, as in web1:8473")
         }
         settings.advertise = try invocation.text("advertise").map(Self.advertised)
+        settings.advertisedHTTP = try invocation.text("advertise-http").map(Self.advertisedHTTP)
+        settings.proxy = try ProxySettings(invocation)
         settings.tls = try TLSSettings(invocation)
         for word in invocation.texts("compat").flatMap({ $0.split(separator: ",") }) {
             guard let name = CompatName(rawValue: String(word.trimmed)) else {
@@ -153,6 +160,19 @@ package struct MemberOptions: Sendable {
             )
         }
         return address.description
+    }
+
+    private static func advertisedHTTP(
+        _ text: String
+    ) throws(MemberError) -> (host: String?, port: UInt16) {
+        if let port = UInt16(text), port > 0 { return (nil, port) }
+        // Gossip carries addresses of up to 255 bytes.
+        guard let (host, port) = SocketAddress.split(text), port > 0, TLSSettings.isHost(host),
+            SocketAddress(text)?.isWildcard != true, text.utf8.count <= 255
+        else {
+            throw .invalid("advertise-http", text, "Write PORT or HOST:PORT, as in 192.0.2.7:46501")
+        }
+        return (host, port)
     }
 
     /// The store's URL, as given by ``storeOptions``.

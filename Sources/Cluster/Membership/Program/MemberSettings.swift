@@ -28,6 +28,9 @@ package struct MemberSettings: Sendable {
     package var join: [String] = []
     /// The gossip address to advertise, if it differs from the bind address.
     package var advertise: String?
+    /// Where others reach HTTP, if not where it is bound; without a host, only the port differs.
+    package var advertisedHTTP: (host: String?, port: UInt16)?
+    package var proxy = ProxySettings()
     /// The HTTPS settings; `nil` for plain HTTP.
     package var tls: TLSSettings?
     /// The protocols of other schedulers that it serves.
