@@ -892,6 +892,7 @@ export default {
   Tonight: '今晚',
   'Trace ID': '链路 ID',
   Traces: '链路追踪',
+  Proxy: '代理',
   'Treat as "nothing to do"': '表示无事可做的结果',
   'Truncated logs: {0}': '只保留了一部分的日志：{0}',
   'Try it once': '试运行',

@@ -29,6 +29,7 @@ const checkTexts = () => ({
   cgroups: t`Control groups`,
   disk: t`Disk`,
   traces: t`Traces`,
+  proxy: t`Proxy`,
   courier: t`Alert delivery`,
 });
 

@@ -86,7 +86,7 @@ package enum LocalDoctor {
         )
         let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
-        let address = SocketAddress.join(MemberAddress.host(of: settings), port)
+        let address = MemberAddress.local(of: settings, boundPort: Int(port))
         var results = [CheckResult.ok(.settings, "the settings are valid")]
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
@@ -115,6 +115,7 @@ package enum LocalDoctor {
         results +=
             CheckResult.ofHost(folder: settings.dataFolder)
             + CheckResult.certificates(manager, at: SystemClock.wall)
+        results += await settings.proxy.checkResults()
         results.append(store)
         return results.views(of: name)
     }

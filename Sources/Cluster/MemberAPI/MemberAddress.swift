@@ -22,7 +22,25 @@ package enum MemberAddress {
         return SocketAddress.join(host, port)
     }
 
-    /// The host at which others dial a member with these settings.
+    /// The address that a member gives to others, `host:port`.
+    package static func advertised(by member: MemberSettings, boundPort: Int) -> String {
+        guard let (name, port) = member.advertisedHTTP else {
+            return SocketAddress.join(host(of: member), boundPort)
+        }
+        return SocketAddress.join(name ?? host(of: member), port)
+    }
+
+    /// The address at which a member is dialled on its own host, without any port mapping.
+    package static func local(of member: MemberSettings, boundPort: Int) -> String {
+        // An operator-supplied certificate does not cover loopback.
+        guard member.advertisedHTTP != nil, member.tls?.ownFiles == nil else {
+            return advertised(by: member, boundPort: boundPort)
+        }
+        let loopback = member.listen.hasPrefix("[") ? "[::1]:0" : "127.0.0.1:0"
+        return http(listen: member.listen, port: boundPort, advertise: loopback)
+    }
+
+    /// The host at which others dial a member, unless `advertise-http` names another.
     package static func host(of member: MemberSettings) -> String {
         // An operator-supplied certificate has a DNS name rather than an address.
         if member.tls?.ownFiles != nil, let name = member.tls?.names.first { return name }

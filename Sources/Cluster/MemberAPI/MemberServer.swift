@@ -36,7 +36,7 @@ package struct MemberServer: Sendable {
         ) { [gate] in
             await gate.respond($0)
         }
-        address = SocketAddress.join(MemberAddress.host(of: settings), server.port)
+        address = MemberAddress.advertised(by: settings, boundPort: server.port)
     }
 
     package var port: Int { server.port }
@@ -63,9 +63,10 @@ extension CertificateManager {
         log: DaemonLog
     ) throws(MemberError) -> CertificateManager? {
         guard let tls = member.tls else { return nil }
-        let hosts =
+        var hosts =
             [MemberAddress.host(of: member), Machine.hostName, "localhost", "127.0.0.1", "::1"]
             + tls.names
+        if let host = member.advertisedHTTP?.host { hosts.append(host) }
         return try CertificateManager(
             tls,
             name: member.name,

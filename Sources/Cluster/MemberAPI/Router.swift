@@ -1,5 +1,6 @@
 // Authorises requests and dispatches each to its handler.
 
+package import HTTPClient
 internal import LockLease
 internal import Manifests
 package import HTTPService
@@ -14,7 +15,7 @@ package struct Router: Sendable {
 
     package let routes: [Route]
     /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
-    package var trustedProxies: Set<String> = []
+    package var trustedProxies: [AddressRange] = []
     /// Serves the APIs of other products that Rota emulates; returns `nil` for any other request.
     ///
     /// It is tried before the routes. It must authenticate its callers itself, and bind the
@@ -61,7 +62,9 @@ package struct Router: Sendable {
         var hops = request.headers.filter { $0.name == "x-forwarded-for" }.flatMap {
             $0.value.split { $0 == "," || $0 == " " }
         }
-        while trustedProxies.contains(request.peer), let hop = hops.popLast() {
+        while trustedProxies.contains(where: { $0.contains(request.peer) }),
+            let hop = hops.popLast()
+        {
             request.peer = String(hop.prefix(64))
         }
         let open = OpenResponse(watchedBy: watch, slot: RequestSlot(among: shares))

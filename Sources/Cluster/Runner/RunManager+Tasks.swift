@@ -25,6 +25,7 @@ extension RunManager {
             loop: loop,
             http: http,
             addresses: host.addresses,
+            proxy: host.proxy,
             receive: receive
         )
         switch order.spec.task {

@@ -83,6 +83,7 @@ package enum RunnerProcess {
             host.secrets = SecretResolver(folders: settings.host.secretFolders)
         }
         host.addresses = try AddressRule(settings.host.addresses)
+        host.proxy = settings.proxy
         host.taskUser = settings.host.taskUser
         do throws(SystemError) {
             let occupancy: CgroupRoot.Occupancy = settings.service == nil ? .shared : .alone

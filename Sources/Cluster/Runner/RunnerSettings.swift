@@ -1,5 +1,6 @@
 // A runner's startup settings and file locations.
 
+package import HTTPClient
 package import LogSink
 internal import Platform
 package import Vocabulary
@@ -11,6 +12,8 @@ package struct RunnerSettings: Sendable {
     /// How long a runner with no node and no runs waits before exiting.
     package var idleTimeout = Duration.seconds(30)
     package var host = RunnerHost()
+    /// The proxy for HTTP tasks and messages.
+    package var proxy = ProxyChoice.environment
     package var protocolVersions = runnerProtocolVersions
     /// The settings for running under systemd; `nil` if the node started the runner.
     package var service: RunnerService?
@@ -98,6 +101,8 @@ package struct RunnerHost: Equatable, Sendable {
     package var addresses = ""
     /// The default user for tasks; `nil` means the runner's own user.
     package var taskUser: String?
+    /// The arguments that give a runner its proxy.
+    package var proxyArguments: [String] = []
 
     package init() {}
 
@@ -111,7 +116,7 @@ package struct RunnerHost: Equatable, Sendable {
         if let taskUser { words += ["--task-user", taskUser] }
         for folder in secretFolders { words += ["--secrets", folder] }
         if !addresses.isEmpty { words += ["--task-addresses", addresses] }
-        return words
+        return words + proxyArguments
     }
 
     /// What a node writes into ``RunnerFile/host``.

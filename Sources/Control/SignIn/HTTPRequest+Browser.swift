@@ -4,13 +4,6 @@ package import HTTPService
 internal import Vocabulary
 
 extension HTTPRequest {
-    /// The path under which a reverse proxy serves this master, without a slash at its end.
-    package var prefix: String {
-        (header("x-forwarded-prefix") ?? "").split(separator: "/").map {
-            "/" + PercentCoding.encode(PercentCoding.decode($0))
-        }.joined()
-    }
-
     /// The host that the browser has called.
     var host: String { header("x-forwarded-host") ?? header("host") ?? "" }
 
@@ -71,9 +64,10 @@ extension HTTPResponse {
         _ name: String,
         to value: String,
         for lifetime: Duration,
+        path: String = "/",
         sameSite: String = "Strict"
     ) -> Self {
-        let cookie = "\(name)=\(value); Path=/; Max-Age=\(lifetime.components.seconds)"
+        let cookie = "\(name)=\(value); Path=\(path); Max-Age=\(lifetime.components.seconds)"
         let flags = "Secure; HttpOnly; SameSite=\(sameSite)"
         let header = (name: "Set-Cookie", value: "\(cookie); \(flags)")
         return Self(status: status, headers: headers + [header], body: body)

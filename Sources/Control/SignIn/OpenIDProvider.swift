@@ -3,6 +3,7 @@
 package import CommandTable
 internal import Documents
 internal import HTTPClient
+internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Platform
@@ -43,6 +44,7 @@ package struct OpenIDProvider: Sendable {
     private let groupsClaim: String
     private var grants: [(group: String, role: Role, tenant: String)] = []
     private let client = HTTPClient()
+    private let proxy: ProxyChoice
 
     /// Reads the settings `oidc-…`; `nil` if they name no issuer.
     package init?(_ invocation: Invocation) throws {
@@ -51,6 +53,7 @@ package struct OpenIDProvider: Sendable {
             throw MemberError("--oidc-issuer is \(issuer.quoted). Expected an https:// URL")
         }
         self.issuer = issuer
+        proxy = try ProxySettings(invocation).choice
         clientID = invocation.text("oidc-client-id") ?? "rota"
         scopes = invocation.text("oidc-scopes") ?? "openid profile email"
         groupsClaim = invocation.text("oidc-groups-claim") ?? "groups"
@@ -201,7 +204,7 @@ package struct OpenIDProvider: Sendable {
         }
         var call = call
         (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
-        if call.url.hasPrefix("http:") { call.proxy = .none }
+        call.proxy = call.url.hasPrefix("http:") ? .none : proxy
         let response: HTTPClientResponse
         do { response = try await client.send(call) } catch {
             throw Problems.signIn.providerUnreachable("\(error)")

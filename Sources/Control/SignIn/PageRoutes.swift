@@ -35,7 +35,8 @@ struct PageRoutes: Sendable {
                     let form = Value.object(call.request.form.mapValues(Value.string))
                     let fields = SignInRequest(lenient: form)
                     let secret = try await sessions.open(by: fields, call.request)
-                    return .redirect(to: call.request.prefix + "/").settingSession(secret)
+                    let home = HTTPResponse.redirect(to: call.request.prefix + "/")
+                    return sessions.settingCookie(secret, in: home, to: call.request)
                 } catch { page.problem = error }
             }
             do throws(Problem) { return try await show(page) } catch {
@@ -72,7 +73,7 @@ struct PageRoutes: Sendable {
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
-        let reply = page.redirectPage().settingSession(secret)
+        let reply = sessions.settingCookie(secret, in: page.redirectPage(), to: page.request)
         return reply.setting(Self.flowCookie, to: "", for: .zero)
     }
 

@@ -57,7 +57,9 @@ struct SessionRoutes: Sendable {
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
         let caller = try await view(principal, in: principal.defaultTenant)
-        return .other(.json(caller.value, status: 201).settingSession(secret))
+        return .other(
+            sessions.settingCookie(secret, in: .json(caller.value, status: 201), to: http)
+        )
     }
 
     private func list(_ request: Request<Nothing>) async throws(Problem) -> SessionListing {
@@ -70,7 +72,8 @@ struct SessionRoutes: Sendable {
         let source = sessions.caller(of: call).source
         try await sessions.accounts.signOut(try account(call), session: id, by: source)
         let done = HTTPResponse(status: 204)
-        return .other(id == nil || id == call.principal.session ? done.settingSession(nil) : done)
+        guard id == nil || id == call.principal.session else { return .other(done) }
+        return .other(sessions.settingCookie(nil, in: done, to: call.request))
     }
 
     /// Creates a sign-in link for the caller's token.

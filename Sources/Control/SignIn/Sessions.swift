@@ -44,14 +44,12 @@ package final class Sessions: Sendable {
         }
     }
 
-    /// The session cookie's name, whose prefix binds it to this host and HTTPS (RFC 6265bis,
-    /// 4.1.3.2).
-    static let cookie = "__Host-rota"
-
     package let site: Site
     let operations: Operations
     let provider: OpenIDProvider?
     let log: DaemonLog
+    /// Whether every master reads the cookie that is limited to a path.
+    let mayScopeCookie: @Sendable () -> Bool
     private let authorizer: Authorizer
     private let throttle = Mutex(AttemptThrottle())
     /// Throttles audit entries for refusals, which any user of the provider can cause.
@@ -62,13 +60,15 @@ package final class Sessions: Sendable {
         operations: Operations,
         authorizer: Authorizer,
         provider: OpenIDProvider?,
-        log: DaemonLog
+        log: DaemonLog,
+        mayScopeCookie: @escaping @Sendable () -> Bool = { true }
     ) {
         self.site = site
         self.operations = operations
         self.authorizer = authorizer
         self.provider = provider
         self.log = log
+        self.mayScopeCookie = mayScopeCookie
     }
 
     var accounts: Accounts { operations.accounts }
@@ -83,7 +83,7 @@ package final class Sessions: Sendable {
     /// - Throws: If the token or session is invalid, or another site forged the request.
     package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
         let hasToken = request.header("authorization")?.lowercased().hasPrefix("bearer ") == true
-        guard !hasToken, let cookie = request.cookie(Self.cookie) else {
+        guard !hasToken, let cookie = request.sessionCookie else {
             return try await authorizer.principal(of: request)
         }
         if !["GET", "HEAD"].contains(request.method) {
@@ -173,13 +173,5 @@ package final class Sessions: Sendable {
         let answer = try await attempt()
         throttle.withLock { $0.recordSuccess(name, from: request.peer) }
         return answer
-    }
-}
-
-extension HTTPResponse {
-    /// Returns the response with the cookie set to `session`, or removed if that is `nil`.
-    func settingSession(_ session: LoginSecret?) -> Self {
-        let lifetime = session == nil ? .zero : Accounts.sessionLifetime
-        return setting(Sessions.cookie, to: session?.text ?? "", for: lifetime)
     }
 }

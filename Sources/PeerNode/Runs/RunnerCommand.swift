@@ -2,6 +2,7 @@
 
 internal import CommandTable
 internal import HostSetup
+internal import MemberAPI
 internal import Membership
 internal import Platform
 internal import Runner
@@ -15,7 +16,8 @@ enum RunnerCommand {
     /// The node settings that also apply to its runner.
     private static let settings: Set = [
         "config", "name", "data", "log-level", "host-rule", "secrets", "task-addresses",
-        "task-user", "runner", "log-store", "log-store-file", "grace",
+        "task-user", "runner", "log-store", "log-store-file", "grace", "proxy", "proxy-file",
+        "no-proxy",
     ]
 
     static let command = Command(
@@ -56,6 +58,7 @@ enum RunnerCommand {
             dataFolder: folder
         )
         settings.host = try NodeCommand.host(invocation)
+        settings.proxy = try ProxySettings(invocation).choice
         if invocation.text("runner") == "service" { settings.service = try service(invocation) }
         return try await RunnerProcess.run(
             settings,

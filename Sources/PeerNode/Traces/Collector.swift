@@ -11,6 +11,7 @@ struct Collector: Sendable {
 
     private static let path = "/v1/traces"
 
+    var proxy = ProxyChoice.environment
     private let url: String
     private let headers: FileSetting<Headers>
 
@@ -51,7 +52,8 @@ struct Collector: Sendable {
             headers: headers.current(),
             body: body,
             timeout: .seconds(10),
-            maximumResponse: 1 << 20
+            maximumResponse: 1 << 20,
+            proxy: proxy
         )
     }
 }

@@ -475,10 +475,9 @@ def test_eight_tabs_share_one_feed(tab: Tab, cluster: Cluster) -> None:
 
 @pytest.mark.full
 def test_behind_a_proxy_under_a_path(tab: Tab, cluster: Cluster) -> None:
-    subprocess.run([ROOT / "testnet/packages", "nginx-light"], check=True)
-    documented = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/operate/reverse-proxy.md").read_text(), re.S)[1]
+    documented = re.search(r"(location = .*)}\n```", (ROOT / "docs/operate/reverse-proxy.md").read_text(), re.S)[1]
     port, settings = free_port(), cluster.folder / "nginx.conf"
-    server = f"listen 127.0.0.1:{port}; " + documented.replace("https://master:8470", cluster.url)
+    server = f"listen 127.0.0.1:{port}; " + re.sub("proxy_ssl.*", "", documented).replace("https://rota", cluster.url)
     settings.write_text(f"daemon off; pid {settings}.pid; events {{}} http {{ access_log off; server {{ {server} }} }}")
     with subprocess.Popen(["/usr/sbin/nginx", "-e", "stderr", "-c", settings]) as proxy:
         try:

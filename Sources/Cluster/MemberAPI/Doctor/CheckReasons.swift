@@ -88,7 +88,10 @@ package final class CheckReasons: Catalogue {
     )
     package let gossipUnreachable = Sentence<NodeName>(
         "check-gossip-unheard",
-        "{node} reaches the store, but is unreachable by gossip"
+        """
+        {node} reaches the store, but is unreachable by gossip: it runs jobs, but edits and kills \
+        take seconds longer, and its logs may have no copy
+        """
     )
     package let openGossip = PlainSentence(
         "check-open-gossip",
@@ -240,6 +243,21 @@ package final class CheckReasons: Catalogue {
     package let gossipSlow = Sentence<NodeName>(
         "check-gossip-slow",
         "{member} has not responded to gossip recently"
+    )
+    package let udpBlocked = Sentence<NodeName>(
+        "check-udp-blocked",
+        """
+        {member} answers gossip by TCP but not by UDP: jobs still run, but edits, manual starts \
+        and kills can take seconds longer, and clocks are not compared
+        """
+    )
+    package let proxyUnreachable = Sentence<String, String>(
+        "check-proxy-unreachable",
+        "the proxy {proxy} does not respond: {error}"
+    )
+    package let checkProxy = PlainSentence(
+        "check-proxy",
+        "check the proxy, and its URL in proxy, proxy-file or the environment"
     )
     package let openAddress = Sentence<String>(
         "check-open-address",

@@ -123,6 +123,7 @@ package struct MemberDoctor: Sendable {
         _ more: () async -> [CheckResult]
     ) async -> [CheckResult] {
         async let ports = ports(of: peerCount)
+        async let proxies = settings.proxy.checkResults()
         let own =
             CheckResult.ofHost(folder: settings.dataFolder)
             + CheckResult.certificates(client.certificates, at: SystemClock.wall)
@@ -131,7 +132,8 @@ package struct MemberDoctor: Sendable {
             store.unreadableEntries?.keys.count ?? 0,
             releases: Set(gossip.members.filter(\.isPresent).map(\.release))
         )
-        return await own + unreadable + [CheckResult.store { store }] + more() + ports
+        let local = await own + unreadable + [CheckResult.store { store }] + more()
+        return await local + ports + proxies
     }
 
     /// Checks that the next `peerCount` members by name respond over HTTP and gossip.

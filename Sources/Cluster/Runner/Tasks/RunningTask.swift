@@ -70,6 +70,7 @@ struct TaskContext {
     let http: any HTTPSending
     /// The addresses that the task's requests may reach.
     let addresses: AddressRule
+    var proxy = ProxyChoice.environment
     let receive: TaskReceiver
 
     /// Passes an event to ``receive`` from any thread.

@@ -28,6 +28,8 @@ package struct TaskHost: Sendable {
     package var secrets: SecretResolver
     /// Which addresses HTTP tasks may reach.
     package var addresses: AddressRule
+    /// The proxy for HTTP tasks and messages.
+    package var proxy = ProxyChoice.environment
     /// The default user for tasks; `nil` means the runner's own user.
     package var taskUser: String?
     /// The program for ``SQLProcess``: the running binary, even after an upgrade has replaced it.

@@ -97,7 +97,7 @@ extension MasterContext: SendingHost {
     var members: [Member] { gossip.members }
 
     func deliver(_ delivery: Delivery) async -> Attempt {
-        await delivery.sendFromHere(reaching: api.addresses ?? "")
+        await delivery.sendFromHere(reaching: api.addresses ?? "", through: settings.proxy.choice)
     }
 
     /// Always empty, because the alerts that a master sends quote no run's output.

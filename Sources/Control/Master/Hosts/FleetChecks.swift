@@ -84,7 +84,16 @@ enum FleetChecks {
             )
         }
         return [.ok(.members, "it is running"), replica(of: member, lag: lag)] + zones
-            + [clockOffset.map(clock)].compactMap(\.self)
+            + [clockOffset.map(clock), datagrams(of: member)].compactMap(\.self)
+    }
+
+    private static func datagrams(of member: Member) -> CheckResult? {
+        guard member.isStreamOnly else { return nil }
+        return .warn(
+            .ports,
+            Reasons.checks.udpBlocked(member.name),
+            fix: Reasons.checks.openGossip()
+        )
     }
 
     private static func replica(of member: Member, lag: Int64?) -> CheckResult {

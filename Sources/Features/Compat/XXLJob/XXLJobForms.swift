@@ -3,6 +3,7 @@
 internal import HTTPService
 internal import Imports
 internal import Manifests
+internal import MemberAPI
 internal import Operations
 internal import Sealing
 internal import Vocabulary
@@ -31,7 +32,7 @@ struct XXLJobForms: Sendable {
         call.tracker.markUsed(call.request.query.map(\.name))
         let path = call.path.joined(separator: "/")
         if ["logout", "auth/logout"].contains(path) {
-            return Self.reply(withCookie: "; Max-Age=0")
+            return Self.reply(withCookie: "; Max-Age=0", to: call.request)
         }
         var signed = call
         if ["login", "auth/doLogin"].contains(path) {
@@ -39,7 +40,8 @@ struct XXLJobForms: Sendable {
             signed.key = call.key ?? form.text("password")
             _ = try await member.reader(of: signed)
             return reply(
-                withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key"
+                withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key",
+                to: call.request
             ).reportingIgnored(form.fields(besides: ["userName", "password"]))
         }
         signed.key = call.key ?? token(inCookiesOf: call.request)
@@ -111,10 +113,11 @@ struct XXLJobForms: Sendable {
         XXLJobEndpoint.reply(content).reportingIgnored(form.fields(besides: known))
     }
 
-    private static func reply(withCookie value: String) -> HTTPResponse {
+    private static func reply(withCookie value: String, to request: HTTPRequest) -> HTTPResponse {
         var response = XXLJobEndpoint.reply()
+        let path = request.prefix + "/compat/xxl-job"
         response.headers += Self.cookies.map {
-            ("Set-Cookie", "\($0)=\(value); Path=/compat/xxl-job; HttpOnly; SameSite=Strict")
+            ("Set-Cookie", "\($0)=\(value); Path=\(path); HttpOnly; SameSite=Strict")
         }
         return response
     }

@@ -72,6 +72,7 @@ struct HTTPPlan {
             identity: identity
         )
         call.addresses = context.addresses
+        call.proxy = context.proxy
         call.needsNewConnection = !fallbacks.isEmpty
         // A task that sets `Accept-Encoding` gets the body still encoded.
         call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }

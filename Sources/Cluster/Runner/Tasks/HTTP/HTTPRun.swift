@@ -221,6 +221,9 @@ extension HTTPRun {
         let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
         let milliseconds = start.duration(to: SystemClock.monotonic) / .milliseconds(1)
         addNote("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
+        if status >= 400, let proxy = plan.call.proxy.proxy(for: plan.call.url) {
+            addNote("the response came through the proxy \(proxy)")
+        }
         if task.isAsynchronous, status == 202 {
             let early = state.withLock { state in
                 state.waiting = plan

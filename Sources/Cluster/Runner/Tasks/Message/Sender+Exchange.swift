@@ -26,7 +26,12 @@ extension Sender {
             if channel.type == .mail { return await mail(request) }
             guard channel.replicaURLs.isEmpty else { return await sendToReplicas(request) }
             let result = await perform(call(request))
-            let first = attempt(of: result)
+            var first = attempt(of: result)
+            if case .success(let response) = result, response.status >= 400,
+                let proxy = sender.host.proxy.proxy(for: request.url)
+            {
+                first = first.prefixing("through the proxy \(proxy)")
+            }
             guard case .success(let response) = result,
                 let followUp = channel.followUp(to: response, for: delivery.message)
             else { return first }
@@ -110,6 +115,7 @@ extension Sender {
                 identity: identity
             )
             call.addresses = sender.host.addresses
+            call.proxy = sender.host.proxy
             return call
         }
 
@@ -133,7 +139,8 @@ extension Sender {
                     )
                 )
             } catch {
-                return .failure(HTTPClientError(error.kind, url: Channel.origin(of: call.url)))
+                let origin = Channel.origin(of: call.url)
+                return .failure(HTTPClientError(error.kind, url: origin, proxy: error.proxy))
             }
         }
 
