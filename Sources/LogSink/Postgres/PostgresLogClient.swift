@@ -76,8 +76,7 @@ final class PostgresLogClient {
         do throws(PostgresError) {
             let address = try url.currentAddress()
             let opened = try Connection(to: address, within: Self.connectTimeout, until: deadline)
-            try PostgresLogSchema(connection: opened, schema: url.schema, deadline: deadline)
-                .prepare()
+            try PostgresLogSchema(of: url, on: opened, until: deadline).prepare()
             failure = nil
             return opened
         } catch {

@@ -12,6 +12,35 @@ struct PostgresLogSchema {
     let schema: String
     let deadline: Connection.Deadline
 
+    /// Selects the schema for a URL that names none: `$1`, or else the store's default schema.
+    ///
+    /// Logs stay where they are. The store's schema is for a user who can create no other tables.
+    private static let defaultSchema = """
+        SELECT name FROM (VALUES ($1::text, 1), ('rota', 2)) AS choice(name, place)
+        LEFT JOIN pg_namespace n ON nspname = name
+        LEFT JOIN pg_class c ON relnamespace = n.oid AND relname = 'log_version'
+        WHERE CASE WHEN n.oid IS NULL THEN has_database_privilege(current_database(), 'CREATE')
+            WHEN c.oid IS NULL THEN has_schema_privilege(n.oid, 'CREATE')
+            ELSE has_schema_privilege(n.oid, 'USAGE') END
+        ORDER BY c.oid IS NULL, place LIMIT 1
+        """
+
+    /// Finds the schema in which the logs of `url` belong.
+    init(
+        of url: SchemaAddress,
+        on connection: Connection,
+        until deadline: Connection.Deadline
+    ) throws(PostgresError) {
+        self.connection = connection
+        self.deadline = deadline
+        if url.namesSchema {
+            schema = url.schema
+        } else {
+            let choice = Step.once(Self.defaultSchema, [.text(url.schema)])
+            schema = try connection.run([choice], until: deadline)[0].first?.text(0) ?? url.schema
+        }
+    }
+
     /// Migrates the schema to this release, and configures the connection to use it.
     ///
     /// After a failure the connection must be closed, which rolls back any partial work.
@@ -60,7 +89,8 @@ struct PostgresLogSchema {
             """,
             schema
         ).first?.text(0)
-        if let names {
+        // Logs may share the schema of a store.
+        if let names, try !has(table: "open_run") {
             throw refusal(
                 """
                 the schema \(schema) contains tables that are not Rota's log tables (\(names)). \

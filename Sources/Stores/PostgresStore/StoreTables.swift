@@ -51,7 +51,8 @@ struct StoreTables {
                 """
             )
         }
-        if done == 0 { try requireNoForeignTables() }
+        // A store may share the schema of a log store.
+        if done == 0, try !hasTable("log_version") { try requireNoForeignTables() }
         for migration in Migration.all where migration.number > done {
             var random = SystemRandomNumberGenerator()
             let now = server.settings.clock?() ?? SystemClock.wall

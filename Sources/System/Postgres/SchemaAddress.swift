@@ -6,6 +6,8 @@
 package struct SchemaAddress: Sendable {
     package let address: ServerAddress
     package let schema: String
+    /// Whether the setting names the schema, rather than leaving it to the default.
+    package let namesSchema: Bool
     /// How many connections one process may have, if the setting says so.
     package private(set) var connections: Int?
     /// Reads the setting again, if it comes from a file; `nil` while that cannot be read.
@@ -38,7 +40,9 @@ package struct SchemaAddress: Sendable {
             }
             connections = count
         }
-        let schema = take("schema=") ?? defaultSchema
+        let named = take("schema=")
+        namesSchema = named != nil
+        let schema = named ?? defaultSchema
         guard Self.isValid(schema) else {
             throw Self.invalid(
                 """
