@@ -40,6 +40,8 @@ struct FallbackLogStore<Server: LogReader, Local: LogReader>: LogReader {
 }
 
 extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
+    var isShared: Bool { server.isShared }
+
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
         do throws(LogError) {
             try await sink(of: run).open(run, job: job, keep: keep)

@@ -18,6 +18,8 @@ package import Vocabulary
 ///
 /// One process at a time writes a run's log; any number of processes may read it meanwhile.
 package protocol LogSink: LogReader {
+    /// Whether logs go to a server, where they outlast this host.
+    var isShared: Bool { get }
     /// Opens the log of `run`; opening it again changes nothing, even if it is closed.
     ///
     /// - Parameters:
@@ -66,6 +68,10 @@ package protocol LogSink: LogReader {
     /// are never removed. The work is done in small steps, so that other calls can proceed. Of the
     /// sinks that share a server, only one removes logs; call this on each once a minute.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
+}
+
+extension LogSink {
+    package var isShared: Bool { false }
 }
 
 /// Reads what runs printed, wherever it is kept.
@@ -128,6 +134,16 @@ package struct LogLength: Equatable, Sendable {
     /// The offset after everything printed so far.
     package let end: Int64
     package let isComplete: Bool
+
+    package init(end: Int64, isComplete: Bool) {
+        self.end = end
+        self.isComplete = isComplete
+    }
+
+    /// Whether a log of this length has everything that one of length `other` has.
+    package func covers(_ other: Self) -> Bool {
+        end >= other.end && (isComplete || !other.isComplete)
+    }
 }
 
 /// Where a line came from.

@@ -20,7 +20,8 @@ package enum LogStoreURL: Equatable, Sendable {
         .sqlite(path: localPath(in: dataFolder))
     }
 
-    private static func localPath(in dataFolder: String) -> String { "\(dataFolder)/logs.db" }
+    /// Returns the path of the default log store.
+    package static func localPath(in dataFolder: String) -> String { "\(dataFolder)/logs.db" }
 
     /// Parses `text`.
     ///

@@ -21,6 +21,13 @@ package struct SavedLog: Sendable {
         self.part = part
     }
 
+    package init(of log: HeldLog, from origin: NodeName, _ part: LogPart) {
+        run = log.run
+        job = log.job
+        node = origin
+        self.part = part
+    }
+
     /// The part as a document; a segment is its offset, stream, time, and text in Base64.
     package var value: Value {
         let placed = part.pieces.flatMap { $0.batch.segments(from: $0.start) }
@@ -39,7 +46,8 @@ package struct SavedLog: Sendable {
         return logs.count == items.count ? logs : nil
     }
 
-    private init?(_ value: Value) {
+    /// Parses one document that ``value`` wrote; returns `nil` for anything else.
+    package init?(_ value: Value) {
         guard let run = value["run"]?.string, let job = value["job"]?.string,
             let node = value["node"]?.string, let offset = value["from"]?.integer,
             let next = value["next"]?.integer, (0...LogPage.maxOffset).contains(next),

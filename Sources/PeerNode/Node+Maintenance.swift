@@ -66,16 +66,30 @@ extension NodeContext {
     }
 
     func pruneLogs() async {
+        var lastClosing = SystemClock.monotonic
         await monitor.loop("log-retention", every: settings.retention.interval, isSlow: true) {
             let policy = settings.retention.policy(at: SystemClock.wall)
             await runner.prune(policy)
-            _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4) {
+            _ = try await copies?.prune(at: policy.now, totalBytes: settings.retention.copyBytes) {
                 try await readableJobs($0).mapValues(\.name.tenant)
             }
             try await restoredLogs.prune(at: policy.now) {
                 try await readableJobs($0).mapValues(\.spec.keep.age)
             }
+            guard lastClosing + .seconds(600) <= SystemClock.monotonic else { return }
+            try await closeAbandonedLogs()
+            lastClosing = SystemClock.monotonic
         }
+    }
+
+    /// Lets retention remove the logs that lost hosts left open in a shared log store.
+    private func closeAbandonedLogs() async throws {
+        guard case .postgres(let url) = settings.logStore,
+            TailerChoice.includes(name, among: members.aliveNodes.map(\.name), count: 1)
+        else { return }
+        let setting = FileSetting(url, path: settings.logStorePath)
+        try await PostgresLogReader(url: url, reread: setting.current)
+            .closeAbandonedLogs(at: SystemClock.wall) { try await store.anyRun($0) != nil }
     }
 
     /// Prunes the store if this is the one node chosen to do so.

@@ -9,6 +9,7 @@ internal import Vocabulary
 extension NodeContext {
     /// The timeout for each step that waits for the store or a neighbour.
     private static let stepLimit = Duration.seconds(5)
+    private static let handOverLimit = Duration.seconds(30)
 
     /// Gives claimed runs `grace` to end, and then flushes their completions, logs and mail.
     func stop(grace: Duration) async {
@@ -22,7 +23,7 @@ extension NodeContext {
         await runner.stop(grace: rest)
         await wait(atMost: Self.stepLimit) { await dispatcher.status.openRuns == 0 }
         notifierWakeUp.stop()
-        async let copying: Void? = copier?.finish(within: Self.stepLimit)
+        async let copying: Void = handOverLogs()
         await wait(atMost: rest) { await !dispatcher.hasUnconfirmedClaims }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
@@ -38,6 +39,13 @@ extension NodeContext {
         await gossip.leave()
         await spans?.waitForLast()
         eventQueue.close()
+    }
+
+    private func handOverLogs() async {
+        await copier?.finish(within: Self.stepLimit)
+        if let why = await logRepair.handOver(within: Self.handOverLimit) {
+            log.warning("copies.not-handed-over", ["why": why])
+        }
     }
 
     private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }

@@ -187,6 +187,25 @@ struct PostgresLogSinkTests {
         #expect(pages < 1_000 && offset > 0)
     }
 
+    @Test(.tags(.integration))
+    func `an old open log is closed once its run has no record`() async throws {
+        let url = try PostgresServer.freshURL()
+        let sink = try PostgresLogSink(url: url, clock: { .epoch })
+        let runs = [RunID("gone"), RunID("recorded")]
+        for run in runs { try await sink.open(run, job: job, keep: Retention()) }
+        _ = try await sink.prune(
+            LogRetention(age: .seconds(9), runsPerJob: 9, totalBytes: 9, now: .epoch)
+        )
+        let reader = try PostgresLogReader(url: url)
+        for (days, expected) in [(29, []), (31, ["gone"])] as [(Int64, [String])] {
+            try await reader.closeAbandonedLogs(at: Instant(unixSeconds: days * 86_400)) {
+                $0.text == "recorded"
+            }
+            let closed = try await reader.lengths(of: runs).filter { $0.value.isComplete }
+            #expect(closed.keys.map(\.text) == expected)
+        }
+    }
+
     @Test(.tags(.integration)) func `a schema of something else is refused`() async throws {
         let url = try PostgresServer.freshURL()
         let schema = try #require(url.split(separator: "=").last)

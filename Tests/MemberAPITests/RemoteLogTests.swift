@@ -62,7 +62,7 @@ import Vocabulary
 
     @Test func `that will never be complete is not looked for everywhere`() async throws {
         #expect(
-            try await find(among: Array(repeating: page(next: 2, end: 2), count: 6)).requests == 3
+            try await find(among: Array(repeating: page(next: 2, end: 2), count: 10)).requests == 8
         )
     }
 

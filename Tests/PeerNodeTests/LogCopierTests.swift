@@ -22,6 +22,7 @@ import Vocabulary
 
     private func copier(beside neighbour: LogCopier.Neighbour? = nil) -> LogCopier {
         LogCopier(
+            origin: NodeName("n1"),
             logs: reader,
             client: MemberClient { "" },
             neighbour: { neighbour },
@@ -127,16 +128,20 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a whole copy goes after a week too`() async throws {
+    @Test func `a job has spare copies, which are not copied again`() async throws {
         let folder = try TestFolder()
         let shelf = try LogCopies(dataFolder: folder.path(""))
         var keep = Retention()
         keep.runs = 1
-        try await shelf.store(
-            ["R1", "R2"].map { WholeLog(LogBatch(), of: RunID($0), job: UID("a"), keep: keep) }
-        )
-        #expect(try await shelf.prune(at: SystemClock.wall) == 0)
-        #expect(try await shelf.prune(at: SystemClock.wall.advanced(by: .seconds(86_400 * 8))) == 2)
+        let runs = (0..<LogCopies.spareRuns + 3).map { RunID("R\(10_000 + $0)") }
+        try await shelf.store(runs.map { WholeLog(LogBatch(), of: $0, job: UID("a"), keep: keep) })
+        #expect(try await shelf.prune(at: SystemClock.wall) == 2)
+        #expect(try await shelf.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
+        try await shelf.sink.setOrigin(NodeName("n1"), of: runs)
+        try await shelf.sink.setOrigin(nil, of: runs, replacing: false)
+        #expect(try await shelf.sink.origins() == [NodeName("n1")])
+        let held = try await shelf.sink.heldLogs(of: NodeName("n1"), spareRuns: LogCopies.spareRuns)
+        #expect(held.map(\.run) == Array(runs.suffix(1)) && held.first?.keep == keep)
         withExtendedLifetime(folder) {}
     }
 
@@ -206,7 +211,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a copy goes when its job's logs do, and after a week at the latest`() async throws {
+    @Test func `a copy goes when its job's logs do`() async throws {
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -227,8 +232,8 @@ import Vocabulary
         let now = SystemClock.wall
         #expect(try await shelf.prune(at: now.advanced(by: .seconds(30))) == 0)
         #expect(try await shelf.prune(at: now.advanced(by: .seconds(120))) == 1)
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 6))) == 0)
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 8))) == 1)
+        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 364))) == 0)
+        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 366))) == 1)
     }
 
     @Test func `only a log that is not there is not found`() {

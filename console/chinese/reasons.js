@@ -695,6 +695,7 @@ export default {
   'log-node-gone': '运行 {run} 的日志在 {node} 上，而该节点不在集群中。',
   'log-of-late-success': '运行 {run} 没有日志：它记录的是已丢失的运行 {lost} 的成功。',
   'log-removed': '运行 {run} 的日志不在 {node} 上；可能已按保留期限删除。',
+  'log-store-unreadable': '无法从日志存储读取运行 {run} 的日志：{why}',
   'log-node-silent': '运行 {run} 的日志在 {node} 上，而该节点没有响应：{why}',
   'no-node-for-logs': ['没有在线的节点可以保存备份中的日志。', '请启动 rota-node，并在 rota node list 中确认'],
   'logs-not-taken': '{node} 没有接收备份中的日志：{why}',

@@ -154,6 +154,7 @@ extension RunManager {
             abandonedLogs[run] = entry.remnant(at: SystemClock.wall)
         }
         dropFromJournal(of: run)
+        releaseReport(of: run)
     }
 
     /// Closes some logs that were given up during an outage; called when the sink responds again.

@@ -44,11 +44,15 @@ extension RunManager {
     }
 
     /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.
+    ///
+    /// With a shared log store this applies to every log, because the host may be lost next.
     func reportAfterLog(_ runReport: RunReport) {
-        guard let log = shortLogs.last, log.run == runReport.run, !log.lines.isEmpty else {
+        let run = runReport.run
+        let isShort = shortLogs.last.map { $0.run == run && !$0.lines.isEmpty } ?? false
+        guard isShort || sink.isShared && logs[run]?.isFailing == false else {
             return report(runReport)
         }
-        heldReports[runReport.run] = (runReport, SystemClock.monotonic + Self.reportTimeout)
+        heldReports[run] = (runReport, SystemClock.monotonic + Self.reportTimeout, isShort)
         if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
     }
 
@@ -60,7 +64,7 @@ extension RunManager {
     private func releaseOverdueReports() {
         let now = SystemClock.monotonic
         for (run, held) in heldReports where held.until <= now {
-            isSinkDegraded = true
+            if held.isShort { isSinkDegraded = true }
             releaseReport(of: run)
         }
         guard let next = heldReports.values.map(\.until).min() else {

@@ -74,7 +74,7 @@ package actor RunManager: EventLoopActor {
     var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
     /// Reports that are journaled but held back until their logs are stored.
-    var heldReports: [RunID: (report: RunReport, until: MonotonicInstant)] = [:]
+    var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
     var isReportWatchArmed = false
     var isFlushArmed = false
     var isLeaseCheckArmed = false

@@ -61,6 +61,25 @@ package actor PostgresLogReader: LogReader {
         return RunFacts(stored: row.text(0))
     }
 
+    /// Closes logs that a lost host left open, so that retention removes them.
+    ///
+    /// It examines up to 500 logs that are older than a day and than their job's `keep.age`, and
+    /// spares those whose run `isRecorded`.
+    package func closeAbandonedLogs(
+        at now: Instant,
+        isRecorded: @Sendable (RunID) async throws -> Bool
+    ) async throws {
+        let old = """
+            SELECT log.run FROM log_entry JOIN log USING (id) WHERE log_entry.closed_at IS NULL
+            AND opened_at < $1 - greatest(keep_age, 86400000) ORDER BY random() LIMIT 500
+            """
+        let close = "UPDATE log SET closed_at = opened_at WHERE run = $1 AND closed_at IS NULL"
+        let runs = try client.query(old, .integer(now.unixMilliseconds)).map { $0.text(0) }
+        for case let run? in runs where try await !isRecorded(RunID(run)) {
+            _ = try client.query(close, .text(run))
+        }
+    }
+
     /// Reads the row of `run` and some chunks from the one at `offset` on, in one snapshot.
     private func fetch(
         _ run: RunID,

@@ -24,6 +24,8 @@ package actor PostgresLogSink: LogSink {
     private var changedElsewhere: Set<RunID> = []
     private var isFlushArmed = false
 
+    package nonisolated var isShared: Bool { true }
+
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
     }

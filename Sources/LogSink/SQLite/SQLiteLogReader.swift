@@ -88,6 +88,11 @@ package actor SQLiteLogReader: LogReader {
         return try LogError.translating { try tables.lastClosed(limits, at: now) }
     }
 
+    /// Lists the logs in the file, newest first.
+    package func heldLogs() throws(LogError) -> [HeldLog] {
+        try tables()?.heldLogs(of: nil, spareRuns: 0) ?? []
+    }
+
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
         guard let tables = ifSuccessful({ try tables() }) else { return }
         // Reads the version before the row, so that any later write is detected as a change.

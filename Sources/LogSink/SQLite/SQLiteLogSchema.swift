@@ -57,16 +57,24 @@ enum SQLiteLogSchema {
         PRAGMA user_version = 2;
         """
 
+    /// Adds the node that wrote each log; earlier releases ignore it, so it needs no new version.
+    private static let origins = """
+        ALTER TABLE log ADD COLUMN origin TEXT;
+        CREATE INDEX log_of_origin ON log(origin);
+        """
+
     /// Creates or migrates the tables for this release.
     ///
     /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
-    static func prepare(_ connection: Connection) throws {
+    static func prepare(_ connection: Connection, holdsCopies: Bool = false) throws {
         try connection.execute(settings)
         try connection.writing {
             let found = try supportedVersion(of: connection)
             if found < 1 { try connection.execute(tables + migrationToV1) }
             if found < 2 { try connection.execute(migrationToV2) }
             try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
+            let column = "SELECT count(*) FROM pragma_table_info('log') WHERE name = 'origin'"
+            if holdsCopies, try connection.number(column) == 0 { try connection.execute(origins) }
         }
     }
 

@@ -14,7 +14,7 @@ package import Vocabulary
 package actor SQLiteLogSink: LogSink {
     private let loop: EventLoop
     private let path: String
-    private let tables: SQLiteLogTables
+    let tables: SQLiteLogTables
     private var inventory: SQLiteLogInventory
     private let clock: @Sendable () -> Instant
     /// The cached layout and unstored lines of each log that this sink is writing.
@@ -30,17 +30,19 @@ package actor SQLiteLogSink: LogSink {
     ///
     /// - Parameters:
     ///   - path: The file; SQLite puts two more beside it.
+    ///   - holdsCopies: Whether the file is for other nodes' logs, and records their origins.
     ///   - clock: Supplies the opening and closing times of logs, on which retention is based.
     /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is not a Rota log
     ///   database.
     package init(
         path: String,
+        holdsCopies: Bool = false,
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
         do {
             let connection = try Connection(path: path)
             PrivateFile.restrict(path)
-            try SQLiteLogSchema.prepare(connection)
+            try SQLiteLogSchema.prepare(connection, holdsCopies: holdsCopies)
             inventory = try SQLiteLogInventory(connection)
             tables = SQLiteLogTables(connection: connection)
         } catch {
@@ -100,6 +102,11 @@ package actor SQLiteLogSink: LogSink {
         let sql = "UPDATE log SET facts = ? WHERE run = ?"
         let changed = try execute(sql, [.text(facts.text), .text(run.text)])
         guard changed > 0 else { throw .noSuchLog(run) }
+    }
+
+    /// Returns the stored length of each existing log of `runs`.
+    package func storedLengths(of runs: [RunID]) throws(LogError) -> [RunID: LogLength] {
+        try LogError.translating { try tables.lengths(of: runs[...]) }
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
@@ -316,11 +323,11 @@ package actor SQLiteLogSink: LogSink {
         try LogError.translating { try tables.connection.run(sql, values) }
     }
 
-    private func texts(_ sql: String, _ values: SQLValue...) throws(LogError) -> [String] {
+    func texts(_ sql: String, _ values: SQLValue...) throws(LogError) -> [String] {
         try LogError.translating { try tables.connection.query(sql, values) { $0.text(0) } }
     }
 
-    private func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
+    func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
         try LogError.translating { try tables.connection.writing(body) }
     }
 

@@ -54,17 +54,24 @@ struct NodeAPI: Sendable {
             .storingLogs(at: "/v1/copies") { try await storeWholeCopies($0) },
             node.restoredLogs.route,
             DeliveryRelay(node: node).route,
-        ] + readRoutes(at: "/v1/member/runs", of: node.logs)
-            + readRoutes(at: "/v1/copies", of: node.sharedLogs)
+        ] + node.holder.routes + readRoutes(at: "/v1/member/runs") { _ in node.logs }
+            + readRoutes(at: "/v1/copies") { try await node.reader(ofCopy: $0) }
     }
 
-    private func readRoutes(at path: String, of logs: any LogReader) -> [Route] {
+    private func readRoutes(
+        at path: String,
+        of reader: @escaping @Sendable (RunID) async throws -> any LogReader
+    ) -> [Route] {
         typealias Read = @Sendable (Call, RunID, any LogReader) async throws -> HTTPResponse
         func route(_ name: String, _ read: @escaping Read) -> Route {
             Route("GET", "\(path)/{id}/\(name)", .cluster) { call async throws(Problem) in
                 let run = RunID(call.capture("id"))
-                let logs = await node.restoredLogs.reader(of: run) ?? logs
-                do { return try await read(call, run, logs) } catch {
+                do {
+                    if let restored = await node.restoredLogs.reader(of: run) {
+                        return try await read(call, run, restored)
+                    }
+                    return try await read(call, run, reader(run))
+                } catch {
                     throw error as? Problem
                         ?? Problem(error as? LogError ?? .unavailable("\(error)"))
                 }
@@ -165,25 +172,38 @@ struct NodeAPI: Sendable {
         let offset = Int64(try call.number("from", default: 0, in: 0...Int.max))
         var keep = Retention()
         keep.logBytes = try call.number("bytes", default: 0, in: 0...Int.max)
-        let seconds = try call.number("age", default: LogCopies.ageInSeconds, in: 0...Int.max)
-        keep.age = .seconds(min(seconds, LogCopies.ageInSeconds))
-        guard let page = LogPage(try call.document()), let job = call.request.parameter("job")
+        keep.age = .seconds(try call.number("age", default: 7 * 86_400, in: 0...Int.max))
+        let body = try call.document()
+        // Releases before 0.4.0 send neither `runs` nor `origin`.
+        keep.runs = Int(body["runs"]?.integer ?? .max)
+        guard let page = LogPage(body), let job = call.request.parameter("job")
         else {
             throw Problems.nodes.logPageMalformed()
         }
         let run = RunID(call.capture("id"))
         let end = try await copyStore.store(page, from: offset, of: run, job: UID(job), keep: keep)
         guard let end else { throw Problems.nodes.logPageImpossible() }
+        if let origin = body["origin"]?.string {
+            try await copyStore.sink.setOrigin(NodeName(origin), of: [run])
+        }
         return ["end": .integer(end)]
     }
 
     /// Stores a batch of a neighbour's short logs; the request is safe to repeat.
     private func storeWholeCopies(_ call: Call) async throws -> Value {
         guard let copyStore = node.copies else { throw Problems.nodes.noCopiesHere() }
-        let items = try call.document()["logs"]?.array
-        let logs = (items ?? []).compactMap { WholeLog($0) }
+        let body = try call.document()
+        let items = body["logs"]?.array
+        var logs = (items ?? []).compactMap { WholeLog($0) }
         guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
+        var counts = (body["runs"]?.array ?? [])[...]
+        for index in logs.indices {
+            logs[index].keep.runs = Int(counts.popFirst()?.integer ?? .max)
+        }
         try await copyStore.store(logs)
+        if let origin = body["origin"]?.string {
+            try await copyStore.sink.setOrigin(NodeName(origin), of: logs.map(\.run))
+        }
         return [:]
     }
 }

@@ -31,7 +31,7 @@ final class LogCopier: Sendable {
     private static let batchBytes: Int64 = 256 << 10
     /// The limits on logs resent after a restart, low enough not to crowd out a neighbour's copies.
     private static let resumeLimits = ClosedLog.Limits(
-        age: .seconds(LogCopies.ageInSeconds),
+        age: .seconds(7 * 86_400),
         count: 5_000,
         bytes: 32 << 20
     )
@@ -42,6 +42,7 @@ final class LogCopier: Sendable {
     /// queued.
     private let timerRunRetention = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
+    private let origin: NodeName
     private let logs: any LogReader
     private let client: MemberClient
     private let neighbour: @Sendable () -> Neighbour?
@@ -51,11 +52,13 @@ final class LogCopier: Sendable {
     ///
     /// `neighbour` returns the node that currently keeps the copies, if there is one.
     init(
+        origin: NodeName,
         logs: any LogReader,
         client: MemberClient,
         neighbour: @escaping @Sendable () -> Neighbour?,
         log: DaemonLog
     ) {
+        self.origin = origin
         self.logs = logs
         self.client = client
         self.neighbour = neighbour
@@ -197,7 +200,10 @@ final class LogCopier: Sendable {
                 return WholeLog(page, of: run, job: copy.job, keep: copy.keep)
             }
             guard !batch.isEmpty else { continue }
-            let body: Value = ["logs": .array(batch.map(\.value))]
+            let body: Value = [
+                "logs": .array(batch.map(\.value)), "origin": .string(origin.text),
+                "runs": .array(batch.map { .of($0.keep.runs) }),
+            ]
             guard let response = await post(body, at: "/v1/copies", to: neighbour) else {
                 return false
             }
@@ -241,7 +247,10 @@ final class LogCopier: Sendable {
             }
             guard let page, page.next > offset || page.isComplete else { break }
             let path = "\(target)?from=\(offset)&\(settings)"
-            guard let reply = await post(page.value, at: path, to: neighbour) else { return false }
+            let body = page.value.with([
+                "origin": .string(origin.text), "runs": .of(copy.keep.runs),
+            ])
+            guard let reply = await post(body, at: path, to: neighbour) else { return false }
             let value = reply.status == 200 ? JSON.parseIfValid(reply.body) : nil
             guard let end = value?["end"]?.integer, end >= 0 else {
                 record("HTTP \(reply.status)", neighbour)

@@ -5,20 +5,19 @@ internal import Vocabulary
 
 /// Stores the log copies that neighbours send.
 struct LogCopies: Sendable {
-    /// The maximum age of a finished log's copy; a job's shorter retention takes precedence.
-    static let ageInSeconds = 7 * 86_400
-    private static let age = Duration.seconds(ageInSeconds)
+    /// How many copies are kept beyond a job's `keep.runs`, since failed runs are recorded longer.
+    static let spareRuns = 1_000
     /// The age after which a copy that is still open is assumed never to complete.
     private static let openAge = Duration.seconds(30 * 86_400)
     /// The size limit in bytes for the copy of one log, whatever its job allows.
     static let logLimit = 64 << 20
 
-    private let sink: SQLiteLogSink
+    let sink: SQLiteLogSink
 
     var reader: any LogReader { sink }
 
     init(dataFolder: String) throws(LogError) {
-        sink = try SQLiteLogSink(path: dataFolder + "/copies.db")
+        sink = try SQLiteLogSink(path: dataFolder + "/copies.db", holdsCopies: true)
     }
 
     /// Appends a page that was read from `offset`, and returns the copy's new end offset.
@@ -45,10 +44,18 @@ struct LogCopies: Sendable {
         try await sink.add(logs.map { log in modified(log) { $0.keep = Self.clamped($0.keep) } })
     }
 
+    /// Adds a part of a log that another holder sends; `time` is its ``HeldLog/time`` there.
+    func store(_ log: SavedLog, keep: Retention, time: Instant) async throws(LogError) {
+        let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: Self.clamped(keep))
+        guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }
+        if !log.facts.isEmpty { try await sink.record(log.facts, of: log.run) }
+        try await sink.setOrigin(log.node, of: [log.run])
+        if log.part.isLast { try await sink.backdate(log.run, to: time) }
+    }
+
     private static func clamped(_ options: Retention) -> Retention {
-        var keep = Retention()
-        keep.runs = .max
-        keep.age = min(options.age, Self.age)
+        var keep = options
+        keep.runs = min(max(0, options.runs), .max - spareRuns) + spareRuns
         keep.logBytes = min(options.logBytes, Self.logLimit)
         return keep
     }
@@ -63,7 +70,8 @@ struct LogCopies: Sendable {
         tenants: ([UID]) async throws -> [UID: String] = { _ in [:] }
     ) async throws -> Int {
         try await sink.close(openedBefore: now - Self.openAge)
-        var policy = LogRetention(age: Self.age, runsPerJob: .max, totalBytes: totalBytes, now: now)
+        var policy = NodeRetention().policy(at: now)
+        policy.totalBytes = totalBytes
         policy.tenants = try await tenants(sink.jobsWithoutTenant())
         return try await sink.prune(policy).count
     }

@@ -9,7 +9,7 @@ internal import Vocabulary
 /// Stores the logs that a restore sends to this node.
 ///
 /// A restored log has no original, so it is kept separately from neighbours' copies, which are
-/// deleted after a week or when space is short.
+/// deleted when space is short.
 final class RestoredLogs: Sendable {
     let path: String
     /// The open file; most nodes never have one.
@@ -19,10 +19,17 @@ final class RestoredLogs: Sendable {
 
     private func open() throws(LogError) -> SQLiteLogSink {
         try opened.withLock { opened throws(LogError) in
-            let sink = if let opened { opened } else { try SQLiteLogSink(path: path) }
+            let sink =
+                if let opened { opened } else { try SQLiteLogSink(path: path, holdsCopies: true) }
             opened = sink
             return sink
         }
+    }
+
+    /// Returns the file, if any log was ever restored to this node.
+    func existing() throws(LogError) -> SQLiteLogSink? {
+        guard FileStore.exists(path) else { return nil }
+        return try open()
     }
 
     /// The route through which a master sends restored logs.
@@ -68,6 +75,7 @@ final class RestoredLogs: Sendable {
         let sink = try open()
         let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: keep)
         guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }
+        try await sink.setOrigin(log.node, of: [log.run])
         if !log.facts.isEmpty { try await sink.record(log.facts, of: log.run) }
     }
 }

@@ -1,6 +1,5 @@
 // Reads the log of one run for a backup, from whichever node has it.
 
-internal import Gossip
 package import LogSink
 package import Vocabulary
 
@@ -25,27 +24,17 @@ package struct LogBackup: Sendable {
         rest: Range<Int64>? = nil,
         _ origin: LogProxy
     ) async throws(Problem) {
-        let (remote, page) = try await Self.find(run, origin)
+        // A dead node may have had thousands of runs.
+        let (remote, page) = try await origin.locator.find(run, asksAbsentNode: false)
         self.run = run
         self.remote = remote
         self.rest = rest ?? 0..<page.end
-        if remote.location != .own, !page.isComplete {
+        if case .copy = remote.location, !page.isComplete {
             truncationReason = """
                 The log of run \(run.id) is on \(run.node), which does not respond; \(remote.node) \
                 has a copy up to byte \(page.end).
                 """
         }
-    }
-
-    /// Locates the log without waiting for a dead node, which may have had thousands of runs.
-    private static func find(
-        _ run: RunRecord,
-        _ origin: LogProxy
-    ) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
-        let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
-        guard isGone else { return try await origin.locator.find(run) }
-        if let copy = await origin.locator.copy(of: run) { return copy }
-        throw Problems.logs.logNodeDown(run.id, run.node)
     }
 
     /// Reads the next page; call it at least once, and then until ``rest`` is empty.

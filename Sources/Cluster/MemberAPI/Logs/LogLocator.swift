@@ -1,4 +1,4 @@
-// Finds a run's log on the node that ran it, or else on a node that has a copy.
+// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
 
 internal import Gossip
 internal import LockLease
@@ -7,26 +7,86 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Looks for logs among the nodes.
+/// Looks for logs in the shared log store and among the nodes.
 struct LogLocator {
+    /// A log with a minimal first page.
+    typealias Found = (log: RemoteLog, page: LogPage)
+
     /// The timeout for the first read from the node that ran the run.
     private static let timeout = Duration.seconds(5)
     /// The timeout for each node that may have a copy, and the most nodes to query.
     private static let copyTimeout = Duration.seconds(2)
     private static let copyLimit = 16
-    /// How many more nodes to query after a partial copy, since one may have taken over copying.
-    private static let extraCandidates = 2
     /// How long after a run ends its log may still arrive.
     private static let closeGrace = Duration.seconds(2)
     let proxy: LogProxy
 
     /// Locates a readable log of `run`, and returns it with a minimal first page.
-    func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
+    ///
+    /// Without `asksAbsentNode`, no time is spent on a node that has failed or left.
+    func find(_ run: RunRecord, asksAbsentNode: Bool = true) async throws(Problem) -> Found {
         if run.values.isMarkedOutcome, case .nodeLoss(let lost) = run.cause {
             throw Problems.logs.logOfLateSuccess(run.id, lost)
         }
         guard !run.values.isMarkedOutcome else {
             throw Problems.logs.logOfMark(run.id, run.cause.detail)
+        }
+        var storeFailure: LogError?
+        do throws(LogError) {
+            if let found = try await findInLogStore(run) { return found }
+        } catch {
+            storeFailure = error
+        }
+        do throws(Problem) {
+            return try await findOnNodes(run, asksAbsentNode: asksAbsentNode)
+        } catch {
+            if let storeFailure {
+                throw Problems.logs.logStoreUnreadable(run.id, "\(storeFailure)")
+            }
+            // A run that was lost with its host may not have written anything.
+            guard run.state == .lost, !proxy.isPresent(run.node), var log = sharedLog(of: run),
+                await ifAvailable({ try await log.isAwaited() }) == false
+            else { throw error }
+            log.location = .abandoned
+            return (log, RemoteLog.emptyPage)
+        }
+    }
+
+    /// Returns the log in the shared log store; `nil` if there is no such store or log.
+    private func findInLogStore(_ run: RunRecord) async throws(LogError) -> Found? {
+        guard var log = sharedLog(of: run) else { return nil }
+        do throws(LogError) {
+            let page = try await log.head(of: run.id, timeout: Self.timeout)
+            if !page.isComplete, await ifAvailable({ try await log.isAwaited() }) == false {
+                log.location = .abandoned
+            }
+            return (log, page)
+        } catch {
+            guard case .noSuchLog = error else { throw error }
+            return nil
+        }
+    }
+
+    private func sharedLog(of run: RunRecord) -> RemoteLog? {
+        guard let shared = proxy.shared else { return nil }
+        var log = remoteLog(of: run, at: "")
+        log.shared = shared
+        log.isAwaited = { [proxy, isRunning = log.isAwaited] () async throws(LogError) in
+            if proxy.isPresent(run.node) { return true }
+            return try await isRunning()
+        }
+        return log
+    }
+
+    private func findOnNodes(_ run: RunRecord, asksAbsentNode: Bool) async throws(Problem) -> Found
+    {
+        let isAbsent = proxy.members().contains { $0.name == run.node && !$0.isPresent }
+        var found: Found?
+        if isAbsent {
+            // A call to a host that no longer exists ends only with the timeout.
+            found = await copy(of: run)
+            if let found, found.page.isComplete || !asksAbsentNode { return found }
+            guard asksAbsentNode else { throw Problems.logs.logNodeDown(run.id, run.node) }
         }
         do throws(Problem) {
             let own = try await originalLog(of: run)
@@ -36,8 +96,9 @@ struct LogLocator {
                 throw Self.problem(error, of: run)
             }
         } catch {
-            guard let copy = await copy(of: run) else { throw error }
-            return copy
+            if !isAbsent { found = await copy(of: run) }
+            guard let found else { throw error }
+            return found
         }
     }
 
@@ -50,6 +111,9 @@ struct LogLocator {
         ifEmpty empty: Answer,
         _ read: (RemoteLog) async throws -> Answer
     ) async -> Answer? {
+        if let found = await ifSuccessful({ try await findInLogStore(run) }) {
+            return await ifSuccessful { try await read(found.log) }
+        }
         if let node = proxy.members().aliveNodes.first(where: { $0.name == run.node }) {
             do {
                 return try await read(remoteLog(of: run, at: node.httpAddress))
@@ -92,17 +156,16 @@ struct LogLocator {
         }
     }
 
-    /// Searches the other nodes for a copy of the log, likeliest first.
+    /// Searches the nodes for a copy of the log, likeliest first.
     ///
     /// A node that failed while copying has only the beginning, so the longest copy wins.
-    func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
+    func copy(of run: RunRecord) async -> Found? {
         let nodes = proxy.members().aliveNodes
-        var further = Self.extraCandidates
-        var longest: (log: RemoteLog, page: LogPage)?
-        for name in LogCopyPlacement.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit)
-        {
-            if longest != nil { further -= 1 }
-            guard further >= 0 else { break }
+        let likely = LogCopyPlacement.candidates(nodes.map(\.name), for: run.node)
+        let others = LogCopyPlacement.ranked(nodes.map(\.name), for: run.node)
+            .prefix(Self.copyLimit).filter { !likely.contains($0) }
+        var longest: Found?
+        for name in likely + others where longest == nil || likely.contains(name) {
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
                 continue
             }
@@ -129,6 +192,9 @@ struct LogLocator {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     func facts(of run: RunRecord) async -> RunFacts? {
+        if let facts = await ifAvailable({ try await proxy.shared?.facts(of: run.id) }) {
+            return facts
+        }
         if let log = await ifSuccessful({ try await originalLog(of: run) }) {
             return await ifAvailable { try await log.facts(of: run.id) }
         }

@@ -48,6 +48,12 @@ package final class LogProblems: Catalogue {
         "The log of run {run} is on {node}, which does not respond: {why}",
         hint: "rota node list"
     )
+    package let logStoreUnreadable = ProblemType<RunID, String>(
+        "log-store-unreadable",
+        .unavailable,
+        "The log of run {run} cannot be read from the log store: {why}",
+        hint: "rota doctor"
+    )
     package let noNodeForLogs = PlainProblemType(
         "no-node-for-logs",
         .nodeDown,

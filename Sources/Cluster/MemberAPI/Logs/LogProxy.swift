@@ -12,21 +12,29 @@ internal import Platform
 package struct LogProxy: Sendable {
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
-    let client: MemberClient
+    package let client: MemberClient
+    let shared: (any LogReader)?
     var locator: LogLocator { LogLocator(proxy: self) }
 
     /// - Parameters:
     ///   - store: Records which node ran each run.
     ///   - members: Returns gossip's current members.
     ///   - client: Calls other members.
+    ///   - shared: The log store that all nodes write to, if this member knows one.
     package init(
         store: any LeaseStore,
         members: @escaping @Sendable () -> [Member],
-        client: MemberClient
+        client: MemberClient,
+        shared: (any LogReader)? = nil
     ) {
         self.store = store
         self.members = members
         self.client = client
+        self.shared = shared
+    }
+
+    func isPresent(_ node: NodeName) -> Bool {
+        members().contains { $0.name == node && $0.isPresent }
     }
 
     /// The run whose id is in the path; throws 404 if it belongs to another tenant, or to a job
@@ -62,7 +70,7 @@ package struct LogProxy: Sendable {
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...10 {
             guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
-                first.isComplete || round == 10
+                first.isComplete || log.location == .abandoned || round == 10
             else {
                 guard members().contains(where: { $0.name == run.node && $0.state == .alive })
                 else { break }
@@ -82,15 +90,14 @@ package struct LogProxy: Sendable {
         return ""
     }
 
-    /// The last line that `run` printed; `nil` if there is none or its node is unavailable.
+    /// The last line that `run` printed; `nil` if there is none or its log is unavailable.
     package func lastLine(of run: RunRecord) async -> String? {
-        guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
-            let (log, first) = await ifAvailable({ try await locator.find(run) }),
-            let page = await ifAvailable({
-                try await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
-            })
-        else { return nil }
-        let lines = page.lines.filter { !$0.line.text.isEmpty }
+        guard !run.values.isMarkedOutcome else { return nil }
+        let page = await locator.tryRead(at: run, ifEmpty: RemoteLog.emptyPage) { log in
+            let start = try await max(0, log.head(of: run.id, timeout: .seconds(5)).end - 1_024)
+            return try await log.fetchPage(run.id, from: start, limit: 2_048, timeout: .seconds(5))
+        }
+        let lines = (page?.lines ?? []).filter { !$0.line.text.isEmpty }
         // Prefer task output to Rota's own notes, such as the size of an HTTP response.
         return (lines.last { $0.line.stream != .note } ?? lines.last).map {
             String(decoding: $0.line.text.prefix(300), as: UTF8.self)

@@ -81,7 +81,7 @@ package struct LogRoutes: Sendable {
             let (count, start) = (page.missing.count, page.missing.lowerBound)
             headers.append((name: "Rota-Log-Missing", value: "\(count) bytes from \(start)"))
         }
-        if remote.location != .own { headers.append((name: "Rota-Log-Copy", value: "true")) }
+        if case .copy = remote.location { headers.append((name: "Rota-Log-Copy", value: "true")) }
         return headers
     }
 

@@ -1,4 +1,4 @@
-// The log of a run on the node that holds it, or on one that has a copy.
+// The log of a run on its node, on a node that has a copy, or in the shared log store.
 
 internal import API
 internal import Documents
@@ -19,7 +19,12 @@ struct RemoteLog: LogReader {
         case own
         /// A copy on another node, with whatever was copied before the named node went down.
         case copy(of: NodeName)
+        /// The original in the shared log store, whose node has gone without closing it.
+        case abandoned
     }
+
+    /// The page of a log to which nothing has been written.
+    static let emptyPage = LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
 
     let node: NodeName
     let address: String
@@ -27,13 +32,21 @@ struct RemoteLog: LogReader {
     /// The tenant against whose connection limit the node counts a long poll.
     var tenant: String?
     var location = Location.own
-    /// Whether a missing log may still appear; a run has none until it prints something or ends.
+    /// Whether the log may still appear or grow; a run has none until it prints something or ends.
     var isAwaited: @Sendable () async throws(LogError) -> Bool = { false }
+    /// The shared log store, if the log is read from there and the node is not contacted.
+    var shared: (any LogReader)?
 
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
         let page = try await fetchPage(run, from: offset, limit: limit, timeout: .seconds(5))
-        guard case .copy(let holder) = location else { return page }
-        return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
+        if case .copy(let holder) = location {
+            return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
+        }
+        guard shared != nil, !page.isComplete, page.next >= page.end,
+            await ifAvailable({ try await isAwaited() }) == false
+        else { return page }
+        let text = "\(node) did not finish this log; the log store has it up to byte \(page.end)"
+        return Self.completing(page, from: offset, note: text, at: SystemClock.wall)
     }
 
     /// Fetches the smallest first page, which gives the log's length and whether it is complete.
@@ -48,6 +61,15 @@ struct RemoteLog: LogReader {
         limit: Int,
         timeout: Duration
     ) async throws(LogError) -> LogPage {
+        if let shared {
+            do throws(LogError) {
+                let limit = min(limit, LogPage.copyingBytes)
+                return try await shared.read(run, from: offset, limit: limit)
+            } catch {
+                guard case .noSuchLog = error, location == .abandoned else { throw error }
+                return Self.emptyPage
+            }
+        }
         // A node of release 0.1.0 ignores `packed` and returns JSON.
         let query =
             "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
@@ -57,7 +79,7 @@ struct RemoteLog: LogReader {
             response = try await self.response(of: run, query, timeout)
         } catch .noSuchLog(let run) {
             guard try await isAwaited() else { throw .noSuchLog(run) }
-            return LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
+            return Self.emptyPage
         }
         let isPacked = response.headers.contains { $0.value == LogPage.packedType }
         let page =
@@ -89,6 +111,15 @@ struct RemoteLog: LogReader {
             \(holder), which holds this log, does not respond; \(node) has a copy up to byte \
             \(page.end)
             """
+        return completing(page, from: offset, note: text, at: now)
+    }
+
+    private static func completing(
+        _ page: LogPage,
+        from offset: Int64,
+        note text: String,
+        at now: Instant
+    ) -> LogPage {
         // Do not repeat the note to a reader that has already reached the end.
         let isNew = page.next > offset
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
@@ -107,6 +138,7 @@ struct RemoteLog: LogReader {
     }
 
     func facts(of run: RunID, timeout: Duration) async throws(LogError) -> RunFacts {
+        if let shared { return try await shared.facts(of: run) }
         guard let facts = RunFacts(try await value(of: run, "facts", timeout)) else {
             throw .unavailable("\(address) returned invalid run details")
         }
@@ -116,15 +148,21 @@ struct RemoteLog: LogReader {
     /// Runs the search on the node, which avoids transferring the whole log.
     func search(_ run: RunID, _ question: LogSearchOptions) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
+            if let shared {
+                let hits = try await shared.search(run, for: question.needle, limit: question.limit)
+                return LogHitsView(lenient: hits.value)
+            }
             let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
             return LogHitsView(lenient: hits)
         } catch .noSuchLog(let run) {
+            if location == .abandoned { return LogHitsView() }
             guard try await isAwaited() else { throw .noSuchLog(run) }
             return LogHitsView()
         }
     }
 
     func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
+        if let shared { return await shared.wait(for: run, beyond: offset, timeout: timeout) }
         let wait = min(timeout, .seconds(25))
         var query = "log?offset=\(offset)&limit=0&wait=\(wait.milliseconds)"
         if let tenant {

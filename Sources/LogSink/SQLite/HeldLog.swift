@@ -1,0 +1,117 @@
+// Lists the logs in a node's files by their origin, which is the node that wrote them.
+
+internal import SQLite
+package import Vocabulary
+
+/// A log in a node's file, without its lines.
+package struct HeldLog: Equatable, Sendable {
+    /// The most logs of one origin that are listed.
+    static let listLimit = 200_000
+
+    package let run: RunID
+    package let job: UID
+    package let keep: Retention
+    package let length: LogLength
+    /// When the log was closed, or opened if it is still open.
+    package let time: Instant
+}
+
+extension SQLiteLogTables {
+    /// Lists the logs of `origin`, or all, newest first and without each job's `spareRuns`.
+    func heldLogs(of origin: NodeName?, spareRuns: Int) throws(LogError) -> [HeldLog] {
+        let sql = """
+            SELECT * FROM (
+                SELECT run, job, byte_limit, first_value(keep_runs) OVER runs - ?1 AS wanted,
+                    first_value(keep_age) OVER runs, end_offset, closed_at,
+                    coalesce(closed_at, opened_at), row_number() OVER runs AS place
+                FROM log \(origin == nil ? "" : "WHERE origin = ?2")
+                WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
+            ) WHERE place <= wanted ORDER BY run DESC LIMIT \(HeldLog.listLimit)
+            """
+        var values: [SQLValue] = [.integer(spareRuns)]
+        if let origin { values.append(.text(origin.text)) }
+        return try LogError.translating {
+            try connection.query(sql, values) { row in
+                var keep = Retention()
+                keep.logBytes = Int(row.integer(2))
+                keep.runs = Int(row.integer(3))
+                keep.age = .milliseconds(row.integer(4))
+                return HeldLog(
+                    run: RunID(row.text(0)),
+                    job: UID(row.text(1)),
+                    keep: keep,
+                    length: LogLength(end: row.integer(5), isComplete: !row.isNull(6)),
+                    time: Instant(unixMilliseconds: row.integer(7))
+                )
+            }
+        }
+    }
+}
+
+// These need a file that was opened with `holdsCopies`.
+extension SQLiteLogSink {
+    /// Lists the logs of `origin`, newest first.
+    ///
+    /// `spareRuns` is what was added to each job's `keep.runs`; those logs are left out.
+    package func heldLogs(of origin: NodeName, spareRuns: Int) throws(LogError) -> [HeldLog] {
+        try tables.heldLogs(of: origin, spareRuns: spareRuns)
+    }
+
+    /// Returns the origins of all logs, with one index lookup for each origin.
+    package func origins() throws(LogError) -> [NodeName] {
+        var found: [NodeName] = []
+        let sql = "SELECT origin FROM log WHERE origin > ? ORDER BY origin LIMIT 1"
+        while let next = try texts(sql, .text(found.last?.text ?? "")).first {
+            found.append(NodeName(next))
+        }
+        return found
+    }
+
+    /// Returns the newest logs whose origin was never recorded, as by an earlier release.
+    package func runsWithoutOrigin(limit: Int) throws(LogError) -> [RunID] {
+        try texts(
+            "SELECT run FROM log WHERE origin IS NULL ORDER BY id DESC LIMIT ?",
+            .integer(limit)
+        )
+        .map { RunID($0) }
+    }
+
+    /// Records the origin of `runs`; with `nil` they stay readable, but are no longer listed.
+    ///
+    /// Without `replacing`, an origin that has been recorded is kept.
+    package func setOrigin(
+        _ origin: NodeName?,
+        of runs: [RunID],
+        replacing: Bool = true
+    ) throws(LogError) {
+        let sql =
+            "UPDATE log SET origin = ?1 WHERE run = ?2 AND origin IS \(replacing ? "NOT ?1" : "NULL")"
+        try write {
+            for run in runs {
+                try tables.connection.run(sql, [.text(origin?.text ?? ""), .text(run.text)])
+            }
+        }
+    }
+
+    /// Gives a closed copy the ``HeldLog/time`` of its source, so that it keeps its age.
+    package func backdate(_ run: RunID, to time: Instant) throws(LogError) {
+        let sql = "UPDATE log SET closed_at = min(closed_at, ?) WHERE run = ?"
+        _ = try write {
+            try tables.connection.run(sql, [.integer(time.unixMilliseconds), .text(run.text)])
+        }
+    }
+
+    /// Returns when the next log to be removed for space was closed; `nil` below `bytes` of logs.
+    package func oldestTime(ifOver bytes: Int64) throws(LogError) -> Instant? {
+        let sql = """
+            SELECT min(closed_at) FROM log LEFT JOIN log_tenant USING (job)
+            GROUP BY tenant ORDER BY sum(kept) DESC LIMIT 1
+            """
+        return try LogError.translating {
+            guard try tables.connection.number("SELECT sum(kept) FROM log") > bytes else {
+                return nil
+            }
+            return Instant(unixMilliseconds: try tables.connection.number(sql))
+        }
+    }
+}

@@ -1,0 +1,100 @@
+// Keeps each log on two nodes while hosts come and go.
+
+internal import Gossip
+internal import LockLease
+internal import LogSink
+internal import MemberAPI
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// Copies the logs on this node that have too few holders.
+///
+/// Nothing records who holds a log. The candidates are asked, so any step can be repeated.
+struct LogRepair: Sendable {
+    private static let interval = Duration.seconds(3)
+    private static let handOverAttempts = 3
+
+    let holder: LogHolder
+    let store: any LeaseStore
+    let client: MemberClient
+    let members: @Sendable () -> [Member]
+
+    /// Repairs until the task is cancelled; `grace` is how long an absent node is waited for.
+    func run(grace: Duration, under monitor: ActivityMonitor) async {
+        var schedules: [NodeName: RepairSchedule] = [:]
+        var errors: [NodeName: any Error] = [:]
+        await monitor.loop("log-repair", every: Self.interval, isSlow: true) {
+            let origins = Set(try await holder.origins())
+            schedules = schedules.filter { origins.contains($0.key) }
+            errors = errors.filter { origins.contains($0.key) }
+            var pass = RepairPass(self)
+            for origin in origins where !Task.isCancelled && !holder.isLeaving.withLock({ $0 }) {
+                let candidates = HolderCandidates(for: origin, among: members())
+                var schedule = schedules[origin] ?? RepairSchedule(grace: grace)
+                let now = SystemClock.monotonic
+                let hasChanged = holder.changedOrigins.withLock { $0.remove(origin) } != nil
+                guard hasChanged || schedule.isDue(with: candidates, at: now) else { continue }
+                let purpose = RepairPass.Purpose.repair(waits: schedule.waitsForAbsent(at: now))
+                var isFinished = false
+                do {
+                    isFinished = try await pass.copy(origin, to: candidates, for: purpose).isFinal
+                    errors[origin] = nil
+                } catch { errors[origin] = error }
+                schedule.record(candidates, isFinished: isFinished, at: SystemClock.monotonic)
+                schedules[origin] = schedule
+            }
+            if let why = pass.refusal { monitor.log.warning("copies.not-repaired", ["why": why]) }
+            try await lookUpOrigins()
+            // Throw between checks too, so that a lasting failure is reported.
+            if let error = errors.values.first { throw error }
+        }
+    }
+
+    /// Looks up the origins of some copies that an earlier release sent or stored.
+    private func lookUpOrigins() async throws {
+        for file in try holder.copyFiles() {
+            let runs = try await file.runsWithoutOrigin(limit: LogHolder.batchLimit)
+            for run in runs {
+                try await file.setOrigin(store.anyRun(run)?.node, of: [run], replacing: false)
+            }
+        }
+    }
+
+    /// Makes sure that a node that stays has each log, and returns why not if that fails.
+    ///
+    /// It does not use the store, and takes about `limit` at most.
+    func handOver(within limit: Duration) async -> String? {
+        holder.isLeaving.withLock { $0 = true }
+        guard members().aliveNodes.contains(where: { $0.name != holder.name }) else { return nil }
+        return await withTaskGroup(of: String?.self) { group in
+            group.addTask {
+                do { return try await handOver() } catch { return "\(error)" }
+            }
+            group.addTask {
+                await Task.pause(for: limit)
+                return "not all logs were sent within \(limit.components.seconds) s"
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
+        }
+    }
+
+    private func handOver() async throws -> String? {
+        var origins = try await holder.origins()
+        var why: String?
+        for _ in 0..<Self.handOverAttempts where !origins.isEmpty {
+            var pass = RepairPass(self)
+            var left = 0
+            try await exchange(&origins, with: []).attemptEach { origin in
+                let candidates = HolderCandidates(for: origin, among: members())
+                let outcome = try await pass.copy(origin, to: candidates, for: .handOver)
+                left += outcome.left
+                if outcome.left > 0 { origins.append(origin) }
+            }
+            let cause = pass.refusal ?? pass.excluded.values.min() ?? "no node has space"
+            why = left == 0 ? nil : "no other node has \(left) of the logs: \(cause)"
+        }
+        return why
+    }
+}
