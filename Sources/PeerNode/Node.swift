@@ -100,6 +100,7 @@ extension NodeContext {
             { await pruneLogs() },
             { await pruneStore() },
             { await copier?.run(under: monitor) },
+            { await logRepair.run(grace: timings.absentHolder, under: monitor) },
             { await checkStoreHealth() },
             { await Notifier(self).run(listeningTo: notifierWakeUp) },
             { await compat.watchPings(under: monitor) },

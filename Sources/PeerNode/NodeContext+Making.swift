@@ -45,7 +45,8 @@ private struct NodeBuilder {
         let client = MemberClient(certificates: server.certificates) {
             services.keys.keys.memberToken
         }
-        let (copies, copier) = openCopies(logs, gossip, client)
+        let copier = logCopier(logs, gossip, client)
+        let proxy = logProxy(logs, services, client)
         let runner = runnerConnection(tenants)
         let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
         let completions = completions(store, runner, spans)
@@ -74,7 +75,8 @@ private struct NodeBuilder {
             services: services,
             events: TopicFeed(feed: services.feed, store: store) { gossip.members },
             logs: logs,
-            copies: copies,
+            logProxy: proxy,
+            holder: LogHolder(settings, log: log),
             copier: copier,
             runner: runner,
             completions: completions,
@@ -86,9 +88,8 @@ private struct NodeBuilder {
             client: client,
             broker: broker,
             operations: operations,
-            compat: CompatAPI(settings.member, services, operations, client: client),
-            tenants: tenants,
-            restoredLogs: RestoredLogs(path: settings.member.dataFolder + "/restored.db")
+            compat: CompatAPI(settings.member, services, operations, logs: proxy),
+            tenants: tenants
         )
     }
 
@@ -174,16 +175,29 @@ private struct NodeBuilder {
         return try url.reader(dataFolder: data, reread: setting.current)
     }
 
-    /// Opens the storage for other nodes' log copies and the copier for this node's; both are `nil`
-    /// if all nodes share one log store.
-    private func openCopies(
+    private func logProxy(
+        _ logs: any LogReader,
+        _ services: MemberServices,
+        _ client: MemberClient
+    ) -> LogProxy {
+        LogProxy(
+            store: services.store,
+            members: { [gossip = services.gossip] in gossip.members },
+            client: client,
+            shared: settings.sharesLogs ? logs : nil
+        )
+    }
+
+    /// Creates the copier for this node's logs; `nil` if all nodes share one log store.
+    private func logCopier(
         _ logs: any LogReader,
         _ gossip: GossipDriver,
         _ client: MemberClient
-    ) -> (LogCopies?, LogCopier?) {
-        if case .postgres = settings.logStore { return (nil, nil) }
+    ) -> LogCopier? {
+        if settings.sharesLogs { return nil }
         let me = settings.member.name
-        let copier = LogCopier(
+        return LogCopier(
+            origin: me,
             logs: logs,
             client: client,
             neighbour: {
@@ -194,13 +208,6 @@ private struct NodeBuilder {
             },
             log: log
         )
-        do throws(LogError) {
-            return (try LogCopies(dataFolder: settings.member.dataFolder), copier)
-        } catch {
-            // This is not fatal: the node just keeps no copies for others.
-            log.error("copies.not-opened", ["error": "\(error)"])
-            return (nil, copier)
-        }
     }
 
     private func dispatcher(

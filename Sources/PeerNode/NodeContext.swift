@@ -23,8 +23,10 @@ struct NodeContext: Sendable {
     /// The event streams that API clients can follow.
     let events: TopicFeed
     let logs: any LogReader
-    /// Copies of other nodes' logs; `nil` where all nodes keep their logs in one place.
-    let copies: LogCopies?
+    /// Reads any run's log from this node or another, even if all masters are down.
+    let logProxy: LogProxy
+    let holder: LogHolder
+    /// Copies new output to a neighbour; `nil` where all nodes keep their logs in one place.
     let copier: LogCopier?
     /// The connection to the separate process that executes tasks.
     var runner: RunnerConnection
@@ -43,7 +45,6 @@ struct NodeContext: Sendable {
     /// The endpoints that emulate other schedulers' APIs.
     let compat: CompatAPI
     let tenants: TenantWatch
-    let restoredLogs: RestoredLogs
     let health = NodeHealth()
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = PendingSends()
@@ -62,16 +63,18 @@ struct NodeContext: Sendable {
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
-    /// The reader for the logs of other nodes that are available on this one.
-    var sharedLogs: any LogReader { copies?.reader ?? logs }
+    var copies: LogCopies? { holder.copies }
+    var restoredLogs: RestoredLogs { holder.restored }
 
-    /// Reads any run's log from this node or another, even if all masters are down.
-    var logProxy: LogProxy {
-        LogProxy(
-            store: store,
-            members: { [gossip] in gossip.members },
-            client: client
-        )
+    var logRepair: LogRepair {
+        LogRepair(holder: holder, store: store, client: client) { [gossip] in gossip.members }
+    }
+
+    /// Returns the reader for another node's log: the copies here, or else a shared log store.
+    func reader(ofCopy run: RunID) async throws(LogError) -> any LogReader {
+        guard let copies else { return logs }
+        guard settings.sharesLogs else { return copies.reader }
+        return try await copies.sink.storedLengths(of: [run]).isEmpty ? logs : copies.reader
     }
 
     /// Returns the results of the node's readiness checks.

@@ -29,6 +29,9 @@ package struct NodeSettings: Sendable {
         self.member = member
     }
 
+    /// Whether the log store is a server that all nodes write to.
+    var sharesLogs: Bool { if case .postgres = logStore { true } else { false } }
+
     func path(of file: RunnerFile) -> String { file.path(in: member.dataFolder) }
 }
 
@@ -38,6 +41,9 @@ package struct NodeRetention: Sendable {
     package var totalBytes: Int64 = 4 << 30
     /// How often retention is applied, here and in the store; default 60 s.
     package var interval = Duration.seconds(60)
+
+    /// The size limit in bytes for copies of other nodes' logs.
+    var copyBytes: Int64 { totalBytes / 4 }
 
     /// Only the total is limited here; each job's `keep` decides the number and age of its logs.
     func policy(at now: Instant) -> LogRetention {

@@ -77,6 +77,8 @@ extension MemberProgram {
             "Requests per second per tenant; 0: no limit (5000)",
             in: 0...1_000_000
         ),
+        .text("log-store", "URL", "The nodes' PostgreSQL log store, to read logs without a node"),
+        .filePath("log-store-file", "A file with the log store's URL, if that contains a password"),
         .duration("audit-age", "DURATION", "How long the audit log is kept (365d)"),
         .text("oidc-issuer", "URL", "Enable single sign-on with this OpenID Connect provider"),
         .text("oidc-client-id", "ID", "Rota's client ID at the provider (rota)"),

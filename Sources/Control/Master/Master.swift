@@ -65,15 +65,12 @@ package struct Master: Sendable {
         }
         services.replica.observe { onPositionChange($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
-        let clock = EditClock(services.gossip)
+        let gossip = services.gossip
+        let clock = EditClock(gossip)
         let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendarCache, zones: zones)
         let sessions = Sessions(
-            site: .init(
-                master: settings.name.text,
-                ownURL: ownURL,
-                publicURL: api.publicURL
-            ),
+            site: .init(master: settings.name.text, ownURL: ownURL, publicURL: api.publicURL),
             operations: operations,
             authorizer: Authorizer(
                 replica: services.replica,
@@ -87,6 +84,7 @@ package struct Master: Sendable {
             services.keys.keys.memberToken
         }
         let limiter = RateLimiter(api)
+        let logs = try settings.logProxy(services, client)
         return MasterContext(
             settings: settings,
             api: api,
@@ -95,11 +93,9 @@ package struct Master: Sendable {
             address: server.address,
             log: log,
             services: services,
-            events: TopicFeed(feed: services.feed, store: services.store) {
-                [gossip = services.gossip] in
-                gossip.members
-            },
+            events: TopicFeed(feed: services.feed, store: services.store) { gossip.members },
             client: client,
+            logs: logs,
             operations: operations,
             clock: clock,
             schedules: schedules,
@@ -109,7 +105,7 @@ package struct Master: Sendable {
                 schedules: schedules
             ),
             limiter: limiter,
-            compat: CompatAPI(settings, services, operations, client: client) {
+            compat: CompatAPI(settings, services, operations, logs: logs) {
                 call throws(Problem) in
                 try limiter.admit(call, .role(.reader))
             }

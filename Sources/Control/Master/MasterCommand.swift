@@ -61,7 +61,7 @@ package enum MasterCommand {
             case ["join"]: return try await JoinCommand.run(invocation, as: .master)
             case ["doctor"]:
                 return await LocalDoctor.run(invocation, as: .master) {
-                    try MemberOptions($0).settings
+                    try MemberOptions($0).settings.addingLogStore(of: $0)
                 }
             case ["authority", "generate"]: return try AuthorityCommand.run(invocation)
             case ["user", "link"]: return try await UserCommand.run(invocation)
@@ -83,7 +83,7 @@ package enum MasterCommand {
         let log = DaemonLog(name: shared.name.text, minimumLevel: shared.logLevel)
         let stopping = StopSignals()
         let master = try await Master.make(
-            shared.settings,
+            try shared.settings.addingLogStore(of: invocation),
             api: try APISettings(invocation),
             log: log
         )

@@ -33,6 +33,8 @@ struct MasterContext: Sendable {
     /// Serves the event stream of job list changes, runs and membership.
     let events: TopicFeed
     let client: MemberClient
+    /// The source from which any run's log can be read.
+    let logs: LogProxy
     let operations: Operations
     /// This master's clock, corrected to agree with most other members.
     let clock: EditClock
@@ -56,15 +58,6 @@ struct MasterContext: Sendable {
     var calendars: CalendarCache { operations.calendarCache }
     /// Access to the job list in the store.
     var editor: Editor { operations.editor }
-
-    /// The source from which any run's log can be read.
-    var logs: LogProxy {
-        LogProxy(
-            store: store,
-            members: { gossip.members },
-            client: client
-        )
-    }
 
     /// The members that gossip knows, by name, without those that were removed for good.
     func listedMembers() async -> [Member] {

@@ -17,13 +17,13 @@ package struct CompatAPI: Sendable {
     ///   - settings: The enabled endpoints, and the member's name.
     ///   - services: The member's store, replica and gossip.
     ///   - operations: The operations that the endpoints call.
-    ///   - client: The client for calls to other members.
+    ///   - logs: Reads the logs of runs, and has the client for calls to other members.
     ///   - admit: Applies the rate limit to a call.
     package init(
         _ settings: MemberSettings,
         _ services: MemberServices,
         _ operations: Operations,
-        client: MemberClient,
+        logs: LogProxy,
         admit: @escaping @Sendable (Call) throws(Problem) -> Void = { _ in }
     ) {
         let keys = services.keys.keys
@@ -31,7 +31,7 @@ package struct CompatAPI: Sendable {
             name: settings.name,
             services: services,
             operations: operations,
-            client: client,
+            logs: logs,
             authorizer: Authorizer(replica: services.replica, keys: keys, store: services.store),
             admit: admit
         )

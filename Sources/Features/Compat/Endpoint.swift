@@ -78,11 +78,12 @@ struct CompatMember: Sendable {
     let name: NodeName
     let services: MemberServices
     let operations: Operations
-    let client: MemberClient
+    let logs: LogProxy
     let authorizer: Authorizer
     /// Applies the rate limit to a call, and throws if it is exceeded.
     let admit: @Sendable (Call) throws(Problem) -> Void
 
+    var client: MemberClient { logs.client }
     var registry: AppRegistry { operations.apps.registry }
 
     /// The job's first scheduled time after `now` that no pause covers.

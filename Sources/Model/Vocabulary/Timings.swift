@@ -24,6 +24,8 @@ package struct Timings: Equatable, Sendable {
     package var selfCheck = Duration.seconds(15)
     /// How long work may be overdue before that is reported.
     package var overdueWork = Duration.seconds(60)
+    /// How long a node may be away, as during a restart, before its logs are copied again.
+    package var absentHolder = Duration.seconds(300)
 
     package init() {}
 
@@ -45,6 +47,7 @@ package struct Timings: Equatable, Sendable {
             case "failing-activity": failingActivity = duration
             case "self-check": selfCheck = duration
             case "overdue-work": overdueWork = duration
+            case "absent-holder": absentHolder = duration
             default: return nil
             }
         }

@@ -86,12 +86,12 @@ data:
     gossip = 0.0.0.0:{{ add $port 2 }}
     advertise = auto
     store-file = /etc/rota/keys/store.url
+    log-store-file = /etc/rota/keys/store.url
     cluster-key-file = /etc/rota/keys/cluster.key
     tls-authority = /etc/rota/keys/authority.pem
     {{- if eq $role "master" }}
     tls-authority-key = /etc/rota/keys/authority.key
     {{- else }}
-    log-store-file = /etc/rota/keys/store.url
     host-rule = /etc/rota/host.rule
     after-stop = forgotten
   host.rule: |

@@ -16,6 +16,8 @@ package struct MemberSettings: Sendable {
     package var dataFolder: String
     /// The store's URL, such as `sqlite:///var/lib/rota/store.db`.
     package var store: FileSetting<String>
+    /// The URL of the log store that a master reads; a node has its own setting.
+    package var sharedLogStore: FileSetting<String>?
     /// The cluster's keys from the operator's file; the data folder may have newer ones.
     package var keyRing: KeyRing
     /// The path from which `keyRing` was read.

@@ -78,8 +78,7 @@ extension DkronRequest {
 
     /// Renders runs, each with the last `limit` bytes of its output, at most 64 KiB.
     func executions(_ runs: [RunRecord], of name: String, limit: Int) async -> [Value] {
-        let (store, gossip) = (member.services.store, member.services.gossip)
-        let logs = LogProxy(store: store, members: { gossip.members }, client: member.client)
+        let logs = member.logs
         var views: [Value] = []
         for run in runs {
             let output = run.state.isOpen ? "" : await logs.output(of: run, limit: Self.outputBytes)
