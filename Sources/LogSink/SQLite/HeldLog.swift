@@ -84,8 +84,8 @@ extension SQLiteLogSink {
         of runs: [RunID],
         replacing: Bool = true
     ) throws(LogError) {
-        let sql =
-            "UPDATE log SET origin = ?1 WHERE run = ?2 AND origin IS \(replacing ? "NOT ?1" : "NULL")"
+        let former = replacing ? "NOT ?1" : "NULL"
+        let sql = "UPDATE log SET origin = ?1 WHERE run = ?2 AND origin IS \(former)"
         try write {
             for run in runs {
                 try tables.connection.run(sql, [.text(origin?.text ?? ""), .text(run.text)])
