@@ -65,7 +65,8 @@ package struct Master: Sendable {
         }
         services.replica.observe { onPositionChange($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
-        let clock = EditClock(services.gossip)
+        let gossip = services.gossip
+        let clock = EditClock(gossip)
         let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendarCache, zones: zones)
         let sessions = Sessions(
@@ -85,6 +86,7 @@ package struct Master: Sendable {
             services.keys.keys.memberToken
         }
         let limiter = RateLimiter(api)
+        let logs = try settings.logProxy(services, client)
         return MasterContext(
             settings: settings,
             api: api,
@@ -93,11 +95,9 @@ package struct Master: Sendable {
             address: server.address,
             log: log,
             services: services,
-            events: TopicFeed(feed: services.feed, store: services.store) {
-                [gossip = services.gossip] in
-                gossip.members
-            },
+            events: TopicFeed(feed: services.feed, store: services.store) { gossip.members },
             client: client,
+            logs: logs,
             operations: operations,
             clock: clock,
             schedules: schedules,
@@ -107,7 +107,7 @@ package struct Master: Sendable {
                 schedules: schedules
             ),
             limiter: limiter,
-            compat: CompatAPI(settings, services, operations, client: client) {
+            compat: CompatAPI(settings, services, operations, logs: logs) {
                 call throws(Problem) in
                 try limiter.admit(call, .role(.reader))
             }

@@ -66,7 +66,7 @@ package enum MasterCommand {
             case ["recovery", "create"]: return try await RecoveryCommands.create(invocation)
             case ["doctor"]:
                 return await LocalDoctor.run(invocation, as: .master) {
-                    try MemberOptions($0).settings
+                    try MemberOptions($0).settings.addingLogStore(of: $0)
                 }
             case ["authority", "generate"]: return try AuthorityCommand.run(invocation)
             case ["user", "link"]: return try await UserCommand.run(invocation)
@@ -88,7 +88,7 @@ package enum MasterCommand {
         let log = DaemonLog(name: shared.name.text, minimumLevel: shared.logLevel)
         let stopping = StopSignals()
         let master = try await Master.make(
-            shared.settings,
+            try shared.settings.addingLogStore(of: invocation),
             api: try APISettings(invocation),
             log: log
         )

@@ -26,6 +26,8 @@ package struct Timings: Equatable, Sendable {
     package var overdueWork = Duration.seconds(60)
     /// How long an ephemeral node may be absent, as during a restart, before it is unregistered.
     package var absentEphemeralNode = Duration.seconds(60)
+    /// How long a node may be away, as during a restart, before its logs are copied again.
+    package var absentHolder = Duration.seconds(300)
 
     package init() {}
 
@@ -48,6 +50,7 @@ package struct Timings: Equatable, Sendable {
             case "self-check": selfCheck = duration
             case "overdue-work": overdueWork = duration
             case "absent-ephemeral-node": absentEphemeralNode = duration
+            case "absent-holder": absentHolder = duration
             default: return nil
             }
         }
