@@ -81,6 +81,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case shebangs
     /// Under a reverse proxy's path, the session cookie is limited to that path.
     case scopedCookies
+    /// Masters admit hosts that present a join token.
+    case joinTokens
 
     package var since: Release {
         switch self {
@@ -91,7 +93,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies:
+            .shebangs, .scopedCookies, .joinTokens:
             Release(0, 4, 0)
         }
     }
@@ -108,7 +110,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies:
+            .shebangs, .scopedCookies, .joinTokens:
             false
         }
     }

@@ -163,6 +163,12 @@ extension GossipMachine {
         }
         let targets = sample(Self.contactsPerRedial, of: absent)
         scheduleRedial(asking: failed.count + targets.count, at: now)
+        if roster.present.contains(where: \.isStreamOnly),
+            let address = failed.first?.address ?? targets.first
+        {
+            // Where datagrams are blocked, only a stream can end a partition.
+            pushPull(with: address, at: now)
+        }
         let mine = Frame.statement(ownStatement)
         for member in failed {
             let ping = Frame.ping(nextNumber(), target: nil, from: sender)

@@ -55,7 +55,7 @@ extension ClusterFeature {
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
-            .shebangs, .scopedCookies:
+            .shebangs, .scopedCookies, .joinTokens:
             false
         }
     }

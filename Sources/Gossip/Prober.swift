@@ -287,6 +287,7 @@ extension GossipMachine {
         if let probe = prober.probe, probe.number == number, probe.target == sender.name {
             // A relayed ack does not measure the direct path.
             if address == probe.address { measure(probe, answeredBy: sender, at: now) }
+            if address != nil, !probe.isIndirect { roster.recordDatagramReply(of: sender.name) }
             if address == nil { handleStreamOnlyReply(of: sender.name, at: now) }
             prober.recordSuccess()
         }
@@ -299,7 +300,7 @@ extension GossipMachine {
     /// Counts the reply, and repeats by stream a suspicion that datagrams cannot deliver.
     private mutating func handleStreamOnlyReply(of name: NodeName, at now: MonotonicInstant) {
         roster.recordStreamOnlyReply(of: name)
-        guard let member = roster[name]?.member, member.isStreamOnly, member.state == .suspect
+        guard let member = roster[name]?.member, member.state == .suspect
         else { return }
         sendByStream([statement(about: member, at: now)], to: member.address)
     }

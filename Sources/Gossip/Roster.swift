@@ -135,6 +135,11 @@ struct Roster: Equatable, Sendable {
         records[slot].member.streamOnlyReplies += count
     }
 
+    /// Records that `name` answered a datagram, from whichever of its addresses.
+    mutating func recordDatagramReply(of name: NodeName) {
+        if let slot = slotsByName[name] { records[slot].member.streamOnlyReplies = 0 }
+    }
+
     /// Records the round-trip time and clock offset measured by one probe.
     mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
         guard let slot = slotsByName[name] else { return }

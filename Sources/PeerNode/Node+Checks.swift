@@ -36,10 +36,10 @@ extension NodeContext {
     }
 
     /// Checks that a transient node's key file has the current cluster key, since such a node keeps
-    /// no other keys across a restart.
+    /// no other keys across a restart. An ephemeral node gets the current keys whenever it joins.
     private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
-        guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
+        guard settings.tags[Member.transientTag] == "yes", let path = settings.member.keyFile,
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
         else { return [] }
         return [.fail(.settings, reasons.keyFileOutdated(path), fix: reasons.saveKeys())]

@@ -265,7 +265,7 @@ extension ClusterYard {
             let due = try #require(next.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).last).0
             let start = due.replacing("T02", with: "T01")
             let planned = await desk.done("job pause load --from \(start) --for 2h")
-            #expect((planned.output + planned.errors).contains("blocks report"))
+            #expect((planned.output + planned.errors).contains("affects report"))
             #expect(await desk.done("why load --at \(due) -o json").document["verdict"] == "paused")
         }
     }

@@ -69,7 +69,13 @@ struct HostInstaller {
         installed = try InstalledHost(plan.layout)
         plan.tags = try NodeTags.parseForSettings(invocation.texts("tag"))
         plan.name = invocation.text("name") ?? plan.name
+        // A master that is added to a node's host takes the port before the node's.
+        let listen = try installed?.layout.values(of: "listen", for: .node).first
+        let ownPort = listen.flatMap { SocketAddress($0) }.map { Int($0.port) - 1 }
         plan.port = invocation.number("port") ?? plan.port
+        if !invocation.flag("port"), installed?.runs(program) == false {
+            plan.port = ownPort ?? plan.port
+        }
         if let text = invocation.text("address") {
             guard let address = SocketAddress(SocketAddress.join(text, 0)), !address.isWildcard
             else {
@@ -125,7 +131,8 @@ struct HostInstaller {
     ///
     /// Existing folders are left unchanged.
     mutating func prepareHost() throws {
-        if let installer {
+        // Repeating the command of an old release must not undo an upgrade.
+        if let installer, installed == nil || !FileStore.exists(Self.installedFolder) {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
                 let service = try HostUser.named(Self.serviceUser)
             else {

@@ -11,9 +11,12 @@ internal import Vocabulary
 /// Exchanges an invitation's ticket for the cluster's secrets, at whichever master responds.
 struct JoinClient {
     /// A master's response other than an admission.
-    private struct Refusal: Error, CustomStringConvertible {
+    struct Refusal: Error, CustomStringConvertible {
         let status: Int
         let description: String
+
+        /// Whether the ticket is valid, but does not allow what the host has asked for.
+        var isAboutRequest: Bool { status == 400 }
 
         /// Whether waiting cannot help; a conflict ends once the name's last owner is found dead.
         var isFinal: Bool { (400..<500).contains(status) && ![409, 429].contains(status) }

@@ -71,7 +71,9 @@ package enum JoinCommand {
             admission = try await client.requestAdmission(retryingFor: wait ?? .zero)
         } catch {
             try host.chooseAddress()
-            guard await isMember(host, as: program, of: invitation) else { throw error }
+            guard (error as? JoinClient.Refusal)?.isAboutRequest != true,
+                await isMember(host, as: program, of: invitation)
+            else { throw error }
             print("! the invitation was not used: \(error)")
             try host.reportUnchanged()
             return 0

@@ -152,6 +152,16 @@ package enum RecoveryCommands {
             try host.reportUnchanged()
             return 0
         }
+        if let trusted = try host.installed.map({
+            try MemberProgram.text(at: $0.layout.authorityFile)
+        }),
+            !trusted.contains(authority.certificate.trimmed)
+        {
+            throw MemberError(
+                "\(path) is older than the cluster's certificate authority. Recover on a new "
+                    + "host, and then replace the authority: rota-master authority generate --help"
+            )
+        }
         let url = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
         host.plan.keepsLogsInStore = file.keepsLogsInStore
         let (ring, token) = try await host.user.impersonate {

@@ -20,7 +20,8 @@ enum UserCommand {
         arguments: [Argument("NAME", "The user's name")],
         options: MemberOptions.storeOptions
             + MemberProgram.master.options.filter {
-                ["public-url", "listen", "tls-authority", "tls-certificate"].contains($0.name)
+                ["public-url", "listen", "advertise-http", "tls-authority", "tls-certificate"]
+                    .contains($0.name)
             },
         examples: [
             Example(
@@ -35,10 +36,14 @@ enum UserCommand {
             invocation.flag("tls-authority") || invocation.flag("tls-certificate")
             ? "https" : "http"
         let listen = invocation.text("listen") ?? "127.0.0.1:8470"
-        let host =
+        var host =
             SocketAddress(listen).flatMap {
                 $0.isWildcard ? SocketAddress.join(Machine.hostName, Int($0.port)) : nil
             } ?? listen
+        if let advertised = invocation.text("advertise-http") {
+            let name = SocketAddress.split(host)?.host ?? Machine.hostName
+            host = Int(advertised).map { SocketAddress.join(name, $0) } ?? advertised
+        }
         let site = Sessions.Site(
             master: "",
             ownURL: "\(scheme)://\(host)",

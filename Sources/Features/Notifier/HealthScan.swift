@@ -291,6 +291,8 @@ extension AlertMachine {
         // Checks also fail for problems that gossip reports sooner, as other incident kinds.
         let listed = Set(gossipedTopics.map(\.subject))
         for (name, failures) in failing where known[name]?.state != .failed {
+            // An ephemeral node that does not respond has probably been switched off.
+            if let member = known[name], member.isEphemeral, member.state != .alive { continue }
             var seen: Set<String> = []
             // For a stopped member, the only relevant failure is that it is back but unreachable.
             let current = known[name]?.state == .left ? failures.filter(\.isPortCheck) : failures

@@ -13,6 +13,13 @@ extension AddressRule {
     /// Decides how a proxy may reach `host`, which has the addresses `resolved` on this machine.
     package func proxyTarget(for host: String, resolved: [String]) -> ProxyTarget {
         let isNumeric = NumericAddress.bytes(host) != nil
+        // No domain ends in a number, but a proxy may read a host like `2130706435.` as an address.
+        let ending = host.split(separator: ".").last ?? ""
+        if !isNumeric, resolved.isEmpty,
+            ending.allSatisfy(\.isNumber) || ending.lowercased().hasPrefix("0x")
+        {
+            return .refused(.forbiddenAddress(host))
+        }
         let addresses = isNumeric ? [host] : resolved
         let allowed = addresses.filter { NumericAddress.bytes($0).map(allows) ?? false }
         let refusal = addresses.first { !allowed.contains($0) }

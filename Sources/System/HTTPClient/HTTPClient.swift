@@ -84,7 +84,11 @@ package final class HTTPClient: Sendable {
             // In a closed network, the resolver may never answer for outside names.
             let limit = rule.allowsProxyDNS ? min(timeout, .seconds(2)) : timeout
             let lookup = HTTPCall(url: "http://\(url.host)", connectTimeout: limit)
-            let route = TransferRoute.resolveOnly { text in found.withLock { $0.append(text) } }
+            let route = TransferRoute.resolveOnly { [loop] text in
+                found.withLock { $0.append(text) }
+                // Some releases of curl set no timer for trying the next address.
+                loop.wake()
+            }
             // This transfer always fails; its result is the addresses.
             _ = await transfer(lookup, to: url, by: route)
             if Task.isCancelled { throw HTTPClientError(.cancelled, url: url.redacted) }

@@ -249,6 +249,9 @@ final class Transfer {
         {
             return .broken("no response arrived, and reconnecting failed: \(reason)")
         }
+        let isTunnelPending = order.route.proxy != nil && !wasReady && order.call.mail == nil
+        let breaks = [CURLE_PROXY, CURLE_RECV_ERROR, CURLE_SEND_ERROR, CURLE_GOT_NOTHING]
+        if isTunnelPending, breaks.contains(code) { return .cannotConnect(reason) }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:
             return .tooLarge(limit: order.call.maximumResponse)
@@ -260,7 +263,9 @@ final class Transfer {
         case CURLE_COULDNT_CONNECT: return HTTPClientError.Kind(connectError: easy.connectError)
         case CURLE_OPERATION_TIMEDOUT:
             let limit = order.call.timeout
-            if easy.isConnected || limit.map({ $0 < order.call.connectTimeout }) == true {
+            if easy.isConnected && !isTunnelPending
+                || limit.map({ $0 < order.call.connectTimeout }) == true
+            {
                 return .timedOut(after: limit ?? .zero)
             }
             return .connectTimedOut(after: order.call.connectTimeout)

@@ -66,6 +66,9 @@ final class TransferLoop: Sendable {
         }
     }
 
+    /// Makes the thread go on without waiting for a socket or a timer; a transfer may call this.
+    func wake() { multi.wake() }
+
     private func run() {
         var running: [Transfer.Key: Transfer] = [:]
         var keys: [Number: Transfer.Key] = [:]

@@ -97,6 +97,9 @@ def test_a_job_without_a_node_alerts_and_the_vanished_node_does_not() -> None:
         webhook = watch_alerts(master)
         master.rota("job", "add", "report", "--shell", "true", "--on-tag", "pool=web")
         master.rota("job", "run", "report", "--wait")
+        for step in ["add"], ["use", "2"]:
+            eventually(lambda: "✓" in master.rota("cluster", "key", *step, code=None) + master.notes)
+        assert "cluster.key" not in master.rota("doctor", code=None), "an ephemeral node does not need a current key file"
         master.rota("node", "drain", "web", "--yes")
         web.kill()
         master.rota("job", "run", "report")

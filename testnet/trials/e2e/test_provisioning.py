@@ -44,6 +44,7 @@ def test_a_join_token_admits_only_what_it_allows_until_it_is_revoked() -> None:
 
         before = first.files() | web.files()
         assert UNCHANGED in web.join(token)
+        assert "does not allow" in web.join(first.rota("cluster", "join-token", "create", "db", "--tag", "pool=db"), code=1)
         first.rota("cluster", "join-token", "rm", "web", "--yes")
         assert "was revoked" in late.join(token, "--wait", "1h", code=1) and not late.files()
         assert UNCHANGED in web.join(token), "a member does not need the token any more"

@@ -105,7 +105,10 @@ struct ClusterBackup: CommandHandler {
         guard let path = given.text(Self.recoveryFile) else {
             guard let needed else { return nil }
             session.showProgress("")
-            session.warn("To restore the secrets too, add --recovery-file \(needed)")
+            session.warn(
+                "Without --recovery-file \(needed), the secrets stay unreadable, "
+                    + "unless this cluster has the old key."
+            )
             // Scripts go on, as they did before there were recovery files.
             if session.canPrompt { try session.confirm("Restore without the recovery file") }
             return nil

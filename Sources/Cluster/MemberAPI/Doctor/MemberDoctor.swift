@@ -138,7 +138,7 @@ package struct MemberDoctor: Sendable {
 
     /// Checks that the next `peerCount` members by name respond over HTTP and gossip.
     private func ports(of peerCount: Int) async -> [CheckResult] {
-        let present = gossip.members.filter(\.isPresent)
+        let present = gossip.members.filter { $0.isEphemeral ? $0.state == .alive : $0.isPresent }
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
         let peers = Array(ring.prefix(peerCount))

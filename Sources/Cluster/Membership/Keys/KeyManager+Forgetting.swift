@@ -27,4 +27,13 @@ extension KeyManager {
         }
         try await commit(edits, audit: audit)
     }
+
+    /// Deletes the mark that ``forget(_:registeredAs:audit:)`` left, unless it has changed since.
+    package func deleteMark(_ record: ObjectRecord) async throws(StoreError) {
+        do {
+            try await commit([Self.edit(record.key, nil, expecting: Self.unchanged(record))])
+        } catch {
+            guard case .conflict = error else { throw error }
+        }
+    }
 }

@@ -94,9 +94,8 @@ package final class KeyManager: Sendable {
 
     /// Calls ``sync()`` on each relevant change in the replica, until cancelled or removed.
     package func run(under monitor: ActivityMonitor) async {
-        let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
         while !Task.isCancelled, !isRemoved {
-            let cursor = feed.cursor(since: nil, filter: FeedFilter(kinds: kinds))
+            let cursor = feed.cursor(since: nil, filter: FeedFilter(kinds: [.keyring, .member]))
             await withTaskCancellationHandler {
                 await follow(cursor, monitor)
             } onCancel: {
@@ -111,7 +110,8 @@ package final class KeyManager: Sendable {
                 let items = try await cursor.next(timeout: Self.retryPeriod)
                 let hasChanges = items.contains { item in
                     switch item {
-                    case .put, .delete: true
+                    case .put(let record), .delete(let record):
+                        isMaster || record.key.kind == .keyring || isOwn(record)
                     case .bookmark, .lagging: false
                     }
                 }
@@ -124,6 +124,10 @@ package final class KeyManager: Sendable {
         } catch {
             log.debug("keys.list-restarted", ["why": "\(error)"])
         }
+    }
+
+    private func isOwn(_ record: ObjectRecord) -> Bool {
+        record.key == MemberDocument.key(of: local.name)
     }
 
     private var isAlone: Bool { gossip.members.count(where: \.isPresent) <= 1 }

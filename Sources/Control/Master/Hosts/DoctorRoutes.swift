@@ -42,7 +42,10 @@ struct DoctorRoutes: RouteGroup {
     }
 
     private func nodesWithLiveSessions() async throws(StoreError) -> [NodeName] {
-        try await master.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.node.name)
+        // The session of an ephemeral node outlasts its host for a while.
+        let vanished = Set(master.members.filter(\.hasVanished).map(\.name))
+        return try await master.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.node.name)
+            .filter { !vanished.contains($0) }
     }
 
     /// Runs `find`, and reports a failed read as a finding rather than as an empty result.

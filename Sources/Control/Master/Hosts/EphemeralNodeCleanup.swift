@@ -13,6 +13,10 @@ internal import Vocabulary
 ///
 /// Lists and alerts do not wait for this, since they ignore such a node as soon as it is gone.
 struct EphemeralNodeCleanup {
+    private static let nodesPerCheck = 100
+    /// How long the mark of `rota node forget` is needed: longer than gossip remembers a member.
+    private static let markRetention = Duration.seconds(4 * 86_400)
+
     let master: MasterContext
 
     /// Checks at intervals until cancelled; every master may do so at the same time.
@@ -21,21 +25,29 @@ struct EphemeralNodeCleanup {
         let interval = master.settings.timings.absentEphemeralNode
         await master.monitor.loop("ephemeral-nodes", every: interval, isSlow: true) {
             let earlier = absent
-            absent = try await absentNodes()
-            try await absent.filter(earlier.contains).attemptEach { try await forget($0) }
+            var records: [ObjectRecord] = []
+            try await master.replica.forEach(.member, in: "system") { records.append($0) }
+            let present = Set(master.members.filter(\.isPresent).map(\.name.text))
+            absent = records.filter {
+                !present.contains($0.key.name) && MemberDocument($0.body)?.isEphemeral == true
+            }
+            try await forget(absent.filter(earlier.contains))
+            let oldest = master.clock.now - Self.markRetention
+            for record in records
+            where record.updatedAt < oldest && MemberRemoval(record) == .forgotten {
+                try await master.keys.deleteMark(record)
+            }
         }
     }
 
-    private func absentNodes() async throws -> [ObjectRecord] {
-        let present = Set(master.members.filter(\.isPresent).map(\.name.text))
-        var absent: [ObjectRecord] = []
-        try await master.replica.forEach(.member, in: "system") { record in
-            guard !present.contains(record.key.name),
-                MemberDocument(record.body)?.isEphemeral == true
-            else { return }
-            absent.append(record)
+    /// Forgets nodes concurrently, because each may need its session to run out first.
+    private func forget(_ records: [ObjectRecord]) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for record in records.prefix(Self.nodesPerCheck) {
+                group.addTask { try await forget(record) }
+            }
+            try await group.waitForAll()
         }
-        return absent
     }
 
     private func forget(_ record: ObjectRecord) async throws {

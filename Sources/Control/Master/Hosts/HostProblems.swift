@@ -111,7 +111,7 @@ package final class HostProblems: Catalogue {
     )
     package let tagsNotAllowed = ProblemType<String, [String]>(
         "tags-not-allowed",
-        .notAllowed,
+        .badRequest,
         "The join token {name} does not allow these tags: {tags}.",
         hint: "Remove them from the command and from node.conf, or use another token"
     )

@@ -78,6 +78,7 @@ struct JoinTokenRoutes: RouteGroup {
     private func addresses(_ given: [String]) throws(Problem) -> [String] {
         let others = master.members.filter {
             $0.role == .master && $0.isPresent && $0.name != master.name
+                && [$0].lacking(.joinTokens).isEmpty
         }
         let running = [master.address] + others.map(\.httpAddress)
         guard !given.isEmpty else { return Array(running.prefix(Self.addressLimit)) }

@@ -64,7 +64,7 @@ struct MemberRemover: Sendable {
         let record = try await master.withStore {
             try await $0.object(MemberDocument.key(of: name))
         }
-        guard member != nil || record?.isDeleted == false else {
+        guard member != nil || record != nil else {
             let near = name.text.nearest(among: master.members.map(\.name.text))
             throw Problems.edits.noSuchNode(name, near)
         }

@@ -147,7 +147,13 @@ extension Sender {
         private func attempt(of result: Result<ChannelResponse, HTTPClientError>) -> Attempt {
             switch result {
             case .success(let response): channel.outcome(response)
-            case .failure(let error): Attempt(error.kind, channel.masking("\(error)"))
+            case .failure(let error):
+                // Another node may have a proxy that works.
+                if error.proxy != nil, case .cannotConnect = error.kind {
+                    .hostFailure(.later, channel.masking("\(error)"))
+                } else {
+                    Attempt(error.kind, channel.masking("\(error)"))
+                }
             }
         }
     }
