@@ -43,6 +43,7 @@ import Testing
             (strict + ", allow proxy-dns", "a", [], .unchanged),
             (strict + ", allow proxy-dns", "a", [good, bad], .refused(.forbiddenAddress(bad))),
             ("", "a", [], .unchanged),
+            ("", "2130706435", [], .refused(.forbiddenAddress("2130706435"))),
             ("", "a", ["fe80::1"], .refused(.forbiddenAddress("fe80::1"))),
             ("deny proxy-dns, allow proxy-dns", "a", [good], .address(good)),
         ]

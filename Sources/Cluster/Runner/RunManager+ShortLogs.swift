@@ -10,6 +10,8 @@ extension RunManager {
     private static let commitLimit = 256
     /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
     private static let reportTimeout = Duration.milliseconds(100)
+    /// The longest that a report waits for a shared log store, which may have to connect first.
+    private static let sharedReportTimeout = Duration.seconds(2)
 
     /// Records a run's start, and returns whether it closely follows another while the log store is
     /// healthy.
@@ -52,7 +54,8 @@ extension RunManager {
         guard isShort || sink.isShared && logs[run]?.isFailing == false else {
             return report(runReport)
         }
-        heldReports[run] = (runReport, SystemClock.monotonic + Self.reportTimeout, isShort)
+        let timeout = isShort ? Self.reportTimeout : Self.sharedReportTimeout
+        heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
         if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
     }
 
