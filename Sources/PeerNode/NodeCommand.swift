@@ -61,17 +61,9 @@ package enum NodeCommand {
         }
     }
 
-    /// Signs in to a shared log store anew, since the runner may have done so with an old password.
     private static func checkLogStore(_ given: Invocation) async throws -> [CheckResult] {
-        guard let url = try settings(given, MemberOptions(given)).logStore, case .postgres = url
-        else { return [] }
-        do throws(LogError) {
-            _ = try await url.reader().lengths(of: [RunID("")])
-            return []
-        } catch {
-            let failure = Reasons.checks.logStoreFails("\(error)")
-            return [.fail(.runner, failure, fix: "check the URL in log-store-file or log-store")]
-        }
+        guard case .postgres(let url) = try logStore(given) else { return [] }
+        return await CheckResult.ofLogStore(at: url, as: .runner)
     }
 
     private static func settings(
@@ -186,5 +178,4 @@ package enum NodeCommand {
         }
         return String(match.1)
     }
-
 }

@@ -15,8 +15,11 @@ import Vocabulary
         case "all": Holdings(lengths: [run: LogLength(end: 9, isComplete: true)])
         case "open": Holdings(lengths: [run: LogLength(end: 9, isComplete: false)])
         case "cut": Holdings(lengths: [run: LogLength(end: 4, isComplete: true)])
-        case "full": Holdings(fullThrough: Instant(unixSeconds: 50))
-        case "full-of-older": Holdings(fullThrough: Instant(unixSeconds: 49))
+        case "full": Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 50)))
+        case "full-of-older":
+            Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 49)))
+        case "full-of-others":
+            Holdings(cutoff: LogCutoff(tenant: "b", time: Instant(unixSeconds: 50)))
         default: Holdings()
         }
     }
@@ -26,6 +29,7 @@ import Vocabulary
             ("none all", 1, 0, ""), ("none none", 1, 1, "0"), ("none none none", 2, 2, "01"),
             ("all none none", 2, 1, "1"), ("open none", 1, 1, "0"), ("cut none", 1, 1, "1"),
             ("full full-of-older", 2, 2, "1"), ("all all none", 1, 0, ""), ("", 1, 1, ""),
+            ("full full-of-others", 2, 2, "1"),
         ] as [(String, Int, Int, String)]
     )
     func `a log goes to the first nodes that can take it, if it has too few holders`(
@@ -43,10 +47,59 @@ import Vocabulary
                 .decide(
                     run,
                     length: LogLength(end: 9, isComplete: true),
-                    time: Instant(unixSeconds: 50)
+                    time: Instant(unixSeconds: 50),
+                    tenant: "a"
                 )
             #expect(decision.shortfall == shortfall)
             #expect(decision.targets.map(\.text).joined() == (waits ? "" : targets))
+        }
+    }
+
+    @Test func `a handover, which knows no tenant, also sends to a full node`() {
+        let survey = HolderSurvey(wanted: 1, answers: [(NodeName("n2"), holdings("full"))])
+        let length = LogLength(end: 9, isComplete: true)
+        #expect(survey.decide(run, length: length, time: .epoch, tenant: nil).targets.count == 1)
+    }
+
+    /// Returns `count` nodes, of which the first `away` have left.
+    private func nodes(_ count: Int, away: Int = 0) -> [Member] {
+        (0..<count).map { index in
+            let state: MemberState = index < away ? .left : .alive
+            return Member(
+                name: NodeName("n\(index)"),
+                role: .node,
+                address: PeerAddress(""),
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
+            )
+        }
+    }
+
+    @Test(
+        arguments: [
+            ([2, 3], 0, false), ([2, 3], 1, true), ([1, 2], 0, true), ([2, 3, 2], 0, true),
+            ([9, 200], 0, true),
+        ] as [([Int], Int, Bool)]
+    )
+    func `a join matters only if a holder is needed or lost`(sizes: [Int], left: Int, isDue: Bool) {
+        let now = MonotonicInstant(sinceBoot: .zero)
+        let steps = sizes.map { HolderCandidates(for: NodeName("n0"), among: nodes($0)) }
+        var schedule = RepairSchedule(grace: .seconds(300))
+        schedule.record(steps[0], isFinished: true, left: left, at: now)
+        for step in steps { schedule.acceptJoins(in: step) }
+        #expect(schedule.isDue(with: steps[steps.count - 1], at: now) == isDue)
+    }
+
+    @Test func `each absence is waited for once`() {
+        var tracker = CandidateTracker(grace: .seconds(300))
+        let steps: [(Int, Int, Bool)] = [
+            (0, 1, true), (299, 1, true), (300, 1, false), (400, 2, true), (700, 2, false),
+            (701, 0, false), (702, 1, true),
+        ]
+        for (time, away, waits) in steps {
+            tracker.update(nodes(4, away: away), at: MonotonicInstant(sinceBoot: .seconds(time)))
+            let found = tracker.candidates(for: NodeName("n0"))
+            #expect(found.hasAbsent == waits)
+            #expect(found.alive.count == 4 - away)
         }
     }
 

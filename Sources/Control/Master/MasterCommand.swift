@@ -1,5 +1,7 @@
 // The command line of `rota-master`.
 
+internal import API
+internal import MemberAPI
 internal import Operations
 internal import SignIn
 package import CommandTable
@@ -65,7 +67,7 @@ package enum MasterCommand {
                 return try await RecoveryCommands.recover(invocation, makeAdmin: makeAdmin)
             case ["recovery", "create"]: return try await RecoveryCommands.create(invocation)
             case ["doctor"]:
-                return await LocalDoctor.run(invocation, as: .master) {
+                return await LocalDoctor.run(invocation, as: .master, ownChecks: checkLogStore) {
                     try MemberOptions($0).settings.addingLogStore(of: $0)
                 }
             case ["authority", "generate"]: return try AuthorityCommand.run(invocation)
@@ -80,6 +82,12 @@ package enum MasterCommand {
             default: return try await serve(invocation)
             }
         }
+    }
+
+    private static func checkLogStore(_ given: Invocation) async throws -> [CheckResult] {
+        let settings = try MemberOptions(given).settings.addingLogStore(of: given)
+        guard let url = settings.sharedLogStore?.initial else { return [] }
+        return await CheckResult.ofLogStore(at: url, as: .store)
     }
 
     private static func serve(_ invocation: Invocation) async throws -> Int32 {

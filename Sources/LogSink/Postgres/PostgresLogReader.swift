@@ -42,6 +42,7 @@ package actor PostgresLogReader: LogReader {
         from offset: Int64,
         limit: Int
     ) async throws(LogError) -> LogPage {
+        try checkCancellation()
         let count = LogRow.chunkCount(for: limit)
         var (row, chunks) = try fetch(run, from: offset, count: count)
         var page = row.page(from: offset, limit: limit)
@@ -56,9 +57,15 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
+        try checkCancellation()
         let response = try client.query("SELECT facts FROM log WHERE run = $1", .text(run.text))
         guard let row = response.first else { throw .noSuchLog(run) }
         return RunFacts(stored: row.text(0))
+    }
+
+    /// Drops a call whose caller has given up, so that calls do not pile up while the server hangs.
+    private func checkCancellation() throws(LogError) {
+        if Task.isCancelled { throw .unavailable("the read was cancelled") }
     }
 
     /// Closes logs that a lost host left open, so that retention removes them.
@@ -93,6 +100,7 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
+        guard !Task.isCancelled else { return }
         let step = PostgresLogQueries.row(of: run)
         guard let response = ifSuccessful({ try client.runWithRetry([step]) }),
             let row = PostgresLogQueries.row(response[0]), !row.isClosed, row.end <= offset

@@ -16,9 +16,24 @@ package struct HeldLog: Equatable, Sendable {
     package let time: Instant
 }
 
+/// The logs that a full file removes next: those of `tenant` that were closed up to `time`.
+package struct LogCutoff: Equatable, Sendable {
+    package let tenant: String
+    package let time: Instant
+
+    package init(tenant: String, time: Instant) {
+        self.tenant = tenant
+        self.time = time
+    }
+}
+
 extension SQLiteLogTables {
-    /// Lists the logs of `origin`, or all, newest first and without each job's `spareRuns`.
-    func heldLogs(of origin: NodeName?, spareRuns: Int) throws(LogError) -> [HeldLog] {
+    /// Lists the logs of `origin`, or all, newest first: each job's spare logs, or its others.
+    func heldLogs(
+        of origin: NodeName?,
+        spareRuns: Int,
+        spares: Bool = false
+    ) throws(LogError) -> [HeldLog] {
         let sql = """
             SELECT * FROM (
                 SELECT run, job, byte_limit, first_value(keep_runs) OVER runs - ?1 AS wanted,
@@ -26,7 +41,8 @@ extension SQLiteLogTables {
                     coalesce(closed_at, opened_at), row_number() OVER runs AS place
                 FROM log \(origin == nil ? "" : "WHERE origin = ?2")
                 WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
-            ) WHERE place <= wanted ORDER BY run DESC LIMIT \(HeldLog.listLimit)
+            ) WHERE place \(spares ? ">" : "<=") wanted
+            ORDER BY run DESC LIMIT \(HeldLog.listLimit)
             """
         var values: [SQLValue] = [.integer(spareRuns)]
         if let origin { values.append(.text(origin.text)) }
@@ -52,9 +68,14 @@ extension SQLiteLogTables {
 extension SQLiteLogSink {
     /// Lists the logs of `origin`, newest first.
     ///
-    /// `spareRuns` is what was added to each job's `keep.runs`; those logs are left out.
-    package func heldLogs(of origin: NodeName, spareRuns: Int) throws(LogError) -> [HeldLog] {
-        try tables.heldLogs(of: origin, spareRuns: spareRuns)
+    /// `spareRuns` is what was added to each job's `keep.runs`; those logs are left out, or with
+    /// `spares` are the only ones listed.
+    package func heldLogs(
+        of origin: NodeName,
+        spareRuns: Int,
+        spares: Bool = false
+    ) throws(LogError) -> [HeldLog] {
+        try tables.heldLogs(of: origin, spareRuns: spareRuns, spares: spares)
     }
 
     /// Returns the origins of all logs, with one index lookup for each origin.
@@ -101,17 +122,20 @@ extension SQLiteLogSink {
         }
     }
 
-    /// Returns when the next log to be removed for space was closed; `nil` below `bytes` of logs.
-    package func oldestTime(ifOver bytes: Int64) throws(LogError) -> Instant? {
+    /// Returns which logs are removed next for space; `nil` below `bytes` of logs.
+    package func cutoff(ifOver bytes: Int64) throws(LogError) -> LogCutoff? {
         let sql = """
-            SELECT min(closed_at) FROM log LEFT JOIN log_tenant USING (job)
+            SELECT coalesce(tenant, ''), coalesce(min(closed_at), 0)
+            FROM log LEFT JOIN log_tenant USING (job)
             GROUP BY tenant ORDER BY sum(kept) DESC LIMIT 1
             """
         return try LogError.translating {
             guard try tables.connection.number("SELECT sum(kept) FROM log") > bytes else {
                 return nil
             }
-            return Instant(unixMilliseconds: try tables.connection.number(sql))
+            return try tables.connection.query(sql, []) { row in
+                LogCutoff(tenant: row.text(0), time: Instant(unixMilliseconds: row.integer(1)))
+            }.first
         }
     }
 }

@@ -6,8 +6,8 @@ internal import Vocabulary
 /// A node's answer to the question which of some logs it holds.
 struct Holdings: Equatable, Sendable {
     var lengths: [RunID: LogLength] = [:]
-    /// If the node is short of space, the time up to which it would remove a copy again at once.
-    var fullThrough: Instant?
+    /// If the node is short of space, the copies that it would remove again at once.
+    var cutoff: LogCutoff?
 }
 
 extension Holdings {
@@ -15,8 +15,11 @@ extension Holdings {
         let logs = lengths.map {
             Value.array([.string($0.text), .integer($1.end), .bool($1.isComplete)])
         }
-        let time: Value = fullThrough.map { .integer($0.unixMilliseconds) } ?? .null
-        return ["logs": .array(logs), "full_through": time]
+        guard let cutoff else { return ["logs": .array(logs)] }
+        return [
+            "logs": .array(logs), "full_tenant": .string(cutoff.tenant),
+            "full_through": .integer(cutoff.time.unixMilliseconds),
+        ]
     }
 
     /// Parses the output of ``value``; returns `nil` for anything else.
@@ -28,7 +31,9 @@ extension Holdings {
             else { return nil }
             lengths[RunID(run)] = LogLength(end: end, isComplete: isComplete)
         }
-        fullThrough = value["full_through"]?.integer.map { Instant(unixMilliseconds: $0) }
+        if let tenant = value["full_tenant"]?.string, let time = value["full_through"]?.integer {
+            cutoff = LogCutoff(tenant: tenant, time: Instant(unixMilliseconds: time))
+        }
     }
 }
 
@@ -48,14 +53,15 @@ struct HolderSurvey {
     /// Whether a candidate that gave no answer may soon return with its logs.
     var awaitsCandidate = false
 
-    func decide(_ run: RunID, length: LogLength, time: Instant) -> Decision {
+    /// Picks the nodes that get a log; without a `tenant`, no cutoff applies.
+    func decide(_ run: RunID, length: LogLength, time: Instant, tenant: String?) -> Decision {
         let lacking = answers.filter { $0.holdings.lengths[run]?.covers(length) != true }
         let shortfall = max(0, wanted - (answers.count - lacking.count))
         guard !awaitsCandidate else { return Decision(shortfall: shortfall, targets: []) }
         let able = lacking.filter { _, holdings in
             // A shorter copy that was closed for its age cannot be continued.
             holdings.lengths[run]?.isComplete != true
-                && holdings.fullThrough.map { $0 < time } != false
+                && holdings.cutoff.map { $0.tenant != tenant || $0.time < time } != false
         }
         return Decision(shortfall: shortfall, targets: able.prefix(shortfall).map(\.node))
     }

@@ -13,6 +13,7 @@ final class LogHolder: Sendable {
     static let storePath = "/v1/member/held-logs"
     /// The most logs in one request.
     static let batchLimit = 200
+    private static let cutoffLifetime = Duration.seconds(10)
 
     let name: NodeName
     /// The runner's file; beside a shared log store, it has the logs that did not go there.
@@ -25,6 +26,7 @@ final class LogHolder: Sendable {
     /// The origins that have gained logs here since their holders were last counted.
     let changedOrigins = Mutex<Set<NodeName>>([])
     private let copyBytes: Int64
+    private let lastCutoff = Mutex<(value: LogCutoff?, expiry: MonotonicInstant)?>(nil)
 
     init(_ settings: NodeSettings, log: DaemonLog) {
         let data = settings.member.dataFolder
@@ -55,18 +57,26 @@ final class LogHolder: Sendable {
     }
 
     /// Lists the logs of `origin` by file, without those that ``LogCopier`` is still following.
-    func logs(of origin: NodeName) async throws(LogError) -> [(any LogReader, [HeldLog])] {
+    ///
+    /// With `spares`, it lists the copies beyond each job's `keep.runs` instead.
+    func logs(
+        of origin: NodeName,
+        spares: Bool
+    ) async throws(LogError) -> [(any LogReader, [HeldLog])] {
         var lists: [(any LogReader, [HeldLog])] = []
-        if origin == name {
+        if origin == name, !spares {
             let includesOpen = isLeaving.withLock { $0 }
             lists.append(
                 (own, try await own.heldLogs().filter { includesOpen || $0.length.isComplete })
             )
         }
         for file in try copyFiles() {
-            lists.append(
-                (file, try await file.heldLogs(of: origin, spareRuns: LogCopies.spareRuns))
+            let logs = try await file.heldLogs(
+                of: origin,
+                spareRuns: LogCopies.spareRuns,
+                spares: spares
             )
+            lists.append((file, logs))
         }
         return lists
     }
@@ -97,9 +107,20 @@ final class LogHolder: Sendable {
                 $0.covers($1) ? $0 : $1
             }
         }
-        // Pruning leaves a full file a little below its limit.
-        holdings.fullThrough = try await copies.sink.oldestTime(ifOver: copyBytes / 10 * 9)
+        holdings.cutoff = try await cutoff(of: copies)
         return holdings.value
+    }
+
+    /// Returns a recent cutoff, since computing one reads the row of every copy.
+    private func cutoff(of copies: LogCopies) async throws(LogError) -> LogCutoff? {
+        if let last = lastCutoff.withLock({ $0 }), SystemClock.monotonic < last.expiry {
+            return last.value
+        }
+        // Pruning leaves a full file a little below its limit.
+        let value = try await copies.sink.cutoff(ifOver: copyBytes / 10 * 9)
+        let expiry = SystemClock.monotonic + Self.cutoffLifetime
+        lastCutoff.withLock { $0 = (value: value, expiry: expiry) }
+        return value
     }
 
     /// Encodes a part of `log` for ``storePath``.

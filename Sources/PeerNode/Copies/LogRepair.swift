@@ -24,24 +24,32 @@ struct LogRepair: Sendable {
     func run(grace: Duration, under monitor: ActivityMonitor) async {
         var schedules: [NodeName: RepairSchedule] = [:]
         var errors: [NodeName: any Error] = [:]
+        var tracker = CandidateTracker(grace: grace)
         await monitor.loop("log-repair", every: Self.interval, isSlow: true) {
             let origins = Set(try await holder.origins())
             schedules = schedules.filter { origins.contains($0.key) }
             errors = errors.filter { origins.contains($0.key) }
+            tracker.update(members(), at: SystemClock.monotonic)
             var pass = RepairPass(self)
             for origin in origins where !Task.isCancelled && !holder.isLeaving.withLock({ $0 }) {
-                let candidates = HolderCandidates(for: origin, among: members())
+                let candidates = tracker.candidates(for: origin)
+                schedules[origin]?.acceptJoins(in: candidates)
                 var schedule = schedules[origin] ?? RepairSchedule(grace: grace)
                 let now = SystemClock.monotonic
                 let hasChanged = holder.changedOrigins.withLock { $0.remove(origin) } != nil
                 guard hasChanged || schedule.isDue(with: candidates, at: now) else { continue }
                 let purpose = RepairPass.Purpose.repair(waits: schedule.waitsForAbsent(at: now))
-                var isFinished = false
+                var outcome = RepairPass.Outcome(isFinal: false)
                 do {
-                    isFinished = try await pass.copy(origin, to: candidates, for: purpose).isFinal
+                    outcome = try await pass.copy(origin, to: candidates, for: purpose)
                     errors[origin] = nil
                 } catch { errors[origin] = error }
-                schedule.record(candidates, isFinished: isFinished, at: SystemClock.monotonic)
+                schedule.record(
+                    candidates,
+                    isFinished: outcome.isFinal,
+                    left: outcome.left,
+                    at: SystemClock.monotonic
+                )
                 schedules[origin] = schedule
             }
             if let why = pass.refusal { monitor.log.warning("copies.not-repaired", ["why": why]) }
@@ -81,18 +89,28 @@ struct LogRepair: Sendable {
     }
 
     private func handOver() async throws -> String? {
-        var origins = try await holder.origins()
+        // The copies of a departed origin are the likeliest to have no other holder.
+        let alive = Set(members().aliveNodes.map(\.name) + [holder.name])
+        let all = try await holder.origins()
+        let origins = all.filter { !alive.contains($0) } + all.filter { alive.contains($0) }
+        let why = try await send(origins, for: .handOver(spares: false))
+        let whyOfSpares = try await send(origins, for: .handOver(spares: true))
+        return why ?? whyOfSpares
+    }
+
+    private func send(_ all: [NodeName], for purpose: RepairPass.Purpose) async throws -> String? {
+        var origins = all
         var why: String?
         for _ in 0..<Self.handOverAttempts where !origins.isEmpty {
             var pass = RepairPass(self)
             var left = 0
             try await exchange(&origins, with: []).attemptEach { origin in
                 let candidates = HolderCandidates(for: origin, among: members())
-                let outcome = try await pass.copy(origin, to: candidates, for: .handOver)
+                let outcome = try await pass.copy(origin, to: candidates, for: purpose)
                 left += outcome.left
                 if outcome.left > 0 { origins.append(origin) }
             }
-            let cause = pass.refusal ?? pass.excluded.values.min() ?? "no node has space"
+            let cause = pass.refusal ?? pass.excluded.values.min() ?? "no node can take them"
             why = left == 0 ? nil : "no other node has \(left) of the logs: \(cause)"
         }
         return why

@@ -13,7 +13,11 @@ struct RepairPass {
         /// Two candidates should hold each log; with `waits`, nothing is sent while one is away.
         case repair(waits: Bool)
         /// One other candidate should hold each log, which later makes the second copy.
-        case handOver
+        ///
+        /// It covers either the `spares`, which are the copies beyond `keep.runs`, or the rest.
+        case handOver(spares: Bool)
+
+        var isHandOver: Bool { if case .handOver = self { true } else { false } }
     }
 
     struct Outcome {
@@ -28,6 +32,8 @@ struct RepairPass {
     /// Why another node gave no usable answer.
     private struct PeerError: Error {
         let why: String
+        /// Whether the node lacks the route, as releases before 0.4.0 do.
+        var isUnsupported = false
     }
 
     private static let pageBytes = 32_768
@@ -38,6 +44,10 @@ struct RepairPass {
     private(set) var excluded: [NodeName: String] = [:]
     /// The nodes that answered, but then did not store what they were sent.
     private var refusing: Set<NodeName> = []
+    /// The nodes that take no part in repairs, and so are not waited for.
+    private var unsupported: Set<NodeName> = []
+    /// The tenants of the jobs whose runs have been looked up; empty in a handover.
+    private var tenants: [UID: String] = [:]
 
     init(_ repair: LogRepair) { self.repair = repair }
 
@@ -53,21 +63,22 @@ struct RepairPass {
     ) async throws -> Outcome {
         var outcome = Outcome()
         let peers = candidates.alive.filter { $0.name != repair.holder.name }
-        guard !peers.isEmpty || purpose == .handOver else { return outcome }
+        guard !peers.isEmpty || purpose.isHandOver else { return outcome }
         // A holder that is no longer a candidate does not count, since readers may not ask it.
-        let wanted = purpose == .handOver || peers.count < candidates.alive.count ? 1 : 2
-        for (file, logs) in try await repair.holder.logs(of: origin) {
+        let wanted = purpose.isHandOver || peers.count < candidates.alive.count ? 1 : 2
+        for (file, logs) in try await lists(of: origin, among: candidates, for: purpose) {
             var rest = logs[...]
             while !rest.isEmpty {
                 try Task.checkCancellation()
                 let batch = rest.prefix(LogHolder.batchLimit)
                 var survey = HolderSurvey(wanted: wanted, answers: await ask(peers, about: batch))
-                let hasSilent = peers.contains {
+                let capable = peers.filter { !unsupported.contains($0.name) }
+                let hasSilent = capable.contains {
                     excluded[$0.name] != nil && !refusing.contains($0.name)
                 }
                 survey.awaitsCandidate =
                     purpose == .repair(waits: true) && (candidates.hasAbsent || hasSilent)
-                let (shares, left) = try await plan(batch, by: survey, for: purpose)
+                let (shares, left) = try await plan(batch, of: origin, by: survey, for: purpose)
                 let refusals = refusing.count
                 for (name, holdings) in survey.answers {
                     guard let share = shares[name],
@@ -84,7 +95,7 @@ struct RepairPass {
                 guard refusing.count == refusals else { continue }
                 rest = rest.dropFirst(batch.count)
                 outcome.left += left
-                if left > 0, survey.awaitsCandidate || survey.answers.count < peers.count {
+                if left > 0, survey.awaitsCandidate || survey.answers.count < capable.count {
                     outcome.isFinal = false
                     if survey.awaitsCandidate { return outcome }
                 }
@@ -93,22 +104,42 @@ struct RepairPass {
         return outcome
     }
 
+    private func lists(
+        of origin: NodeName,
+        among candidates: HolderCandidates,
+        for purpose: Purpose
+    ) async throws -> [(any LogReader, [HeldLog])] {
+        let holder = repair.holder
+        var found = try await holder.logs(of: origin, spares: purpose == .handOver(spares: true))
+        if !purpose.isHandOver, !candidates.alive.contains(where: { $0.name == origin }) {
+            found += try await holder.logs(of: origin, spares: true)
+        }
+        return found
+    }
+
     /// Returns the logs to send to each node, and how many will still have too few holders.
-    private func plan(
+    private mutating func plan(
         _ logs: ArraySlice<HeldLog>,
+        of origin: NodeName,
         by survey: HolderSurvey,
         for purpose: Purpose
     ) async throws -> (shares: [NodeName: [HeldLog]], left: Int) {
         var shares: [NodeName: [HeldLog]] = [:]
         var left = 0
         for log in logs {
-            let decision = survey.decide(log.run, length: log.length, time: log.time)
-            // Sending an empty log costs less than asking the store about it.
-            if purpose != .handOver, !decision.targets.isEmpty, log.length.end > 0,
-                try await repair.store.anyRun(log.run) == nil
-            {
-                try await repair.holder.copies?.sink.setOrigin(nil, of: [log.run])
-                continue
+            let decide = { (tenant: String?) in
+                survey.decide(log.run, length: log.length, time: log.time, tenant: tenant)
+            }
+            var decision = decide(tenants[log.job])
+            // Most of a node's own logs are empty, and sending one costs less than a lookup.
+            let isOwnAndEmpty = origin == repair.holder.name && log.length.end == 0
+            if !purpose.isHandOver, !decision.targets.isEmpty, !isOwnAndEmpty {
+                guard let record = try await repair.store.anyRun(log.run) else {
+                    try await repair.holder.copies?.sink.setOrigin(nil, of: [log.run])
+                    continue
+                }
+                tenants[log.job] = record.name.tenant
+                decision = decide(record.name.tenant)
             }
             for target in decision.targets { shares[target, default: []].append(log) }
             if decision.targets.count < decision.shortfall { left += 1 }
@@ -123,17 +154,19 @@ struct RepairPass {
         let runs = logs.map { Value.string($0.run.text) }
         let pass = self
         var answers: [NodeName: Holdings] = [:]
-        await withTaskGroup(of: (NodeName, Holdings?, failure: String).self) { group in
+        await withTaskGroup(of: (NodeName, Holdings?, failure: PeerError).self) { group in
             for peer in peers where excluded[peer.name] == nil {
                 group.addTask {
                     do throws(PeerError) {
                         let answer = try await pass.post(runs, at: LogHolder.surveyPath, to: peer)
-                        return (peer.name, Holdings(answer), "\(peer.name) sent an invalid answer")
-                    } catch { return (peer.name, nil, error.why) }
+                        let invalid = PeerError(why: "\(peer.name) sent an invalid answer")
+                        return (peer.name, Holdings(answer), invalid)
+                    } catch { return (peer.name, nil, error) }
                 }
             }
             for await (name, holdings, failure) in group {
-                if let holdings { answers[name] = holdings } else { excluded[name] = failure }
+                if let holdings { answers[name] = holdings } else { excluded[name] = failure.why }
+                if failure.isUnsupported { unsupported.insert(name) }
             }
         }
         return peers.compactMap { peer in answers[peer.name].map { (peer.name, $0) } }
@@ -207,7 +240,10 @@ struct RepairPass {
         let answer = JSON.parseIfValid(response.body)
         guard response.status == 200, let answer else {
             let detail = answer?["detail"]?.string?.truncated(to: 500) ?? ""
-            throw PeerError(why: "\(peer.name) returned HTTP \(response.status). \(detail)")
+            throw PeerError(
+                why: "\(peer.name) returned HTTP \(response.status). \(detail)",
+                isUnsupported: response.status == 404
+            )
         }
         guard answer["leaving"]?.bool != true else {
             throw PeerError(why: "\(peer.name) is stopping")

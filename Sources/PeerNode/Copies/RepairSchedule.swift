@@ -33,6 +33,39 @@ struct HolderCandidates: Equatable, Sendable {
     }
 }
 
+/// Times the absence of each node, and keeps each origin's candidates until the nodes change.
+struct CandidateTracker {
+    private let grace: Duration
+    private var absentSince: [NodeName: MonotonicInstant] = [:]
+    /// The nodes that are alive, or have been away for less than `grace`.
+    private var nodes: [Member] = []
+    private var cached: [NodeName: HolderCandidates] = [:]
+
+    init(grace: Duration) { self.grace = grace }
+
+    mutating func update(_ members: [Member], at now: MonotonicInstant) {
+        var since: [NodeName: MonotonicInstant] = [:]
+        var current: [Member] = []
+        for member in members where member.role == .node {
+            if member.state != .alive {
+                let start = absentSince[member.name] ?? now
+                since[member.name] = start
+                guard now < start + grace else { continue }
+            }
+            current.append(member)
+        }
+        let isSame = current.elementsEqual(nodes) { $0.name == $1.name && $0.version == $1.version }
+        if !isSame { cached = [:] }
+        (nodes, absentSince) = (current, since)
+    }
+
+    mutating func candidates(for origin: NodeName) -> HolderCandidates {
+        let found = cached[origin] ?? HolderCandidates(for: origin, among: nodes)
+        cached[origin] = found
+        return found
+    }
+}
+
 /// The state of the repair of one origin's logs.
 struct RepairSchedule {
     /// The time between checks while the candidates stay the same, and after an unfinished one.
@@ -43,8 +76,20 @@ struct RepairSchedule {
     let grace: Duration
     private var last: (candidates: HolderCandidates, at: MonotonicInstant)?
     private var unfinishedSince: MonotonicInstant?
+    /// Whether some logs may be waiting for one more candidate.
+    private var needsHolders = false
 
     init(grace: Duration) { self.grace = grace }
+
+    /// Accepts a change that removes no holder, so that it makes no check due.
+    ///
+    /// A newcomer is remembered, since it may receive logs and then leave.
+    mutating func acceptJoins(in candidates: HolderCandidates) {
+        guard let known = last, !needsHolders,
+            known.candidates.alive.allSatisfy({ candidates.alive.contains($0) })
+        else { return }
+        last = (candidates, known.at)
+    }
 
     func isDue(with candidates: HolderCandidates, at now: MonotonicInstant) -> Bool {
         guard let last, last.candidates == candidates else { return true }
@@ -55,8 +100,13 @@ struct RepairSchedule {
     /// Whether an absent candidate is still waited for; further absences do not extend the wait.
     func waitsForAbsent(at now: MonotonicInstant) -> Bool { now < (unfinishedSince ?? now) + grace }
 
-    mutating func record(_ candidates: HolderCandidates, isFinished: Bool, at now: MonotonicInstant)
-    {
+    mutating func record(
+        _ candidates: HolderCandidates,
+        isFinished: Bool,
+        left: Int = 0,
+        at now: MonotonicInstant
+    ) {
+        needsHolders = !isFinished || left > 0 || candidates.alive.count < 2
         last = (candidates, now)
         unfinishedSince = isFinished ? nil : unfinishedSince ?? now
     }

@@ -1,6 +1,7 @@
 // The result of one check of `rota doctor`.
 
 package import API
+internal import LogSink
 package import Operations
 internal import Platform
 package import Vocabulary
@@ -114,6 +115,19 @@ extension [CheckResult] {
                 view.remedy = result.remedy
             }
             return Encoded(view)
+        }
+    }
+}
+
+extension CheckResult {
+    /// Signs in to a shared log store anew, since a daemon may have done so with an old password.
+    package static func ofLogStore(at url: String, as check: Check) async -> [CheckResult] {
+        do throws(LogError) {
+            _ = try await PostgresLogReader(url: url).lengths(of: [RunID("")])
+            return []
+        } catch {
+            let failure = Reasons.checks.logStoreFails("\(error)")
+            return [.fail(check, failure, fix: "check the URL in log-store-file or log-store")]
         }
     }
 }

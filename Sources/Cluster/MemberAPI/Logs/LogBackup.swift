@@ -11,7 +11,7 @@ package struct LogBackup: Sendable {
 
     /// The offsets still to read, excluding anything that an open run prints later.
     package private(set) var rest: Range<Int64>
-    /// Why the end of the log is missing, if only an incomplete copy was found.
+    /// Why the end of the log is missing, if it is unfinished or only an incomplete copy was found.
     package private(set) var truncationReason: String?
     private let run: RunRecord
     private let remote: RemoteLog
@@ -33,6 +33,11 @@ package struct LogBackup: Sendable {
             truncationReason = """
                 The log of run \(run.id) is on \(run.node), which does not respond; \(remote.node) \
                 has a copy up to byte \(page.end).
+                """
+        } else if remote.location == .abandoned {
+            truncationReason = """
+                \(run.node) did not finish the log of run \(run.id); the log store has it up to \
+                byte \(page.end).
                 """
         }
     }

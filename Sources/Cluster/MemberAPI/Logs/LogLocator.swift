@@ -19,6 +19,8 @@ struct LogLocator {
     private static let copyLimit = 16
     /// How long after a run ends its log may still arrive.
     private static let closeGrace = Duration.seconds(2)
+    /// The same for a node that is present, whose runner retries the log store for a minute.
+    private static let retryGrace = Duration.seconds(90)
     let proxy: LogProxy
 
     /// Locates a readable log of `run`, and returns it with a minimal first page.
@@ -72,8 +74,10 @@ struct LogLocator {
         var log = remoteLog(of: run, at: "")
         log.shared = shared
         log.isAwaited = { [proxy, isRunning = log.isAwaited] () async throws(LogError) in
-            if proxy.isPresent(run.node) { return true }
-            return try await isRunning()
+            guard proxy.isPresent(run.node) else { return try await isRunning() }
+            // The name may now belong to another host, which will never close this log.
+            guard let end = run.finishedAt else { return true }
+            return end.duration(to: SystemClock.wall) < Self.retryGrace
         }
         return log
     }
@@ -192,7 +196,7 @@ struct LogLocator {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     func facts(of run: RunRecord) async -> RunFacts? {
-        if let facts = await ifAvailable({ try await proxy.shared?.facts(of: run.id) }) {
+        if let facts = await ifAvailable({ try await sharedLog(of: run)?.facts(of: run.id) }) {
             return facts
         }
         if let log = await ifSuccessful({ try await originalLog(of: run) }) {

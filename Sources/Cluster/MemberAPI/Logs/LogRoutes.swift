@@ -26,7 +26,9 @@ package struct LogRoutes: Sendable {
         let run = try await proxy.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
         let (remote, page) = try await proxy.locator.find(run)
-        if let seen = options.seen, page.isComplete, seen >= page.end {
+        if let seen = options.seen, page.isComplete || remote.location == .abandoned,
+            seen >= page.end
+        {
             // An EventSource keeps reconnecting until it receives a 204 (HTML, 9.2.3).
             return HTTPResponse(status: 204)
         }

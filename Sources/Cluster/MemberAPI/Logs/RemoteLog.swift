@@ -46,7 +46,13 @@ struct RemoteLog: LogReader {
             await ifAvailable({ try await isAwaited() }) == false
         else { return page }
         let text = "\(node) did not finish this log; the log store has it up to byte \(page.end)"
-        return Self.completing(page, from: offset, note: text, at: SystemClock.wall)
+        return Self.completing(
+            page,
+            from: offset,
+            note: text,
+            evenIfEmpty: true,
+            at: SystemClock.wall
+        )
     }
 
     /// Fetches the smallest first page, which gives the log's length and whether it is complete.
@@ -64,7 +70,9 @@ struct RemoteLog: LogReader {
         if let shared {
             do throws(LogError) {
                 let limit = min(limit, LogPage.copyingBytes)
-                return try await shared.read(run, from: offset, limit: limit)
+                return try await withLogStoreTimeout(timeout) {
+                    try await shared.read(run, from: offset, limit: limit)
+                }
             } catch {
                 guard case .noSuchLog = error, location == .abandoned else { throw error }
                 return Self.emptyPage
@@ -118,10 +126,11 @@ struct RemoteLog: LogReader {
         _ page: LogPage,
         from offset: Int64,
         note text: String,
+        evenIfEmpty: Bool = false,
         at now: Instant
     ) -> LogPage {
-        // Do not repeat the note to a reader that has already reached the end.
-        let isNew = page.next > offset
+        // Do not repeat the note to a reader that has already reached the end of some output.
+        let isNew = page.next > offset || evenIfEmpty && page.end == 0
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
         return LogPage(
             lines: page.lines + (isNew ? [(page.end, note)] : []),
@@ -138,7 +147,9 @@ struct RemoteLog: LogReader {
     }
 
     func facts(of run: RunID, timeout: Duration) async throws(LogError) -> RunFacts {
-        if let shared { return try await shared.facts(of: run) }
+        if let shared {
+            return try await withLogStoreTimeout(timeout) { try await shared.facts(of: run) }
+        }
         guard let facts = RunFacts(try await value(of: run, "facts", timeout)) else {
             throw .unavailable("\(address) returned invalid run details")
         }
@@ -149,8 +160,10 @@ struct RemoteLog: LogReader {
     func search(_ run: RunID, _ question: LogSearchOptions) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
             if let shared {
-                let hits = try await shared.search(run, for: question.needle, limit: question.limit)
-                return LogHitsView(lenient: hits.value)
+                let hits: Value = try await withLogStoreTimeout(.seconds(60)) {
+                    try await shared.search(run, for: question.needle, limit: question.limit).value
+                }
+                return LogHitsView(lenient: hits)
             }
             let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
             return LogHitsView(lenient: hits)
@@ -162,7 +175,14 @@ struct RemoteLog: LogReader {
     }
 
     func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        if let shared { return await shared.wait(for: run, beyond: offset, timeout: timeout) }
+        if let shared {
+            // The next read reports a log store that does not respond.
+            return await bestEffort {
+                try await withLogStoreTimeout(timeout) {
+                    await shared.wait(for: run, beyond: offset, timeout: timeout)
+                }
+            }
+        }
         let wait = min(timeout, .seconds(25))
         var query = "log?offset=\(offset)&limit=0&wait=\(wait.milliseconds)"
         if let tenant {

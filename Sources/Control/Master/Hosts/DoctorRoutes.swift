@@ -127,8 +127,12 @@ struct DoctorRoutes: RouteGroup {
         let members = await master.listedMembers().filter(\.isPresent)
         if results.isEmpty { results = [.ok(.store, "the store reports no problems")] }
         guard let budget = try await master.store.connectionBudget() else { return results }
-        let nodes = members.count { $0.role == .node }
-        return results + [FleetChecks.connections(budget, members: members.count, nodes: nodes)]
+        // The other masters are assumed to have the same setting.
+        let mastersRead = master.settings.sharedLogStore != nil
+        let clients = members.count { $0.role == .node || mastersRead }
+        return results + [
+            FleetChecks.connections(budget, members: members.count, logClients: clients)
+        ]
     }
 
     private func checkStoreDisk() throws -> [CheckResult] {

@@ -124,7 +124,11 @@ enum FleetChecks {
 
 extension FleetChecks {
     /// Compares the connections that a busy cluster takes with what the store's server allows.
-    static func connections(_ budget: ConnectionBudget, members: Int, nodes: Int) -> CheckResult {
+    static func connections(
+        _ budget: ConnectionBudget,
+        members: Int,
+        logClients: Int
+    ) -> CheckResult {
         guard case .direct(let available, let perMember, let hasLogs) = budget else {
             return .ok(
                 .store,
@@ -134,7 +138,7 @@ extension FleetChecks {
                 """
             )
         }
-        let needed = members * perMember + (hasLogs ? nodes : 0)
+        let needed = members * perMember + (hasLogs ? logClients : 0)
         guard needed > available else {
             return .ok(.store, "the members use up to \(needed) of \(available) connections")
         }
