@@ -107,6 +107,8 @@ package actor LogBody: HTTPBodyStream {
         }
         while !hasEnded, !isCancelled.withLock({ $0 }) {
             guard bytesLeft > 0 else { return end() }
+            // The note on an empty log does not advance the offset, and must be sent only once.
+            if let last, last.isComplete, last.end == 0 { return end() }
             let page = try await reader.read(run, from: offset, limit: pageBytes)
             let start = offset
             let bytes = format == .segments ? copy(page) : encode(page, from: start)
