@@ -89,7 +89,7 @@ private struct Furnisher {
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
             .totalsMark, .notifier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
-            .nodeProfile:
+            .nodeProfile, .joinToken:
             #expect(kind.owner == .cluster)
         }
     }

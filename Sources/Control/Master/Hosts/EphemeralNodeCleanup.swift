@@ -1,5 +1,6 @@
 // Deletes what the store still has of ephemeral nodes that are gone.
 
+internal import MemberAPI
 internal import API
 internal import Gossip
 internal import JobList
