@@ -172,7 +172,8 @@ def test_a_pause_and_a_repetition_warn_of_their_surprises() -> None:
     with Cluster() as cluster:
         cluster.add({
             "first": {"shell": "true"}, "second": {"shell": "true", "after": "first"},
-            "send": {"http": f"{cluster.url}/healthz", "after": "second"}, "tidy": {"shell": "true", "after": {"send": "ended"}},
+            "send": {"http": {"url": f"{cluster.url}/healthz"}, "after": "second"},
+            "tidy": {"shell": "true", "after": {"send": "ended"}},
         })
         cluster.rota("job", "run", "first", "--graph")
         cluster.rota("run", "retry", "second", "--again")

@@ -4,6 +4,8 @@ import json
 import re
 import shlex
 import shutil
+import time
+from datetime import datetime
 
 import yaml
 
@@ -32,7 +34,7 @@ def test_a_join_token_admits_only_what_it_allows_until_it_is_revoked() -> None:
         assert "not valid" in web.join(token.replace("/node.", "/master."), role="master", code=1)
         assert "not valid" in web.join(token[:-32] + "0" * 32, code=1)
         assert "does not allow these tags: pool=db" in web.join(token, "--tag", "pool=db", code=1)
-        eventually(lambda: " ago" in first.rota("cluster", "join-token", "list"))
+        eventually(lambda: time.time() > datetime.fromisoformat(listed[0]["expires"]).timestamp() + 1)
         assert "expired" in web.join(brief, code=1)
         assert not web.files()
 
