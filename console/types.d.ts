@@ -10,6 +10,10 @@ declare namespace API {
     store_id: string;
     /** The address that the request came from. */
     seen_at: string;
+    /** What the join token prescribes, if the host presented one. */
+    scope?: JoinScope;
+    /** Whether the store also holds the logs. */
+    logs_in_store?: boolean;
   }
   interface AdmissionSecrets {
     /** The text of the cluster's key file. */
@@ -320,6 +324,12 @@ declare namespace API {
     timers?: string;
     /** Chunks of the runs' logs. */
     logs?: Array<any>;
+    /** The recovery file that decrypts `encrypted_keys`. */
+    recovery_file?: string;
+    /** The keys of the secrets among `objects`, encrypted for the recovery file. */
+    encrypted_keys?: string;
+    /** In a restore, the text of a key file with which to decrypt those secrets. */
+    keys?: string;
     /** The logs that could not be fetched completely. */
     missing?: Array<BackupContentsMissingLog>;
     /** The number of items in the page, by kind. */
@@ -593,7 +603,7 @@ declare namespace API {
     /** The member that was checked; empty for cluster-wide checks. */
     member: string;
     /** The name of the check. */
-    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background';
+    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background' | 'proxy';
     /** The result; `WARN` means that jobs still run, but you should investigate. */
     status: 'OK' | 'WARN' | 'FAIL';
     /** A description of the result. */
@@ -610,6 +620,12 @@ declare namespace API {
     items: Array<Finding>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
+  }
+  interface ForgottenMember {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** How many of its unfinished runs were recorded as lost. */
+    lost_runs: number;
   }
   interface GoneNode {
     /** The member's name, which is unique in its cluster. */
@@ -786,6 +802,8 @@ declare namespace API {
     expires: string | null;
     /** Whether the store is local to one host, so that other hosts cannot reach it. */
     one_host: boolean;
+    /** For a client, the command that connects through the master's `public-url`, if set. */
+    public_command?: string;
   }
   interface Job {
     /** The object's kind, as in its manifest. */
@@ -933,6 +951,40 @@ declare namespace API {
   interface JobVersionPage {
     /** The items on this page. */
     items: Array<JobVersion>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface JoinScope {
+    /** The role of the hosts that join. */
+    role: 'node' | 'master';
+    /** The tags that the nodes get. If there are any, a host cannot ask for others. */
+    tags: Record<string, string>;
+    /** Whether the nodes are forgotten when they vanish. */
+    ephemeral: boolean;
+  }
+  interface JoinToken {
+    /** The token's name. */
+    name: string;
+    /** The role of the hosts that join. */
+    role: 'node' | 'master';
+    /** The tags that the nodes get. If there are any, a host cannot ask for others. */
+    tags: Record<string, string>;
+    /** Whether the nodes are forgotten when they vanish. */
+    ephemeral: boolean;
+    /** Where hosts find a master. */
+    addresses: Array<string>;
+    /** When the token expires; null if it never does. */
+    expires: string | null;
+    /** When the token was created. */
+    created: string;
+    /** Who created the token. */
+    by: string;
+    /** The secret argument for `join`; returned only when the token is created. */
+    invitation?: string;
+  }
+  interface JoinTokenPage {
+    /** The items on this page. */
+    items: Array<JoinToken>;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
@@ -1469,6 +1521,8 @@ declare namespace API {
     same_host: Array<string>;
     /** Whether the member had the CA's private key. */
     knew_authority: boolean;
+    /** The join tokens that are still valid. Revoke any that the member's host had. */
+    join_tokens?: Array<string>;
   }
   interface RemovedUser {
     /** The name of the deleted object. */
