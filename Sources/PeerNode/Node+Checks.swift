@@ -36,7 +36,9 @@ extension NodeContext {
     }
 
     /// Checks that a transient node's key file has the current cluster key, since such a node keeps
-    /// no other keys across a restart. An ephemeral node gets the current keys whenever it joins.
+    /// no other keys across a restart.
+    ///
+    /// An ephemeral node gets the current keys whenever it joins.
     private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] == "yes", let path = settings.member.keyFile,

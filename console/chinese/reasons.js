@@ -102,6 +102,8 @@ export default {
   'check-proxy-unreachable': '代理 {proxy} 没有响应：{error}',
   'check-proxy': '检查代理，以及 proxy、proxy-file 或环境变量中的 URL',
   'check-open-gossip': '双向开放 gossip 端口（UDP 和 TCP）',
+  'check-no-recovery-file': '集群没有恢复文件；恢复机密和替换丢失的主控都需要它',
+  'check-join-token-outdated': '加入令牌 {name} 没有指向任何正在运行的主控，主机可能无法用它加入',
   'check-start-or-remove': 'systemctl start rota-{role}，或 rota node forget {member}',
   'check-silent': '没有响应',
   'check-stopped': '已被停止',

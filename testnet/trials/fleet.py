@@ -45,12 +45,15 @@ class Host:
         """When each file of settings or keys was last written."""
         return {path: path.stat().st_mtime_ns for path in self.home.glob("etc/*")}
 
+    def launch(self, role: str) -> None:
+        command = ["rota-master", "serve"] if role == "master" else ["rota-node"]
+        command += ["--config", f"{self.home}/etc/{role}.conf"]
+        with open(self.home / f"{role}.log", "a") as log:
+            self.members[role] = subprocess.Popen(command, env=self.environment, stdout=log, stderr=log)
+
     def start(self, *roles: str) -> None:
         for role in roles:
-            command = ["rota-master", "serve"] if role == "master" else ["rota-node"]
-            with open(self.home / f"{role}.log", "a") as log:
-                command += ["--config", f"{self.home}/etc/{role}.conf"]
-                self.members[role] = subprocess.Popen(command, env=self.environment, stdout=log, stderr=log)
+            self.launch(role)
             eventually(lambda: self.is_ready(role), what=f"the {role} on {self.name} is ready")
 
     def is_ready(self, role: str) -> bool:

@@ -70,7 +70,8 @@ package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertibl
     package var description: String {
         switch self {
         case .malformed:
-            "The invitation is incomplete. Copy the whole line from rota cluster invite."
+            "The invitation is incomplete. Copy the whole invitation or join token, which begins "
+                + "with rota://. To read it from a file, use: join - <FILE"
         case .fingerprintMismatch(let address):
             "The server at \(address) does not belong to the cluster that issued the invitation; "
                 + "no secret was sent to it. Check the address, and whether a proxy is in between."

@@ -34,7 +34,9 @@ package struct RecoveryFile: Sendable {
 
     /// Parses ``bytes``, also after an editor or a password manager has reformatted them.
     package init?(_ bytes: [UInt8]) {
-        let value = ifValid { try JSON.parse(Array(TextFileDecoder.read(bytes).utf8)) }
+        let value = ifValid {
+            try JSON.parse(Array(TextFileDecoder.read(bytes).filter { !$0.isNewline }.utf8))
+        }
         let fields = KeyedMapping<Key>(value ?? .null)
         guard fields[.format]?.integer == 1,
             let secret = ifValid({ try SecretKey(base64: fields.text(.secret)) }),

@@ -154,14 +154,35 @@ struct HostInstaller {
             difference = "as a node. To add a master: rota-master join --help"
         } else if let givenStore, try givenStore != installed.storeURL() {
             difference = "with another store URL. To change it, edit \(plan.layout.storeFile)"
-        } else if let file = try settingsTexts().first(where: {
-            try !Self.file($0.path, contains: $0.text)
-        }) {
-            difference = "with other settings. To change them, edit \(file.path)"
+        } else if case let changes = try changedSettings(), !changes.isEmpty {
+            difference = (["without these settings. If you want them, edit the files:"] + changes)
+                .joined(separator: "\n  ")
         } else {
             return
         }
         throw MemberError("this host is already set up, but \(difference)")
+    }
+
+    /// The lines that the plan adds to existing settings files, each after the path of its file.
+    private func changedSettings() throws -> [String] {
+        try settingsTexts().filter { FileStore.exists($0.path) }.flatMap { path, text in
+            let present = Set(TextFileDecoder.lines(in: try MemberProgram.text(at: path)))
+            return TextFileDecoder.lines(in: text).filter { !$0.isEmpty && !present.contains($0) }
+                .map { "\(path): \($0)" }
+        }
+    }
+
+    /// Names the node's tags and other marks that the plan lacks, since setup removes no setting.
+    func reportKeptSettings() throws {
+        guard let layout = installed?.layout else { return }
+        let tags = try NodeTags.parse(layout.values(of: "tag", for: .node))
+        var kept = NodeTags.arguments(for: tags.filter { plan.tags[$0.key] == nil }).map {
+            "tag = \($0)"
+        }
+        if !plan.isEphemeral, try layout.values(of: "ephemeral", for: .node) == ["yes"] {
+            kept.append("ephemeral = yes")
+        }
+        for line in kept { print("! \(layout.settingsFile(of: .node)) keeps its line \(line)") }
     }
 
     private static func file(_ path: String, contains text: String) throws -> Bool {
@@ -185,9 +206,11 @@ struct HostInstaller {
         // On a new host, even a file with the right text may lack its owner and mode.
         if installed != nil { try files.removeAll { try Self.file($0.0, contains: $0.1) } }
         guard !files.isEmpty else { return try reportUnchanged() }
+        let changes = installed == nil ? [] : try changedSettings()
         for (path, text, mode) in files { try write(text, to: path, mode: mode) }
         try FileStore.sync(layout.settingsFolder)
         print("✓ settings and keys are in \(layout.settingsFolder)")
+        for change in changes { print("  changed \(change)") }
         try start(programs)
     }
 

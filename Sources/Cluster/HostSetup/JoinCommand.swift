@@ -135,6 +135,7 @@ package enum JoinCommand {
         }
         host.plan.keepsLogsInStore = response.keepsLogsInStore
         try host.chooseAddress(seen: response.seenAt)
+        try host.reportKeptSettings()
         try host.prepareHost()
         try host.install(
             ring,

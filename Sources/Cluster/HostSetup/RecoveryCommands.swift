@@ -52,7 +52,9 @@ package enum RecoveryCommands {
             and a node, saves a new admin token, and starts both. Specify a store if its address \
             or password has changed since the recovery file was created.
             """,
-        arguments: [Argument("FILE", "The recovery file that init created", from: .files)],
+        arguments: [
+            Argument("FILE", "The recovery file; - reads it from standard input", from: .files)
+        ],
         options: HostInstaller.options,
         examples: [
             Example("rota-master recover recovery-5f0c9a7e.key", "Run this as root on the new host")
@@ -97,6 +99,9 @@ package enum RecoveryCommands {
 
     /// Writes `file` for the caller's eyes only, and returns its path.
     static func write(_ file: RecoveryFile, into folder: String) throws -> String {
+        guard FileStore.names(in: folder) != nil else {
+            throw MemberError("\(folder) is not a folder. Name a folder to create the file in")
+        }
         let path = "\(folder)/\(file.name)"
         try FileStore.replace(path, with: file.bytes)
         try FileStore.sync(folder)
@@ -132,10 +137,13 @@ package enum RecoveryCommands {
         makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
     ) async throws -> Int32 {
         let path = invocation.argument("FILE") ?? ""
-        guard let file = RecoveryFile(try FileStore.read(path, limit: RecoveryFile.byteLimit))
+        guard
+            let file = RecoveryFile(
+                try FileStore.read(path == "-" ? "/dev/stdin" : path, limit: RecoveryFile.byteLimit)
+            )
         else {
             throw MemberError(
-                "\(path) is not a recovery file. Use the one created as recovery-….key"
+                "\(path) is damaged, or not a recovery file. Use the original recovery-….key"
             )
         }
         guard let authority = file.authority else {
@@ -179,7 +187,9 @@ package enum RecoveryCommands {
             authority: authority.certificate,
             authorityKey: authority.key
         )
-        print("Next: rota node list, and rota node forget NAME for the lost host's members")
+        let settings = host.plan.layout.settingsFile(of: .master)
+        print("! Add any settings of the lost master, such as public-url or proxy, to \(settings)")
+        print("Next: rota doctor, which names the lost members and any join tokens to replace")
         return 0
     }
 

@@ -21,7 +21,8 @@ extension ProxySettings {
             do throws(HTTPClientError) {
                 try await client.connect(to: proxy)
                 let source = url == nil ? ", which its environment names" : ""
-                results.append(.ok(.proxy, "it reaches the proxy \(proxy)\(source)"))
+                let found = "it reaches the proxy \(proxy)\(source)"
+                results.append(.ok(.proxy, found + "; only a request can test a password"))
             } catch {
                 let detail = Reasons.checks.proxyUnreachable("\(proxy)", "\(error)")
                 let fix = Reasons.checks.checkProxy()

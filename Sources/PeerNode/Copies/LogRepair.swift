@@ -74,7 +74,11 @@ struct LogRepair: Sendable {
     /// It does not use the store, and takes about `limit` at most.
     func handOver(within limit: Duration) async -> String? {
         holder.isLeaving.withLock { $0 = true }
-        guard members().aliveNodes.contains(where: { $0.name != holder.name }) else { return nil }
+        guard members().aliveNodes.contains(where: { $0.name != holder.name }) else {
+            let origins = await ifAvailable { try await holder.origins() } ?? []
+            let holdsCopies = origins.contains { $0 != holder.name }
+            return holdsCopies ? "no other node is running, so keep this node's disk" : nil
+        }
         return await withTaskGroup(of: String?.self) { group in
             group.addTask {
                 do { return try await handOver() } catch { return "\(error)" }

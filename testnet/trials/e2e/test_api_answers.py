@@ -344,6 +344,7 @@ def restore(api: API) -> None:
         for body in bodies[1:]:
             there("POST /v1/cluster/restores/{id}/pages", body, id=backup)
         there("POST /v1/cluster/restores/{id}:finish", id=backup)
+        there("POST /v1/cluster/restores:decrypt", {"keys": (api.cluster.folder / "cluster.key").read_text()})
     api.granted |= there.granted
     api.faults += there.faults
 

@@ -1,5 +1,6 @@
 """Every host is replaced while jobs run: nothing is missed, no log is lost, and nobody is paged."""
 
+import json
 import shutil
 import time
 from collections import deque
@@ -109,3 +110,18 @@ def test_a_job_without_a_node_alerts_and_the_vanished_node_does_not() -> None:
         assert "node-down" not in {incident["kind"] for incident in master.items("incident", "list", "--since", "1h")}
         web.start("node")
         eventually(lambda: len(master.items("run", "list", "--state", "succeeded")) == 2, what="the node is back, without its drain")
+
+
+def test_two_hosts_with_one_name_do_not_flood_the_store() -> None:
+    with empty_fleet("sqlite") as fleet:
+        master, old, new = fleet.first_host("master"), fleet.host("web"), fleet.host("twin")
+        new.options[1] = old.name
+        for host in old, new:
+            host.join(master.rota("cluster", "invite"), "--ephemeral")
+        old.start("node")
+        new.launch("node")
+        eventually(lambda: "node.started" in (new.home / "node.log").read_text())
+        master.rota("job", "add", "tick", "--schedule", "* * * * * *", "--shell", "true")
+        eventually(lambda: len(master.items("run", "list")) >= 6)
+        status = json.loads(master.rota("cluster", "status", "-o", "json", code=None))
+        assert int(status["revision"].split(".")[1]) < 30

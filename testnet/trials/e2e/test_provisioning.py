@@ -47,13 +47,16 @@ def test_a_join_token_admits_only_what_it_allows_until_it_is_revoked() -> None:
         before = first.files() | web.files()
         assert UNCHANGED in web.join(token)
         assert "does not allow" in web.join(first.rota("cluster", "join-token", "create", "db", "--tag", "pool=db"), code=1)
+        assert "keeps its line ephemeral = yes" in web.join(first.rota("cluster", "invite"))
         first.rota("cluster", "join-token", "rm", "web", "--yes")
         assert "was revoked" in late.join(token, "--wait", "1h", code=1) and not late.files()
         assert UNCHANGED in web.join(token), "a member does not need the token any more"
         assert "was revoked" in web.join(token, "--tag", "more=yes", code=1)
         assert UNCHANGED in first.run("rota-master", "init", "--store", fleet.store, *first.options)
         assert "another store" in first.run("rota-master", "init", "--store", fleet.store + "2", *first.options, code=1)
+        assert "node.conf: tag = x=y" in first.run("rota-master", "init", "--tag", "x=y", *first.options, code=1)
         assert first.files() | web.files() == before
+        assert "node.conf: tag = x=y" in web.join(first.rota("cluster", "invite"), "--tag", "x=y")
 
 
 def test_the_steps_of_the_cloud_init_file_join_a_host() -> None:

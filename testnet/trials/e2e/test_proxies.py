@@ -85,6 +85,7 @@ def test_the_configured_proxy_reaches_only_allowed_targets(tmp_path: Path) -> No
             rule = ["--task-addresses", "deny all, allow 127.0.0.2 127.0.0.4"]
             restart_with_runner(cluster, *rule, "--proxy-file", file, "--no-proxy", "127.0.0.4/32", "--otlp-endpoint", allowed.url)
             assert "'failed'" in fetch(cluster, "password", allowed.url)
+            eventually(lambda: named in cluster.rota("run", "logs", "password") + cluster.notes)
             file.write_text(f"http://rota:sesame@127.0.0.1:{port}\n")
             assert "succeeded" in fetch(cluster, "allowed", f"{allowed.url}/to?{excepted.url}/direct")
             assert excepted.peers["/direct"] != PROXY_SOURCE

@@ -1,5 +1,6 @@
 """The recovery file from the day of `init` restores secrets and a lost master, however often the key has changed since."""
 
+import re
 from pathlib import Path
 
 from cluster import eventually
@@ -43,6 +44,16 @@ def test_secrets_open_on_new_hosts_after_three_key_changes() -> None:
         assert "not a recovery file" in new.rota(*restore, "etc/cluster.key", code=1)
         new.rota(*restore, recovery)
         new.rota("job", "run", "report", "--wait")
+        new.kill()
+
+        hasty = fleet.host("hasty")
+        hasty.run("rota-master", "init", *hasty.options)
+        hasty.start("master", "node")
+        hasty.rota("cluster", "restore", backup)
+        hasty.rota("job", "run", "report", "--wait", code=6)
+        recovery.write_text(re.sub("(.{76})", "\\1\r\n", recovery.read_text()))
+        hasty.rota(*restore, recovery, "--secrets-only")
+        eventually(lambda: hasty.rota("job", "run", "report", "--follow", code=None) == "right")
 
 
 def test_one_command_replaces_the_only_master() -> None:
@@ -53,7 +64,7 @@ def test_one_command_replaces_the_only_master() -> None:
         assert "--replace" in old.run(*create, code=1)
         old.run(*create, "--replace")
         recovery = move_recovery_file(old)
-        web.join(old.rota("cluster", "invite"))
+        web.join(old.rota("cluster", "join-token", "create", "web"))
         web.start("node")
         add_secret(old)
         rotate(old, 2)
@@ -67,6 +78,7 @@ def test_one_command_replaces_the_only_master() -> None:
         eventually(lambda: "forgotten" in new.rota("node", "forget", "first-master", "--yes", code=None) + new.notes)
         eventually(lambda: "all is well" in new.rota("status", code=None))
 
+        assert "join token web names no running master" in new.rota("doctor", "-o", "json", code=None)
         assert "Stop it first" in new.rota("node", "forget", "web", "--yes", code=5)
         new.rota("node", "drain", "web", "--yes")
         web.stop()

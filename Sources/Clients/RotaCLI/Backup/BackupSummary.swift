@@ -19,6 +19,8 @@ struct BackupSummary {
     private var missing: [Encoded<BackupContents.MissingLog>] = []
     /// The recovery files that decrypt the secrets: none or one, unless it was just being replaced.
     private(set) var recoveryFiles: Set<String> = []
+    /// The keys of each page that has secrets, encrypted for a recovery file.
+    private(set) var encryptedKeys: [String] = []
 
     var id: String { backupIdentity.id }
     var createdAt: Instant { backupIdentity.created }
@@ -26,6 +28,7 @@ struct BackupSummary {
     mutating func add(_ page: BackupPage) {
         if let named = page.head.identity { backupIdentity = BackupMarkView(lenient: named) }
         if let name = page.contents.recoveryFile { recoveryFiles.insert(name.sanitized) }
+        if let keys = page.contents.encryptedKeys { encryptedKeys.append(keys) }
         counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
         missing += (page.contents.missing ?? []).prefix(Self.missingLogsInJSON - missing.count)
     }

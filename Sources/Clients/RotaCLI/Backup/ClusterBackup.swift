@@ -14,12 +14,17 @@ struct ClusterBackup: CommandHandler {
         "The old cluster's recovery file, which decrypts the secrets",
         from: .files
     )
+    static let secretsOnly = Option.flag(
+        "secrets-only",
+        "Only decrypt the secrets of an earlier restore that lacked the recovery file"
+    ).only(with: recoveryFile.name)
 
     /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4
     private static let retryDelay = Duration.seconds(1)
     /// The maximum number of oversized objects that an error lists.
     private static let namedLimit = 20
+    private static let adviceOnSecrets = "To check that no value is missing: rota secret list"
 
     let session: Session
 
@@ -71,6 +76,9 @@ struct ClusterBackup: CommandHandler {
         let file = try BackupReader(path: path)
         let summary = file.summary
         let recovery = try recoveryFile(for: summary)
+        if given.has(Self.secretsOnly), let recovery {
+            return try await restoreSecrets(of: summary, at: path, with: recovery)
+        }
         try await checkSizes(in: file)
         _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
         let (taken, revision) = try await send(file, at: path, with: recovery)
@@ -89,14 +97,34 @@ struct ClusterBackup: CommandHandler {
             "Runs that were due since \(summary.createdAt) are skipped. Next: rota status"
         )
         if let note = summary.noteOnTimers { session.printNote(note) }
-        let isDecrypted = recovery != nil && summary.recoveryFiles.count == 1
-        if let note = summary.noteOnEncryptedValues, !isDecrypted { session.printNote(note) }
+        if let note = summary.noteOnEncryptedValues {
+            session.printNote(recovery == nil ? note : Self.adviceOnSecrets)
+        }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
             session.warn(
                 "\(name.sanitized) was not restored: the name is already in use in this cluster."
             )
         }
+    }
+
+    private func restoreSecrets(
+        of summary: BackupSummary,
+        at path: String,
+        with recovery: RecoveryFile
+    ) async throws(Failure) {
+        for keys in Set(summary.encryptedKeys.compactMap(recovery.decrypt) + [recovery.keys]) {
+            _ = try await post(
+                Endpoints.restoreSecrets(body: SecretsRestoreRequest { $0.keys = keys })
+            )
+        }
+        session.showProgress("")
+        session.report(
+            "decrypted the secrets that were restored from \(path)",
+            object: .object(summary.members(file: path)),
+            as: "backup/\(summary.id)"
+        )
+        session.printNote(Self.adviceOnSecrets)
     }
 
     /// Reads the recovery file, if one is given, and checks that it belongs to the backup.
@@ -107,10 +135,9 @@ struct ClusterBackup: CommandHandler {
             session.showProgress("")
             session.warn(
                 "Without --recovery-file \(needed), the secrets stay unreadable, "
-                    + "unless this cluster has the old key."
+                    + "unless this cluster has the old key. You can supply the file afterwards, "
+                    + "with --secrets-only."
             )
-            // Scripts go on, as they did before there were recovery files.
-            if session.canPrompt { try session.confirm("Restore without the recovery file") }
             return nil
         }
         let bytes = try Failure.wrapping(as: "The recovery file cannot be read") {
@@ -118,7 +145,7 @@ struct ClusterBackup: CommandHandler {
         }
         let next = "use the file that was created as \(needed ?? "recovery-….key")"
         guard let file = RecoveryFile(bytes) else {
-            throw Failure("\(path.sanitized) is not a recovery file", next: next)
+            throw Failure("\(path.sanitized) is damaged, or not a recovery file", next: next)
         }
         guard needed == nil || summary.recoveryFiles.contains(file.name) else {
             throw Failure(

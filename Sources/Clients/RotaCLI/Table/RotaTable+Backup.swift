@@ -29,7 +29,7 @@ extension RotaTable {
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
             arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
-            options: [ClusterBackup.recoveryFile],
+            options: [ClusterBackup.recoveryFile, ClusterBackup.secretsOnly],
             examples: [
                 "rota cluster restore rota.backup": "Restore while the new cluster is running."
             ]

@@ -97,6 +97,14 @@ package final class CheckReasons: Catalogue {
         "check-open-gossip",
         "open the gossip ports, UDP and TCP, both ways"
     )
+    package let noRecoveryFile = PlainSentence(
+        "check-no-recovery-file",
+        "the cluster has no recovery file, which restores secrets and replaces a lost master"
+    )
+    package let joinTokenOutdated = Sentence<String>(
+        "check-join-token-outdated",
+        "the join token {name} names no running master, so hosts may be unable to join with it"
+    )
     package let startOrRemove = Sentence<String, NodeName>(
         "check-start-or-remove",
         "systemctl start rota-{role}, or rota node forget {member}"

@@ -111,7 +111,7 @@ package final class KeyManager: Sendable {
                 let hasChanges = items.contains { item in
                     switch item {
                     case .put(let record), .delete(let record):
-                        isMaster || record.key.kind == .keyring || isOwn(record)
+                        requiresSync(record)
                     case .bookmark, .lagging: false
                     }
                 }
@@ -126,8 +126,12 @@ package final class KeyManager: Sendable {
         }
     }
 
-    private func isOwn(_ record: ObjectRecord) -> Bool {
-        record.key == MemberDocument.key(of: local.name)
+    private func requiresSync(_ change: ObjectRecord) -> Bool {
+        guard change.key == MemberDocument.key(of: local.name) else {
+            return isMaster || change.key.kind == .keyring
+        }
+        // Two hosts with the same name must not keep overwriting each other's registration.
+        return MemberDocument(change.body) == nil
     }
 
     private var isAlone: Bool { gossip.members.count(where: \.isPresent) <= 1 }

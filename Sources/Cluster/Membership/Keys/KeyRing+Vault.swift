@@ -1,7 +1,7 @@
 // Re-encrypts stored values when keys are rotated.
 
 internal import JobList
-internal import LockLease
+package import LockLease
 internal import Manifests
 package import Sealing
 internal import Vocabulary
@@ -24,6 +24,15 @@ extension KeyManager {
     /// - Complexity: If `next` lacks a key of `ring`, O(objects that may have encrypted values).
     func reencrypt(from ring: KeyRing, to next: KeyRing) async throws(StoreError) {
         guard !ring.entries.allSatisfy(next.entries.contains) else { return }
+        try await reencrypt(from: ring.vault, to: next.vault)
+    }
+
+    /// Makes readable the restored values that were encrypted with the keys of another cluster.
+    package func adoptValues(encryptedWith other: KeyRing) async throws(StoreError) {
+        try await reencrypt(from: other.vault, to: keys.ring.vault)
+    }
+
+    private func reencrypt(from old: Vault, to new: Vault) async throws(StoreError) {
         // Values missing from this member's replica would be lost with the old key.
         guard case .current = await StoreTailer(store: store, list: replica).catchUp() else {
             throw .unavailable("this master's job list is behind the store's")
@@ -31,7 +40,7 @@ extension KeyManager {
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var last: ObjectKey?
             while case let page = try await page(of: kind, after: last), !page.isEmpty {
-                try await reencrypt(page, from: ring.vault, to: next.vault)
+                try await reencrypt(page, from: old, to: new)
                 last = page.last?.key
             }
         }

@@ -70,6 +70,23 @@ struct RestoreRoutes: RouteGroup {
             master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
             return .json(view, headers: [view.revision.header])
         }
+        Route(Endpoints.restoreSecrets, access, restoreSecrets)
+    }
+
+    private func restoreSecrets(
+        _ request: APIRequest<Nothing, Nothing, SecretsRestoreRequest>
+    ) async throws(Problem) -> RestoredView {
+        guard let old = ifValid({ try KeyRing(text: request.body.keys) }) else {
+            throw Self.unreadable
+        }
+        let audit = master.audit("restore.decrypt", old.clusterFingerprint, request.call)
+        var view = RestoredView()
+        view.revision = try await master.withStore { store in
+            try await store.post([.audit(audit)])
+            try await master.keys.adoptValues(encryptedWith: old)
+            return try await store.identify().head.revision
+        }
+        return view
     }
 
     /// The page's objects, with the secrets that its `keys` decrypt encrypted for this cluster.

@@ -69,7 +69,7 @@ struct DoctorRoutes: RouteGroup {
         let stored = await reportingStoreFailure {
             liveNodes = try await nodesWithLiveSessions()
             return try await checkStore() + master.notifierIncidents(of: nil).map(CheckResult.of)
-                + checkAlerting()
+                + checkAlerting() + checkProvisioning()
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {
@@ -94,6 +94,41 @@ struct DoctorRoutes: RouteGroup {
             items += seen.views(of: member.name.text)
         }
         return items
+    }
+
+    /// The findings about what new hosts need: the recovery file, and usable join tokens.
+    private func checkProvisioning() async throws -> [CheckResult] {
+        guard master.settings.tls?.authorityKeyFile != nil else { return [] }
+        var results: [CheckResult] = []
+        if try await RecoveryRecord.read(from: master.store) == nil {
+            results.append(
+                .warn(
+                    .settings,
+                    Reasons.checks.noRecoveryFile(),
+                    fix: "rota-master recovery create"
+                )
+            )
+        }
+        let running = master.members.filter { $0.role == .master && $0.isPresent }.map(
+            \.httpAddress
+        )
+        let names = master.settings.tls?.names ?? []
+        for token in try await JoinTokens(master.store).all()
+        where !token.hasExpired(at: master.clock.now) {
+            let isUsable = token.addresses.contains { address in
+                running.contains(address)
+                    || SocketAddress.split(address).map { names.contains($0.host) } == true
+            }
+            guard !isUsable else { continue }
+            results.append(
+                .warn(
+                    .members,
+                    Reasons.checks.joinTokenOutdated(token.name),
+                    fix: "rota cluster join-token create --help"
+                )
+            )
+        }
+        return results
     }
 
     /// The findings about problems that keep alerts from being delivered.

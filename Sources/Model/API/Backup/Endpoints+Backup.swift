@@ -23,6 +23,13 @@ extension Endpoints {
         "/v1/cluster/restores/{id}/pages",
         "Restores the next page of a backup"
     )
+    package static let restoreSecrets = Endpoint<
+        Nothing, Nothing, SecretsRestoreRequest, RestoredView
+    >(
+        method: .post,
+        "/v1/cluster/restores:decrypt",
+        "Makes secrets readable that were restored without their keys"
+    )
     package static let finishRestore = Endpoint<String, Nothing, EmptyRequest, RestoredView>(
         method: .post,
         "/v1/cluster/restores/{id}:finish",
@@ -87,6 +94,16 @@ package struct OversizeView: PayloadStruct {
     package static let table = FieldTable<Self>([
         .always("too_large", \.pieces, "The items that are too large; empty if everything fits."),
         .always("hint", \.hint, "How to fix the problem; empty if everything fits.", as: ""),
+    ])
+}
+
+/// The keys with which restored secrets are still encrypted.
+package struct SecretsRestoreRequest: PayloadStruct {
+    package var keys = ""
+
+    package static let table = FieldTable<Self>([
+        Field.always("keys", \.keys, "The text of the old cluster's key file.", as: "KEYS")
+            .markedRequired
     ])
 }
 

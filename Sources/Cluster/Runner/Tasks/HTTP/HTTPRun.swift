@@ -149,6 +149,9 @@ extension HTTPRun {
             state.withLock { ($0.status, $0.location) = (nil, nil) }
             do throws(HTTPClientError) {
                 let rules = plan
+                if let proxy = call.proxy.proxy(for: call.url) {
+                    addNote("sending the request through the proxy \(proxy)")
+                }
                 try await http.stream(call) { self.receive($0, rules) }
             } catch {
                 guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
@@ -221,9 +224,6 @@ extension HTTPRun {
         let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
         let milliseconds = start.duration(to: SystemClock.monotonic) / .milliseconds(1)
         addNote("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
-        if status >= 400, let proxy = plan.call.proxy.proxy(for: plan.call.url) {
-            addNote("the response came through the proxy \(proxy)")
-        }
         if task.isAsynchronous, status == 202 {
             let early = state.withLock { state in
                 state.waiting = plan
