@@ -69,12 +69,9 @@ struct HostInstaller {
         installed = try InstalledHost(plan.layout)
         plan.tags = try NodeTags.parseForSettings(invocation.texts("tag"))
         plan.name = invocation.text("name") ?? plan.name
-        // A master that is added to a node's host takes the port before the node's.
-        let listen = try installed?.layout.values(of: "listen", for: .node).first
-        let ownPort = listen.flatMap { SocketAddress($0) }.map { Int($0.port) - 1 }
         plan.port = invocation.number("port") ?? plan.port
-        if !invocation.flag("port"), installed?.runs(program) == false {
-            plan.port = ownPort ?? plan.port
+        if let installed, !invocation.flag("port"), !invocation.flag("address") {
+            plan.programsKeepingAddresses = programs.filter(installed.runs)
         }
         if let text = invocation.text("address") {
             guard let address = SocketAddress(SocketAddress.join(text, 0)), !address.isWildcard

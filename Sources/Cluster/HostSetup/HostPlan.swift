@@ -22,6 +22,8 @@ package struct HostPlan: Sendable {
     package var isEphemeral = false
     /// Whether the store, which must be PostgreSQL, also holds the logs.
     package var keepsLogsInStore = false
+    /// The programs that already run on the host, and whose configured addresses must stay.
+    package var programsKeepingAddresses: [MemberProgram] = []
 
     package init() {}
 
@@ -48,6 +50,9 @@ package struct HostPlan: Sendable {
         )
         let defaults = Self().values(of: program)
         var values = values(of: program)
+        if programsKeepingAddresses.contains(program), existing != nil {
+            for name in ["listen", "gossip", "advertise"] { values[name] = nil }
+        }
         if keepsLogsInStore, !file.settings.contains(where: { $0.name.hasPrefix("log-store") }) {
             values["log-store-file"] = layout.storeFile
         }

@@ -74,6 +74,6 @@ extension RunManager {
             isReportWatchArmed = false
             return
         }
-        schedule(at: next) { $0.releaseOverdueReports() }
+        schedule(at: min(next, now + Self.reportTimeout)) { $0.releaseOverdueReports() }
     }
 }

@@ -53,6 +53,7 @@ def test_a_join_token_admits_only_what_it_allows_until_it_is_revoked() -> None:
         assert UNCHANGED in web.join(token), "a member does not need the token any more"
         assert "was revoked" in web.join(token, "--tag", "more=yes", code=1)
         assert UNCHANGED in first.run("rota-master", "init", "--store", fleet.store, *first.options)
+        assert UNCHANGED in first.run("rota-master", "init", "--config-folder", "etc", "--data", "data"), "it keeps its addresses"
         assert "another store" in first.run("rota-master", "init", "--store", fleet.store + "2", *first.options, code=1)
         assert "node.conf: tag = x=y" in first.run("rota-master", "init", "--tag", "x=y", *first.options, code=1)
         assert first.files() | web.files() == before

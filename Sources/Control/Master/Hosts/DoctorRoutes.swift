@@ -1,5 +1,6 @@
 // `rota doctor` for a whole cluster.
 
+internal import Certificates
 internal import API
 internal import Gossip
 internal import HTTPClient
@@ -112,12 +113,14 @@ struct DoctorRoutes: RouteGroup {
         let running = master.members.filter { $0.role == .master && $0.isPresent }.map(
             \.httpAddress
         )
-        let names = master.settings.tls?.names ?? []
+        let certificate = master.client.certificates?.certificate
         for token in try await JoinTokens(master.store).all()
         where !token.hasExpired(at: master.clock.now) {
             let isUsable = token.addresses.contains { address in
-                running.contains(address)
-                    || SocketAddress.split(address).map { names.contains($0.host) } == true
+                // Only a DNS name can follow the masters to other hosts.
+                guard SocketAddress(address) == nil, let (host, _) = SocketAddress.split(address)
+                else { return running.contains(address) }
+                return running.contains(address) || certificate?.covers(host) == true
             }
             guard !isUsable else { continue }
             results.append(
