@@ -17,6 +17,7 @@ from providers import Providers
 NEVER_GRANTED = {
     "GET /v1/cluster/authority": "a testnet has no certificates",
     "POST /v1/cluster/invitations": "a testnet has no certificates",
+    "GET /v1/cluster/join-tokens": "a testnet has no certificates, so its list stays empty",
     "POST /v1/cluster/join-tokens": "a testnet has no certificates",
     "DELETE /v1/cluster/join-tokens/{name}": "a testnet has no certificates",
     "POST /v1/cluster/members:join": "a testnet has no certificates",

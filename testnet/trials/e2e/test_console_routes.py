@@ -11,6 +11,7 @@ WITHOUT_A_VIEW = {
     "cluster": "it is the summary for `rota status`; the overview asks for its parts",
     "cluster/authority": "it is a download, which New worker offers on a cluster with HTTPS",
     "cluster/backup": "a backup is a file that the command line writes page by page",
+    "cluster/join-tokens": "they go into launch templates and playbooks; the console invites single hosts",
     "cluster/keys": "a change of keys is a procedure that the command line carries through",
     "cluster/restores": "a restore is made into an empty cluster, from a file",
     "member": "only members call it",

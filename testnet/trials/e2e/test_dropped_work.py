@@ -53,12 +53,13 @@ def test_a_catch_up_stays_listed_when_its_job_loses_its_schedule() -> None:
 def test_a_node_without_gossip_is_listed_gets_its_shard_and_is_drained() -> None:
     with first_tenant(Cluster()) as tenant:
         cluster = tenant.cluster
-        # A second node whose packets of IPv6 reach no other member.
+        # A second node whose packets of IPv6 reach no other member, and whose advertised port is closed to streams too.
         (folder := cluster.folder / "n2").mkdir()
         (folder / "port").write_text(str(port := free_port()))
         command = re.sub(r"\bn1\b", "n2", (cluster.folder / "n1/command").read_text())
         (folder / "command").write_text(re.sub("--(join|gossip|listen)\0[^\0]*\0", "", command))
         cluster.add_flags("n2", "--listen", f"127.0.0.1:{port}", "--gossip", "[::1]:0", "--tag", "rack=b")
+        cluster.add_flags("n2", "--advertise", f"[::1]:{free_port()}")
         cluster.testnet("start", "n2")
         eventually(lambda: ("check-failed", "n2") in tenant.told(), 60)
         await_status(tenant, "1 of 2 nodes")

@@ -11,7 +11,7 @@ from pathlib import Path
 from cluster import PROGRAMS, ROOT
 
 # These have the files of other programs.
-FOREIGN = {"grafana", "imports", "prometheus"}
+FOREIGN = {"ansible", "cloud-init", "grafana", "imports", "prometheus"}
 FENCED = re.compile(r"^```yaml\n(.*?)^```", re.MULTILINE | re.DOTALL)
 INDENTED = re.compile(r"^    kind: .*\n(?:    .*\n)*", re.MULTILINE)
 # A spec, and where and what its only fault is.
