@@ -199,6 +199,10 @@ struct HostInstaller {
         files.append((layout.authorityFile, authority, 0o644))
         if let authorityKey { files.append((layout.authorityKeyFile, authorityKey, secret)) }
         files.append((layout.storeFile, storeURL + "\n", secret))
+        if plan.keepsLogsInStore {
+            let text = "While this file exists, log-store-file defaults to store-file.\n"
+            files.append((layout.logsInStoreFile, text, 0o644))
+        }
         if ring != installed?.ring { files.append((layout.keyFile, ring.text, secret)) }
         // On a new host, even a file with the right text may lack its owner and mode.
         if installed != nil { try files.removeAll { try Self.file($0.0, contains: $0.1) } }

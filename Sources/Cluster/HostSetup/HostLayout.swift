@@ -20,6 +20,10 @@ package struct HostLayout: Equatable, Sendable {
 
     /// The file that contains the store's URL.
     var storeFile: String { settingsFolder + "/store.url" }
+    /// Exists if the store also holds the logs.
+    ///
+    /// It is not a line in the settings, which would make package upgrades prompt about changes.
+    var logsInStoreFile: String { settingsFolder + "/logs-in-store" }
     var keyFile: String { settingsFolder + "/cluster.key" }
     var authorityFile: String { settingsFolder + "/authority.pem" }
     var authorityKeyFile: String { settingsFolder + "/authority.key" }

@@ -53,9 +53,6 @@ package struct HostPlan: Sendable {
         if programsKeepingAddresses.contains(program), existing != nil {
             for name in ["listen", "gossip", "advertise"] { values[name] = nil }
         }
-        if keepsLogsInStore, !file.settings.contains(where: { $0.name.hasPrefix("log-store") }) {
-            values["log-store-file"] = layout.storeFile
-        }
         let changed = values.sorted { $0.key < $1.key }
             .filter { name, value in
                 guard let present = file.values(of: name).first else { return true }

@@ -136,7 +136,7 @@ extension MemberProgram {
         _ work: (Invocation) async throws -> Result
     ) async throws -> Result {
         guard let path = settingsPath(for: invocation) else { return try await work(invocation) }
-        var file = try SettingsFile(try Self.text(at: path), path: path, options: settings)
+        var file = try readSettings(at: path)
         // Drop settings that only share a name with an option, such as `token create --name`.
         file.keep(settings.filter(options.contains))
         do {
@@ -145,6 +145,19 @@ extension MemberProgram {
             guard let location = file.location(of: "\(error)") else { throw error }
             throw MemberError("\(location): \(error)")
         }
+    }
+
+    /// Reads the settings, and adds the log store that ``HostLayout/logsInStoreFile`` implies.
+    private func readSettings(at path: String) throws -> SettingsFile {
+        let text = try Self.text(at: path)
+        let file = try SettingsFile(text, path: path, options: settings)
+        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        guard FileStore.exists(HostLayout(settingsFolder: folder, dataFolder: "").logsInStoreFile),
+            !file.settings.contains(where: { $0.name.hasPrefix("log-store") }),
+            let store = file.settings.first(where: { ["store", "store-file"].contains($0.name) })
+        else { return file }
+        let completed = SettingsFile.setting("log-" + store.name, to: store.value, in: text)
+        return try SettingsFile(completed, path: path, options: settings)
     }
 
     static func text(at path: String) throws -> String {

@@ -65,6 +65,7 @@ def test_one_command_replaces_the_only_master() -> None:
         old.run(*create, "--replace")
         recovery = move_recovery_file(old)
         web.join(old.rota("cluster", "join-token", "create", "web"))
+        assert "\nlog-store" not in (web.home / "etc/node.conf").read_text(), "a package upgrade would ask about this change"
         web.start("node")
         add_secret(old)
         rotate(old, 2)
