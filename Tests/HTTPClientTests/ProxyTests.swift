@@ -47,9 +47,31 @@ import Testing
             ("", "a", ["fe80::1"], .refused(.forbiddenAddress("fe80::1"))),
             ("deny proxy-dns, allow proxy-dns", "a", [good], .address(good)),
         ]
+        let proxy = ProxyChoice(variables: { $0 == "all_proxy" ? "p" : nil }).proxies[0]
         for (rule, host, resolved, expected) in cases {
-            let target = try AddressRule(rule).proxyTarget(for: host, resolved: resolved)
+            let target = try AddressRule(rule).proxyTarget(
+                for: host,
+                resolved: resolved,
+                through: proxy
+            )
             #expect(target == expected, "\(rule): \(host) at \(resolved)")
+        }
+    }
+
+    @Test func `from the settings resolves names only if the rule says so`() throws {
+        let proxy = ProxyChoice(url: { "http://p:1" }).proxies[0]
+        let cases: [(String, [String], AddressRule.ProxyTarget)] = [
+            ("", [], .refused(.cannotResolve(host: "a"))),
+            ("", ["192.0.2.1"], .address("192.0.2.1")),
+            ("allow proxy-dns", [], .unchanged),
+        ]
+        for (rule, resolved, expected) in cases {
+            let target = try AddressRule(rule).proxyTarget(
+                for: "a",
+                resolved: resolved,
+                through: proxy
+            )
+            #expect(target == expected, "\(rule): \(resolved)")
         }
     }
 }

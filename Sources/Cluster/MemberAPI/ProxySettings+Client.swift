@@ -7,6 +7,11 @@ internal import Platform
 internal import Vocabulary
 
 extension ProxySettings {
+    private static let environmentNote = """
+        , which its environment names (use the setting proxy to have the address of every name \
+        checked)
+        """
+
     /// The choice of proxy for requests that leave the cluster.
     package var choice: ProxyChoice {
         (url.map { ProxyChoice(url: $0.current) } ?? .environment).excepting(exceptions)
@@ -20,7 +25,7 @@ extension ProxySettings {
             defer { withExtendedLifetime(client) {} }
             do throws(HTTPClientError) {
                 try await client.connect(to: proxy)
-                let source = url == nil ? ", which its environment names" : ""
+                let source = url == nil ? Self.environmentNote : ""
                 let found = "it reaches the proxy \(proxy)\(source)"
                 results.append(.ok(.proxy, found + "; only a request can test a password"))
             } catch {

@@ -10,8 +10,12 @@ extension AddressRule {
         case refused(HTTPClientError.Kind)
     }
 
-    /// Decides how a proxy may reach `host`, which has the addresses `resolved` on this machine.
-    package func proxyTarget(for host: String, resolved: [String]) -> ProxyTarget {
+    /// Decides how `proxy` may reach `host`, which has the addresses `resolved` on this machine.
+    package func proxyTarget(
+        for host: String,
+        resolved: [String],
+        through proxy: Proxy
+    ) -> ProxyTarget {
         let isNumeric = NumericAddress.bytes(host) != nil
         // No domain ends in a number, but a proxy may read a host like `2130706435.` as an address.
         let ending = host.split(separator: ".").last ?? ""
@@ -25,7 +29,7 @@ extension AddressRule {
         let refusal = addresses.first { !allowed.contains($0) }
             .map { ProxyTarget.refused(.forbiddenAddress($0)) }
         // The proxy may choose any of a name's addresses, so all must be allowed.
-        if isNumeric || allowsProxyDNS { return refusal ?? .unchanged }
+        if isNumeric || allowsResolving(by: proxy) { return refusal ?? .unchanged }
         // Many proxies have no IPv6 route.
         if let address = allowed.first(where: { !$0.contains(":") }) ?? allowed.first {
             return .address(address)

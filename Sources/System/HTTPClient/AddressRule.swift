@@ -25,9 +25,13 @@ package struct AddressRule: Equatable, Sendable {
     /// The verb given for `proxy-dns`, if any.
     private var proxyDNS: Verb?
 
-    /// Whether a proxy may resolve names itself; by default, only if the owner has denied nothing.
-    var allowsProxyDNS: Bool {
-        proxyDNS.map { $0 == .allow } ?? entries.allSatisfy { $0.verb == .allow }
+    /// Whether `proxy` may resolve names itself, so that this rule cannot check the addresses.
+    ///
+    /// The owner must allow that. The exception is a proxy from the environment under a rule that
+    /// denies nothing, since earlier releases have always sent names to such a proxy.
+    func allowsResolving(by proxy: Proxy) -> Bool {
+        if let proxyDNS { return proxyDNS == .allow }
+        return proxy.isFromEnvironment && entries.allSatisfy { $0.verb == .allow }
     }
 
     /// The built-in deny entries, which apply in addition to the configured ones.

@@ -82,7 +82,7 @@ package final class HTTPClient: Sendable {
         let found = Mutex<[String]>([])
         if NumericAddress.bytes(url.bareHost) == nil {
             // In a closed network, the resolver may never answer for outside names.
-            let limit = rule.allowsProxyDNS ? min(timeout, .seconds(2)) : timeout
+            let limit = rule.allowsResolving(by: proxy) ? min(timeout, .seconds(2)) : timeout
             let lookup = HTTPCall(url: "http://\(url.host)", connectTimeout: limit)
             let route = TransferRoute.resolveOnly { [loop] text in
                 found.withLock { $0.append(text) }
@@ -93,7 +93,8 @@ package final class HTTPClient: Sendable {
             _ = await transfer(lookup, to: url, by: route)
             if Task.isCancelled { throw HTTPClientError(.cancelled, url: url.redacted) }
         }
-        switch rule.proxyTarget(for: url.bareHost, resolved: found.withLock { $0 }) {
+        switch rule.proxyTarget(for: url.bareHost, resolved: found.withLock { $0 }, through: proxy)
+        {
         case .unchanged: return nil
         case .address(let address): return address
         case .refused(let kind): throw HTTPClientError(kind, url: url.redacted, proxy: proxy)

@@ -6,6 +6,8 @@ internal import Glibc
 package struct Proxy: Hashable, Sendable, CustomStringConvertible {
     /// The URL as libcurl takes it, which may contain a password and lack a scheme.
     let url: String
+    /// Whether a variable such as `http_proxy` names it, and not one of Rota's settings.
+    let isFromEnvironment: Bool
 
     package var description: String { "\(scheme)://\(address)" }
 
@@ -34,11 +36,13 @@ package struct ProxyChoice: Sendable {
     })
 
     private let urlForScheme: @Sendable (String) -> String?
+    private let isFromEnvironment: Bool
     private var exceptions: [String]
 
     /// Sends HTTP and HTTPS through the proxy at `url`, which is called for each request.
     package init(url: @escaping @Sendable () -> String) {
         urlForScheme = { $0.hasPrefix("http") ? url() : nil }
+        isFromEnvironment = false
         exceptions = ["localhost", "127.0.0.1", "::1"]
     }
 
@@ -52,6 +56,7 @@ package struct ProxyChoice: Sendable {
             return names.compactMap(variables).first { !$0.isEmpty }
         }
         urlForScheme = { value("\($0)_proxy") ?? value("all_proxy") }
+        isFromEnvironment = true
         exceptions = (value("no_proxy") ?? "").split { $0 == "," || $0.isWhitespace }
             .map(String.init)
     }
@@ -75,7 +80,9 @@ package struct ProxyChoice: Sendable {
 
     /// The distinct proxies for HTTP and HTTPS.
     package var proxies: [Proxy] {
-        Set(["http", "https"].compactMap(urlForScheme)).sorted().map(Proxy.init)
+        Set(["http", "https"].compactMap(urlForScheme)).sorted().map {
+            Proxy(url: $0, isFromEnvironment: isFromEnvironment)
+        }
     }
 
     /// The proxy for an HTTP or HTTPS URL; `nil` if it is reached directly or is invalid.
@@ -85,7 +92,7 @@ package struct ProxyChoice: Sendable {
 
     func proxy(for url: CheckedURL) -> Proxy? {
         guard let found = urlForScheme(url.scheme), !isException(url.bareHost) else { return nil }
-        return Proxy(url: found)
+        return Proxy(url: found, isFromEnvironment: isFromEnvironment)
     }
 
     private func isException(_ host: String) -> Bool {
