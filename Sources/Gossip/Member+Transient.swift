@@ -1,14 +1,29 @@
 // Members that come and go, as the replicas of a StatefulSet do.
 
 extension Member {
-    /// The tag of a member that is not reported as missing after it leaves gracefully.
-    package static let transientTag = "rota.transient"
+    /// How a member may go away without being reported as missing.
+    package enum Transience: String, Sendable {
+        /// It must leave gracefully.
+        case forgottenAfterStop = "yes"
+        /// It may also vanish without leaving.
+        case ephemeral
 
-    /// The value of ``transientTag`` for a node that may also vanish without leaving.
-    package static let ephemeralValue = "ephemeral"
+        /// The name of the tag that carries the value.
+        package static let tag = "rota.transient"
+
+        package init?(tags: [String: String]) {
+            guard let value = tags[Self.tag] else { return nil }
+            self = Self(rawValue: value) ?? .forgottenAfterStop
+        }
+
+        package var tags: [String: String] { [Self.tag: rawValue] }
+    }
+
+    /// How the member may go away; `nil` if it is expected to stay.
+    package var transience: Transience? { Transience(tags: tags) }
 
     /// Whether the node's host may disappear at any time, as an autoscaler's hosts do.
-    package var isEphemeral: Bool { tags[Self.transientTag] == Self.ephemeralValue }
+    package var isEphemeral: Bool { transience == .ephemeral }
 
     /// The member as everything outside gossip sees it: an ephemeral node that failed has left.
     ///
@@ -22,5 +37,5 @@ extension Member {
     }
 
     /// Whether listings and checks omit this member.
-    package var isHidden: Bool { state == .left && tags[Self.transientTag] != nil }
+    package var isHidden: Bool { state == .left && transience != nil }
 }

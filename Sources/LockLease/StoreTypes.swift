@@ -288,6 +288,8 @@ package struct Grant: Equatable, Sendable {
     package var withheld: [String: ResultLoss] = [:]
     /// For a job that runs after others, the first job of its chain.
     package var firstJob: UID?
+    /// For an approval that has already waited on another node, when its wait began.
+    package var waitStart: Instant?
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: FencingToken, digest: Digest) {
         self.run = run

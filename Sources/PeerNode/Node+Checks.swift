@@ -41,7 +41,8 @@ extension NodeContext {
     /// An ephemeral node gets the current keys whenever it joins.
     private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
-        guard settings.tags[Member.transientTag] == "yes", let path = settings.member.keyFile,
+        guard Member.Transience(tags: settings.tags) == .forgottenAfterStop,
+            let path = settings.member.keyFile,
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
         else { return [] }
         return [.fail(.settings, reasons.keyFileOutdated(path), fix: reasons.saveKeys())]

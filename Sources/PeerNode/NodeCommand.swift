@@ -80,9 +80,9 @@ package enum NodeCommand {
                     "An ephemeral node is always forgotten. Remove one setting"
                 )
             }
-            settings.tags[Member.transientTag] = Member.ephemeralValue
+            settings.tags.merge(Member.Transience.ephemeral.tags) { $1 }
         } else if invocation.text("after-stop") == "forgotten" {
-            settings.tags[Member.transientTag] = "yes"
+            settings.tags.merge(Member.Transience.forgottenAfterStop.tags) { $1 }
         }
         settings.slots = invocation.number("slots") ?? settings.slots
         if let rate = invocation.number("catch-up-rate") { settings.scheduling.catchUpRate = rate }

@@ -180,8 +180,8 @@ import Vocabulary
     @Test func `shows a silent ephemeral node as having left, and takes it back`() {
         let cluster = Simulator(5, seed: 4)
         cluster.startAll()
-        cluster.tell(.tags([Member.transientTag: Member.ephemeralValue]), on: 3)
-        cluster.tell(.tags([Member.transientTag: "yes"]), on: 4)
+        cluster.tell(.tags(Member.Transience.ephemeral.tags), on: 3)
+        cluster.tell(.tags(Member.Transience.forgottenAfterStop.tags), on: 4)
         cluster.run(for: .seconds(5))
         for index in 3...4 { cluster.freeze(index, for: .seconds(60)) }
         cluster.run(for: .seconds(50))

@@ -149,6 +149,12 @@ struct HostInstaller {
         let difference: String
         if !installed.runs(program) {
             difference = "as a node. To add a master: rota-master join --help"
+        } else if let missing = requiredFiles.first(where: { !FileStore.exists($0) }) {
+            difference = """
+                \(missing) is missing. Put it back, or have it written again by joining with an \
+                invitation: \(program.name) join --help. If no master is left: rota-master recover \
+                --help
+                """
         } else if let givenStore, try givenStore != installed.storeURL() {
             difference = "with another store URL. To change it, edit \(plan.layout.storeFile)"
         } else if case let changes = try changedSettings(), !changes.isEmpty {
@@ -158,6 +164,13 @@ struct HostInstaller {
             return
         }
         throw MemberError("this host is already set up, but \(difference)")
+    }
+
+    /// The files besides the keys without which the host's members do not start.
+    private var requiredFiles: [String] {
+        programs.map(plan.layout.settingsFile(of:)) + [
+            plan.layout.storeFile, plan.layout.authorityFile,
+        ]
     }
 
     /// The lines that the plan adds to existing settings files, each after the path of its file.

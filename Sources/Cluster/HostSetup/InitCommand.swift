@@ -61,7 +61,9 @@ package enum InitCommand {
         let (token, link) = try await host.user.impersonate {
             let store = try openStore(url)
             try await requireUnused(store)
-            try await RecoveryCommands.register(recovery, in: store, by: "init")
+            try await withStoreRetries {
+                try await RecoveryCommands.register(recovery, in: store, by: "init")
+            }
             return try await makeAdmin(store, host.plan.masterURL)
         }
         print("✓ created the store")

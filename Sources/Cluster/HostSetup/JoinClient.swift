@@ -12,14 +12,17 @@ internal import Vocabulary
 struct JoinClient {
     /// A master's response other than an admission.
     struct Refusal: Error, CustomStringConvertible {
-        let status: Int
+        /// The kind of problem; `nil` if the response names none that this release knows.
+        let kind: Problem.Kind?
         let description: String
 
         /// Whether the ticket is valid, but does not allow what the host has asked for.
-        var isAboutRequest: Bool { status == 400 }
+        var isAboutRequest: Bool { kind == .badRequest }
 
         /// Whether waiting cannot help; a conflict ends once the name's last owner is found dead.
-        var isFinal: Bool { (400..<500).contains(status) && ![409, 429].contains(status) }
+        var isFinal: Bool {
+            [.badRequest, .notAllowed, .notSignedIn, .notFound, .tooLarge].contains(kind)
+        }
     }
 
     private static let retryDelay = Duration.seconds(2)
@@ -28,11 +31,10 @@ struct JoinClient {
     let request: JoinRequest
     private let client = HTTPClient()
 
-    /// Asks each master in turn, and repeats that for up to `wait` unless the ticket is refused.
+    /// Asks each master in turn, and repeats that until `deadline` unless the ticket is refused.
     func requestAdmission(
-        retryingFor wait: Duration
+        retryingUntil deadline: MonotonicInstant
     ) async throws -> (response: AdmissionView, master: String) {
-        let deadline = SystemClock.monotonic + wait
         var reported = ""
         while true {
             var errors: [any Error] = []
@@ -75,7 +77,10 @@ struct JoinClient {
         guard response.status == 200 else {
             let detail = value["detail"]?.string ?? "The master returned HTTP \(response.status)."
             let hint = value["hint"]?.string.map { " Try: \($0)" } ?? ""
-            throw Refusal(status: response.status, description: (detail + hint).sanitized)
+            throw Refusal(
+                kind: ProblemView(lenient: value).kind.known,
+                description: (detail + hint).sanitized
+            )
         }
         return AdmissionView(lenient: value)
     }

@@ -32,7 +32,7 @@ package enum JoinCommand {
                 .duration(
                     "wait",
                     "DURATION",
-                    "Keep trying for this long while no master can admit the host (0s)"
+                    "Keep trying for this long while the masters or the store are down (0s)"
                 ),
             ],
             examples: [
@@ -64,21 +64,31 @@ package enum JoinCommand {
         var host = try HostInstaller(invocation, for: program)
         host.plan.isEphemeral = invocation.flag("ephemeral")
         let client = JoinClient(invitation: invitation, request: try request(ticket, of: host))
+        let start = SystemClock.monotonic
+        let deadline = start + (invocation.duration("wait") ?? .zero)
         let admission: (response: AdmissionView, master: String)
         do {
-            // A member has no reason to wait for a master.
-            let wait = host.installed == nil ? invocation.duration("wait") : nil
-            admission = try await client.requestAdmission(retryingFor: wait ?? .zero)
+            admission = try await client.requestAdmission(retryingUntil: start)
         } catch {
-            try host.chooseAddress()
-            guard (error as? JoinClient.Refusal)?.isAboutRequest != true,
-                await isMember(host, as: program, of: invitation)
-            else { throw error }
-            print("! the invitation was not used: \(error)")
-            try host.reportUnchanged()
-            return 0
+            // A host that already has all that it asks for has no reason to wait for a master.
+            var unchanged = host
+            try unchanged.chooseAddress()
+            if (error as? JoinClient.Refusal)?.isAboutRequest != true,
+                await isMember(unchanged, as: program, of: invitation)
+            {
+                print("! the invitation was not used: \(error)")
+                try unchanged.reportUnchanged()
+                return 0
+            }
+            guard SystemClock.monotonic < deadline else { throw error }
+            admission = try await client.requestAdmission(retryingUntil: deadline)
         }
-        try await install(admission.response, from: admission.master, on: &host)
+        try await install(
+            admission.response,
+            from: admission.master,
+            on: &host,
+            waitingUntil: deadline
+        )
         return 0
     }
 
@@ -113,7 +123,8 @@ package enum JoinCommand {
     private static func install(
         _ response: AdmissionView,
         from master: String,
-        on host: inout HostInstaller
+        on host: inout HostInstaller,
+        waitingUntil deadline: MonotonicInstant
     ) async throws {
         let secrets = response.secrets
         let offered = try KeyRing(text: secrets.keys)
@@ -121,7 +132,7 @@ package enum JoinCommand {
         let installed = host.installed
         try installed?.requireCluster(of: offered)
         let ring = try await host.user.impersonate {
-            try await requireStore(response.storeID, at: url)
+            try await requireStore(response.storeID, at: url, waitingUntil: deadline)
             // A member gets new keys from the store, so its key file can stay as it is.
             guard let installed, try await !installed.isRemoved(fromStoreAt: url) else {
                 return offered
@@ -146,7 +157,11 @@ package enum JoinCommand {
     }
 
     /// Checks that `url` is the cluster's store; a host with a different one would duplicate runs.
-    private static func requireStore(_ id: String, at url: String) async throws {
+    private static func requireStore(
+        _ id: String,
+        at url: String,
+        waitingUntil deadline: MonotonicInstant
+    ) async throws {
         let advice =
             url.hasPrefix("sqlite:")
             ? """
@@ -157,7 +172,7 @@ package enum JoinCommand {
         let found: StoreIdentity
         do {
             let store = try openStore(url, mustExist: true)
-            found = try await withStoreRetries { try await store.identify() }
+            found = try await withStoreRetries(until: deadline) { try await store.identify() }
         } catch {
             throw MemberError("this host cannot reach the cluster's store: \(error). \(advice)")
         }

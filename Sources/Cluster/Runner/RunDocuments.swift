@@ -8,6 +8,7 @@ extension RunOrder {
     private enum Key: String {
         case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session, first
         case pod, successor, local, zone
+        case waitStart = "wait_start"
     }
 
     var value: Value {
@@ -25,6 +26,7 @@ extension RunOrder {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }
         members[.first] = grant.firstJob.map { .string($0.text) }
+        members[.waitStart] = grant.waitStart.map { .integer($0.unixMilliseconds) }
         members[.pod] = adoptedPod.map(Value.string)
         if successorAt != .epoch { members[.successor] = .integer(successorAt.unixMilliseconds) }
         members[.local] = localTime.map { .string($0.rfc3339) }
@@ -65,6 +67,7 @@ extension RunOrder {
         }
         adoptedPod = members[.pod]?.string
         grant.firstJob = members[.first]?.string.map { UID($0) }
+        grant.waitStart = members[.waitStart]?.integer.map { Instant(unixMilliseconds: $0) }
         grant.inputs = members[.inputs]?.object?.compactMapValues(\.string) ?? [:]
     }
 }

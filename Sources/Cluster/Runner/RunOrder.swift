@@ -46,10 +46,8 @@ package struct RunOrder: Equatable, Sendable {
 extension RunOrder {
     /// The deadline of an approval that has already waited on another node.
     var deadlineOfMovedApproval: Instant? {
-        guard case .approval(let task) = spec.task,
-            let start = grant.inputs[ApprovalTask.waitStartInput].flatMap({ Int64($0) })
-        else { return nil }
-        return Instant(unixMilliseconds: start) + task.deadline
+        guard case .approval(let task) = spec.task, let start = grant.waitStart else { return nil }
+        return start + task.deadline
     }
 
     /// Whether the order is small enough to encode in microseconds.

@@ -276,8 +276,7 @@ extension LeaseStore {
             for index in grants.indices {
                 let step = found[grants[index].key] ?? nil
                 grants[index].inputs = step?.inputs ?? [:]
-                grants[index].inputs[ApprovalTask.waitStartInput] =
-                    waitStarts[grants[index].run].map { "\($0.unixMilliseconds)" }
+                grants[index].waitStart = waitStarts[grants[index].run]
                 grants[index].withheld = step?.withheld ?? [:]
                 grants[index].firstJob = step?.origin?.first
             }

@@ -101,9 +101,6 @@ package struct ApprovalTask: Hashable, Sendable {
         case refuse, approve, skip
     }
 
-    /// The input that tells a moved approval when its wait began, in Unix milliseconds.
-    package static let waitStartInput = "approval-wait-start"
-
     /// The users who may approve or refuse; empty allows every operator.
     package var approvers: [String] = []
     package var deadline = Duration.seconds(86_400)

@@ -27,7 +27,7 @@ struct HolderCandidates: Equatable, Sendable {
             Node(name: $0.name, address: $0.httpAddress, bootEpoch: $0.bootEpoch)
         }
         let expected = members.filter {
-            $0.role == .node && ($0.isPresent || $0.tags[Member.transientTag] == nil)
+            $0.role == .node && ($0.isPresent || $0.transience == nil)
         }
         hasAbsent = candidates(expected).contains { $0.state != .alive }
     }

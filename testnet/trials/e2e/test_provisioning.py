@@ -4,6 +4,7 @@ import json
 import re
 import shlex
 import shutil
+import subprocess
 import time
 from datetime import datetime
 
@@ -58,6 +59,23 @@ def test_a_join_token_admits_only_what_it_allows_until_it_is_revoked() -> None:
         assert "node.conf: tag = x=y" in first.run("rota-master", "init", "--tag", "x=y", *first.options, code=1)
         assert first.files() | web.files() == before
         assert "node.conf: tag = x=y" in web.join(first.rota("cluster", "invite"), "--tag", "x=y")
+
+
+def test_a_host_with_a_missing_file_is_not_unchanged_and_waits_for_a_master() -> None:
+    with empty_fleet("sqlite") as fleet:
+        first, web = fleet.first_host("master"), fleet.host("web")
+        token = first.rota("cluster", "join-token", "create", "web")
+        web.join(token)
+        first.stop()
+        assert UNCHANGED in web.join(token, "--wait", "1h")
+        for host in first, web:
+            (host.home / "etc/node.conf").unlink()
+        assert "node.conf is missing" in first.run("rota-master", "init", *first.options, code=1)
+        command = ["rota-node", "join", token, "--wait", "2m", *web.options]
+        with subprocess.Popen(command, env=web.environment, stderr=subprocess.PIPE, text=True) as joining:
+            assert joining.stderr and "Waiting to be admitted" in joining.stderr.readline()
+            first.start("master")
+            assert joining.wait() == 0 and (web.home / "etc/node.conf").exists()
 
 
 def test_the_steps_of_the_cloud_init_file_join_a_host() -> None:

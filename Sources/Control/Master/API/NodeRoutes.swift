@@ -34,7 +34,9 @@ struct NodeRoutes: RouteGroup {
             let audit = master.audit("node.forget", name.text, request.call)
             var view = ForgottenMemberView()
             view.name = name
-            view.lostRuns = try await MemberRemover(master: master, name: name).forget(audit: audit)
+            view.lostRuns = try await MemberRemover(master: master, name: name).forget(
+                .requested(audit)
+            )
             await master.gossip.dismiss(name)
             return view
         }

@@ -1,10 +1,10 @@
 // Deletes what the store still has of ephemeral nodes that are gone.
 
-internal import MemberAPI
 internal import API
 internal import Gossip
 internal import JobList
 internal import LockLease
+internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Platform
@@ -59,7 +59,7 @@ struct EphemeralNodeCleanup {
         }
         guard !isLive || master.members.aliveNodes.isEmpty else { return }
         do throws(Problem) {
-            _ = try await MemberRemover(master: master, name: name).forget(audit: nil)
+            _ = try await MemberRemover(master: master, name: name).forget(.automatic)
         } catch {
             guard error.kind.status < 500 else { throw error }
             // The node is back, or another master was quicker.

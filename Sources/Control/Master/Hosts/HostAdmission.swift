@@ -81,7 +81,7 @@ struct HostAdmission {
         }
         // Autoscalers reuse host names, and the new host must not inherit the old one's drain.
         guard member.isEphemeral else { return }
-        _ = try await MemberRemover(master: master, name: name).forget(audit: nil)
+        _ = try await MemberRemover(master: master, name: name).forget(.automatic)
     }
 
     private static func refusing<Result>(_ check: () throws -> Result) throws(Problem) -> Result {

@@ -13,6 +13,13 @@ internal import Vocabulary
 ///
 /// Every step is idempotent, so an interrupted removal is finished by repeating the request.
 struct MemberRemover: Sendable {
+    /// Why a member is forgotten.
+    enum Cause {
+        case requested(AuditEntry)
+        /// It is an ephemeral node that has gone.
+        case automatic
+    }
+
     /// How long to wait for the other members at each step of the key rotation.
     private static let timeout = Duration.seconds(20)
     private static let interval = Duration.milliseconds(200)
@@ -21,14 +28,18 @@ struct MemberRemover: Sendable {
     let name: NodeName
 
     /// Unregisters a member that is still trusted, and returns the number of its lost runs.
-    func forget(audit: AuditEntry?) async throws(Problem) -> Int {
+    func forget(_ cause: Cause) async throws(Problem) -> Int {
         let record = try await requireGone().record
         let lost = try await closeRuns()
         try await master.withStore { store in
             try await store.report([], by: name, at: master.clock.now)
-            // An ephemeral node that is already unregistered needs no mark.
-            guard record?.isDeleted != true || audit != nil else { return }
-            try await master.keys.forget(name, registeredAs: record, audit: audit)
+            switch cause {
+            case .requested(let audit):
+                try await master.keys.forget(name, registeredAs: record, audit: audit)
+            case .automatic where record?.isDeleted != true:
+                try await master.keys.forget(name, registeredAs: record, audit: nil)
+            case .automatic: break
+            }
         }
         master.log.info("member.forgotten", ["name": name.text])
         return lost
