@@ -1,7 +1,10 @@
 // A node's graceful shutdown.
 
-internal import Notifier
+internal import Gossip
+internal import MemberAPI
 internal import Membership
+internal import Notifier
+internal import Operations
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
@@ -43,8 +46,15 @@ extension NodeContext {
 
     private func handOverLogs() async {
         await copier?.finish(within: Self.stepLimit)
-        if let why = await logRepair.handOver(within: Self.handOverLimit) {
-            log.warning("copies.not-handed-over", ["why": why])
+        let keepsDisk = Member.Transience(tags: settings.tags) != .ephemeral
+        guard let why = await logRepair.handOver(within: Self.handOverLimit, keepsDisk: keepsDisk)
+        else { return }
+        log.warning("copies.not-handed-over", ["why": why])
+        // Nobody will read the log of a host that is deleted, so the cluster has to report this.
+        guard !keepsDisk else { return }
+        let failure = FailedCheck.handOver(by: name, Reasons.checks.logsNotHandedOver(why))
+        do { try await store.report([failure], by: name, at: SystemClock.wall) } catch {
+            log.error("copies.not-reported", ["why": "\(error)"])
         }
     }
 

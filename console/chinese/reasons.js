@@ -1333,6 +1333,7 @@ export default {
   'secrets-of-pod': '能读取 Pod 的人都会看到它们；请在其 spec 中使用 secretKeyRef',
   'awaits-kubernetes': '等待 Kubernetes：{why}',
   'check-namespace-closed': '无法列出 {site} 的 Pod：{why}',
+  'check-logs-not-handed-over': '它停止前未能移交全部日志，这些日志将随其磁盘一起丢失：{why}',
   'check-key-file-outdated': '{path} 未指定正在使用的密钥；若所有成员都被替换，该密钥将丢失',
   'check-save-keys': '请用主控数据目录中的 keys 文件替换它：见手册“Rota on Kubernetes”的“Keys”一节',
   'check-newer-image': '请在所有容器中使用最新的镜像',

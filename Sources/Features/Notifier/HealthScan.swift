@@ -291,11 +291,13 @@ extension AlertMachine {
         // Checks also fail for problems that gossip reports sooner, as other incident kinds.
         let listed = Set(gossipedTopics.map(\.subject))
         for (name, failures) in failing where known[name]?.state != .failed {
-            // An ephemeral node that does not respond has probably been switched off.
-            if let member = known[name], member.isEphemeral, member.state != .alive { continue }
+            let isEphemeral = known[name]?.isEphemeral == true
+            let hasStopped =
+                isEphemeral ? known[name]?.state != .alive : known[name]?.state == .left
             var seen: Set<String> = []
-            // For a stopped member, the only relevant failure is that it is back but unreachable.
-            let current = known[name]?.state == .left ? failures.filter(\.isPortCheck) : failures
+            let current = failures.filter {
+                !hasStopped || $0.mattersAfterStop(isEphemeral: isEphemeral)
+            }
             let reasons = current.filter {
                 !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
             }.map(\.reason)

@@ -71,13 +71,14 @@ struct LogRepair: Sendable {
 
     /// Makes sure that a node that stays has each log, and returns why not if that fails.
     ///
-    /// It does not use the store, and takes about `limit` at most.
-    func handOver(within limit: Duration) async -> String? {
+    /// It does not use the store, and takes about `limit` at most. The last node of a cluster may
+    /// stop with its own logs if it `keepsDisk`.
+    func handOver(within limit: Duration, keepsDisk: Bool) async -> String? {
         holder.isLeaving.withLock { $0 = true }
         guard members().aliveNodes.contains(where: { $0.name != holder.name }) else {
             let origins = await ifAvailable { try await holder.origins() } ?? []
-            let holdsCopies = origins.contains { $0 != holder.name }
-            return holdsCopies ? "no other node is running, so keep this node's disk" : nil
+            let isNeeded = origins.contains { $0 != holder.name || !keepsDisk }
+            return isNeeded ? "no other node is running, so keep this node's disk" : nil
         }
         return await withTaskGroup(of: String?.self) { group in
             group.addTask {

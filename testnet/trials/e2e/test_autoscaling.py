@@ -85,6 +85,11 @@ def test_all_hosts_are_replaced(store: str, is_full: bool) -> None:
         finished = [run for run in runs if run["state"] == "succeeded"]
         logs = list(threads.map(lambda run: master.rota("run", "logs", run["id"]), finished))
         assert logs == [run["instant"] for run in finished]
+        for run in runs:
+            if run["state"] == "lost":
+                # The host may have died before the task's first line was saved.
+                log = master.rota("run", "logs", run["id"])
+                assert log.startswith(run["instant"]) or run["node"] in log + master.notes, log + master.notes
         eventually(lambda: "all is well" in master.rota("status", code=None))
         assert not [alert for alert in webhook.alerts if is_full or alert["kind"] in ("node-down", "check-failed")]
         print(f"{store}: {rounds} replacements, {len(finished)} logs read, {sum(run['state'] == 'lost' for run in runs)} runs lost")
@@ -110,6 +115,22 @@ def test_a_job_without_a_node_alerts_and_the_vanished_node_does_not() -> None:
         assert "node-down" not in {incident["kind"] for incident in master.items("incident", "list", "--since", "1h")}
         web.start("node")
         eventually(lambda: len(master.items("run", "list", "--state", "succeeded")) == 2, what="the node is back, without its drain")
+
+
+def test_logs_that_leave_with_an_ephemeral_node_are_reported() -> None:
+    with empty_fleet("sqlite") as fleet:
+        master, web = fleet.first_host(), fleet.host("web")
+        del master.environment["ROTA_TEST_TIMINGS"]
+        master.start("master")
+        web.join(master.rota("cluster", "invite"), "--ephemeral")
+        web.start("node")
+        webhook = watch_alerts(master)
+        master.rota("job", "add", "report", "--shell", "echo done")
+        master.rota("job", "run", "report", "--wait")
+        web.stop()
+        master.start("node")
+        eventually(lambda: "without handing over all its logs" in " ".join(master.rota("status", code=None).split()))
+        eventually(lambda: "check-failed" in {alert["kind"] for alert in webhook.alerts})
 
 
 def test_two_hosts_with_one_name_do_not_flood_the_store() -> None:

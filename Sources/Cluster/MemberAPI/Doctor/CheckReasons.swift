@@ -152,6 +152,10 @@ package final class CheckReasons: Catalogue {
         "check-namespace-closed",
         "the node cannot list the Pods of {site}: {why}"
     )
+    package let logsNotHandedOver = Sentence<String>(
+        "check-logs-not-handed-over",
+        "it stopped without handing over all its logs, which are lost with its disk: {why}"
+    )
     package let keyFileOutdated = Sentence<String>(
         "check-key-file-outdated",
         """

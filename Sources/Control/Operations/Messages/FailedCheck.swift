@@ -22,14 +22,24 @@ package struct FailedCheck: Equatable, Sendable {
         Self(of: node, check: .notifier, reason: reason)
     }
 
+    /// The failure of `node` to pass its logs on before it stopped.
+    package static func handOver(by node: NodeName, _ reason: Reason) -> Self {
+        Self(of: node, check: .logs, reason: reason)
+    }
+
     /// The check's name in `rota doctor`.
     package var name: String { check.rawValue }
 
-    package var isPortCheck: Bool { check == .ports }
+    /// Whether the failure still matters once its member has stopped.
+    ///
+    /// A member that is unreachable has come back, unless it is ephemeral and was switched off.
+    package func mattersAfterStop(isEphemeral: Bool) -> Bool {
+        check == .logs || check == .ports && !isEphemeral
+    }
 
     /// Whether gossip may already report the same problem, so that this would be a duplicate.
     package var mayBeGossiped: Bool {
-        ![.certificate, .settings, .tzdata, .ports, .notifier].contains(check)
+        ![.certificate, .settings, .tzdata, .ports, .notifier, .logs].contains(check)
     }
 }
 

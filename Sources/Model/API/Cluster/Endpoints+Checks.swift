@@ -16,7 +16,7 @@ package struct FindingView: PayloadStruct {
     package enum Check: String, WireEnum {
         case settings, members, versions, ports, clock, tzdata, store, replica
         case certificate, session, runner, cgroups, disk, notifier = "courier", traces, background
-        case proxy
+        case proxy, logs
     }
 
     /// The severity of a finding, from best to worst.
