@@ -77,7 +77,10 @@ struct LogRepair: Sendable {
         holder.isLeaving.withLock { $0 = true }
         guard members().aliveNodes.contains(where: { $0.name != holder.name }) else {
             let origins = await ifAvailable { try await holder.origins() } ?? []
-            let isNeeded = origins.contains { $0 != holder.name || !keepsDisk }
+            var isNeeded = origins.contains { $0 != holder.name }
+            if !isNeeded, !keepsDisk {
+                isNeeded = await ifAvailable { try await holder.own.heldLogs().isEmpty } == false
+            }
             return isNeeded ? "no other node is running, so keep this node's disk" : nil
         }
         return await withTaskGroup(of: String?.self) { group in
