@@ -113,6 +113,7 @@ package enum NodeCommand {
         let shared = try MemberOptions(invocation)
         let settings = try settings(invocation, shared)
         let log = DaemonLog(name: shared.name.text, minimumLevel: shared.logLevel)
+        if CheckResult.isInImage { try warnOfImage(settings.host, in: log) }
         let stopping = StopSignals()
         let node = try await Node.make(settings, log: log)
         log.info(
@@ -121,6 +122,20 @@ package enum NodeCommand {
         )
         await node.run(until: stopping.requests, grace: grace(invocation))
         return 0
+    }
+
+    /// Warns that a container does not isolate tasks, unless their user or programs are restricted.
+    private static func warnOfImage(_ host: RunnerHost, in log: DaemonLog) throws {
+        let own = HostUser.own.name
+        guard host.taskUser ?? own == own, try host.readRule().programs == nil else { return }
+        let fields: KeyValuePairs = [
+            "effect": """
+            tasks run as the node's user and can read the cluster key, so anybody who may edit \
+            jobs controls the cluster; a job's limits apply to each process, not to a whole run
+            """,
+            "next": "allow only trusted programs, with a program line in \(host.ruleFile)",
+        ]
+        log.warning("tasks.not-isolated", fields)
     }
 
     static func grace(_ invocation: Invocation) -> Duration {

@@ -9,6 +9,7 @@ import Vocabulary
 @Suite struct `The uuid of a ping job` {
     private static let first = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
     private static let second = "0c1d2e3f-1111-4222-8333-444455556666"
+    private static let unwatched = "ping-not-watched"
 
     private func spec(_ uuid: String, period: String = "1d") -> Value {
         ["ping": ["uuid": .string(uuid), "period": .string(period)]]
@@ -93,13 +94,26 @@ import Vocabulary
         try await yard.end()
     }
 
+    @Test func `comes with a warning until its first ping`() async throws {
+        let yard = try await ClusterYard(compat: [.ping])
+        let applied = try await put(spec(Self.first), yard)
+        #expect(applied.text(at: "results.0.warnings_coded.0.code") == Self.unwatched)
+        #expect(try await text("/v1/jobs/beat", yard, nil).contains(Self.unwatched))
+        #expect(try await yard.send("GET", "/ping/\(Self.first)").status == 200)
+        let job = try await yard.ask("GET", "/v1/jobs/beat").document
+        #expect(job["status"]?["warnings"] == nil)
+        let changed = try await put(spec(Self.first, period: "2d"), yard)
+        #expect(changed.text(at: "results.0.warnings.0") == nil)
+        try await yard.end()
+    }
+
     @Test func `is given to a job that a ping makes`() async throws {
         let yard = try await ClusterYard(compat: [.ping])
         let key = try await yard.token(tenant: "default", role: .editor)
         #expect(try await yard.send("GET", "/ping/\(key)/dump/log?create=1").status == 201)
         let job = try await yard.ask("GET", "/v1/jobs/dump").document
         let uuid = try #require(job.text(at: "spec.ping.uuid"))
-        #expect(job["status"]?["warnings"] == nil)
+        #expect(job["status"]?.items("warnings_coded").map { $0.text("code") } == [Self.unwatched])
         #expect(try await yard.send("GET", "/ping/\(job.text("uid"))/log").status == 404)
         #expect(try await yard.send("GET", "/ping/\(uuid)/log").status == 200)
         try await yard.end()

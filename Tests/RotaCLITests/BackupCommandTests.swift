@@ -74,6 +74,15 @@ import Vocabulary
         #expect(fake.errors.contains("Restoring: page 2 of 2"))
     }
 
+    @Test func `is restored with notes on the old cluster and on revoked access`() async {
+        let interrupted = fake(failing: "POST /v1/cluster/restores/b1/pages")
+        #expect(await interrupted.rota("cluster", "restore", path) == .unreachable)
+        #expect(interrupted.errors.contains("If the old cluster is still running, stop it now"))
+        let finished = fake()
+        #expect(await finished.rota("cluster", "restore", path) == .done)
+        #expect(finished.errors.contains("revoked after the backup work again"))
+    }
+
     @Test func `is restored without a word of the tenant that was missing before`() async {
         let headers = [(name: "rota-no-tenant", value: "shop")]
         let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))

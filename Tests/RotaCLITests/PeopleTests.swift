@@ -30,6 +30,14 @@ import Testing
         #expect(fake.calls.count == calls)
     }
 
+    @Test(arguments: ["tenant set shpo", "user add ada --tenant shpo"])
+    func `says what tenants share, and how to separate them`(line: String) async {
+        let fake = world(terminals: [])
+        #expect(await fake.rota(line: line) == .done)
+        #expect(fake.errors.contains("host rule: tenant shpo user USER\n"))
+        #expect(fake.errors.contains("rota tenant set shpo running=NUMBER\n"))
+    }
+
     @Test func `only says so in a script, or where that is its purpose`() async {
         let cases: [(String, Set<Terminal.Stream>)] = [
             ("user add ada --tenant shpo", [.errors]), ("tenant set shpo", [.input, .errors]),

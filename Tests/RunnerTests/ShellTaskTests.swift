@@ -139,7 +139,11 @@ struct ShellTaskTests {
         rule.programs = ["/opt/jobs/"]
         let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
         let refused = try await world.run(order { $0.script = TaskFile(script: "#!\(words)\n") })
-        #expect(refused.reason.hasSuffix("/sh: write one of /opt/jobs/ in the script's #! line"))
+        let end = """
+            /sh: write one of /opt/jobs/ in the script's #! line; if another node allows it: \
+            rota job set JOB where.nodes=NODE
+            """
+        #expect(refused.reason.hasSuffix(end))
     }
 
     @Test func `a rule that changed counts from the next run on`() async throws {

@@ -391,6 +391,7 @@ export default {
   'timers-keep-no-place': '它们不再给其他任务让位，但也不会为它们保留空位',
   'ping-without-uuid':
     'ping：没有 uuid 时，任何只读用户都能用 uid 向此任务发送心跳；请填写 ping.uuid（可用 uuidgen 生成）',
+  'ping-not-watched': 'ping：收到第一次心跳之前，此任务不会告警；请从执行工作的主机发送一次心跳',
   'ping-uuid-is-uid': 'ping：uuid 与 uid 相同，任何只读用户都能向此任务发送心跳；请用 uuidgen 生成新的 ping.uuid',
   'text-in-json': '{field}：{{{name}}} 可以是任意文本，因而能改写所在的 JSON；请为参数指定类型，或写 "{escaped}"',
   'quote-in-json': '{field}：{{{name}}} 中的引号会提前结束所在的 JSON 字符串；请写 {escaped}',

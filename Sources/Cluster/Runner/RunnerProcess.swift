@@ -59,6 +59,7 @@ package enum RunnerProcess {
                 for await _ in stopping.requests { break }
                 guard !Task.isCancelled else { return }
                 await server.refuseStarts()
+                if let service = settings.service { await reportStopping(service, manager) }
                 await manager.stopAll(grace: settings.service?.grace ?? .zero)
             }
             let status: @Sendable () async -> String = { "\(await manager.active.count) running" }
@@ -72,6 +73,12 @@ package enum RunnerProcess {
         await manager.awaitRemovals()
         log.info("runner.stopped", ["unrecorded": "\(await manager.reported.count)"])
         return 0
+    }
+
+    /// Asks systemd for the time that the runs may need to end, plus a minute for their logs.
+    private static func reportStopping(_ service: RunnerService, _ manager: RunManager) async {
+        let killGrace = await manager.activeOrders.map(\.spec.killGrace).max() ?? .zero
+        ServiceManager.reportStopping(within: service.grace + killGrace + .seconds(60))
     }
 
     private static func host(_ settings: RunnerSettings, _ log: DaemonLog) throws -> TaskHost {

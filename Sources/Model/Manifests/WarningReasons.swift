@@ -15,6 +15,13 @@ package final class WarningReasons: Catalogue {
         output of uuidgen
         """
     )
+    package let pingNotWatched = PlainSentence(
+        "ping-not-watched",
+        """
+        ping: this job raises no alert until its first ping has arrived; send one from the host \
+        that does the work
+        """
+    )
     package let pingUUIDIsUID = PlainSentence(
         "ping-uuid-is-uid",
         """

@@ -25,6 +25,10 @@ struct ClusterBackup: CommandHandler {
     /// The maximum number of oversized objects that an error lists.
     private static let namedLimit = 20
     private static let adviceOnSecrets = "To check that no value is missing: rota secret list"
+    private static let adviceOnAccess = """
+        Tokens, users and passwords that were revoked after the backup work again. Check each \
+        tenant: rota token list, rota user list
+        """
 
     let session: Session
 
@@ -81,6 +85,10 @@ struct ClusterBackup: CommandHandler {
         }
         try await checkSizes(in: file)
         _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
+        session.showProgress("")
+        session.printNote(
+            "If the old cluster is still running, stop it now, or both will start every job."
+        )
         let (taken, revision) = try await send(file, at: path, with: recovery)
         api.forgetMissingTenant()
         session.showProgress("")
@@ -96,6 +104,7 @@ struct ClusterBackup: CommandHandler {
         session.printNote(
             "Runs that were due since \(summary.createdAt) are skipped. Next: rota status"
         )
+        session.printNote(Self.adviceOnAccess)
         if let note = summary.noteOnTimers { session.printNote(note) }
         if let note = summary.noteOnEncryptedValues {
             session.printNote(recovery == nil ? note : Self.adviceOnSecrets)

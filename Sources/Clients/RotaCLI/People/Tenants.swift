@@ -68,6 +68,16 @@ struct Tenants: CommandHandler {
         )
     }
 
+    /// Says what a new tenant shares with the others, and how to separate it.
+    static func noteOnSharing(by tenant: String) -> String {
+        """
+        By default, tenants share one Unix user and all slots of the nodes.
+          To separate it, add to each host rule: tenant \(tenant) user USER
+          To limit its runs: rota tenant set \(tenant) running=NUMBER
+
+        """
+    }
+
     /// Lists the object kinds in the ownership categories `owners`, as in `jobs, calendars`.
     static func plurals(of owners: ObjectKind.Owner...) -> String {
         ObjectKind.allCases.filter { owners.contains($0.owner) }.map(\.plural).joined(

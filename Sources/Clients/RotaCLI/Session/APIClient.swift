@@ -125,6 +125,7 @@ package final class APIClient: Sendable {
             let isDryRun = endpoint.query.contains { $0.name == TrialQuery.name }
             let verb = isDryRun ? "This would create" : "Created"
             world.printError("\(verb) the new tenant \(tenant.sanitized).\n")
+            if !isDryRun { world.printError(Tenants.noteOnSharing(by: tenant.sanitized)) }
         }
         let revision = response.header("Rota-Revision")
         if let revision, Revision(revision) != nil {

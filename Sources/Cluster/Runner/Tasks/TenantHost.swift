@@ -35,7 +35,7 @@ struct TenantHost: Sendable {
             let home = (try task.user.map(Self.lookUp) ?? .own).home
             task.directory = home.isEmpty ? "/" : home
         }
-        let permit = try SpawnError.forbidding {
+        let permit = try suggestingOtherNodes {
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
         }
         if task.script != nil { task.form = .program(permit.command) }
@@ -60,12 +60,25 @@ struct TenantHost: Sendable {
         secrets: [String: String]
     ) throws(SpawnError) -> ContainerPlan {
         let own = taskUser ?? HostUser.own.name
-        var task = try SpawnError.forbidding { try rule.permit(container: spec, own: own) }
+        var task = try suggestingOtherNodes { try rule.permit(container: spec, own: own) }
         task.environment = TaskVariables.given(to: task, for: order, secrets: secrets)
         var plan = try ContainerPlan(task, of: order.grant.run, as: Self.lookUp(task.user ?? own))
         plan.processLimits = cgroups?.perProcessLimits(task.limits) ?? task.limits
         plan.allowsNewPrivileges = rule.allowsNewPrivileges
         return plan
+    }
+
+    /// Runs a check of the rule, and adds to its refusal how to choose another node.
+    ///
+    /// Placement ignores most of the rule, so another host may allow the task. An owner's own
+    /// advice is left as it is.
+    private func suggestingOtherNodes<Permit>(
+        _ check: () throws -> Permit
+    ) throws(SpawnError) -> Permit {
+        do { return try check() } catch {
+            let hint = "; if another node allows it: rota job set JOB where.nodes=NODE"
+            throw .forbidden("\(error)" + (rule.advice == nil ? hint : ""))
+        }
     }
 
     /// The command for a helper that Rota runs as the tenant's user, within the rule's limits.

@@ -43,14 +43,18 @@ struct JobViewer {
         if !job.spec.ignoredFields().isEmpty {
             let given = try await defaults.of(record.key.tenant, from: master.editor)
             view.status.codedWarnings += job.spec.ignoredFields(besides: given)
-            view.status.warnings = view.status.codedWarnings.map(\.text)
         }
         if let last = runs.first, view.status.last?.state.known == .open {
             view.status.last?.approval = RunView.Approval(last, of: job.spec)
         }
         if case .ping = job.spec.task, pause == nil {
-            view.status.pingStart = try await master.store.pingState(of: record.uid).started
+            let pings = try await master.store.pingState(of: record.uid)
+            view.status.pingStart = pings.started
+            if !pings.isWatched {
+                view.status.codedWarnings.append(Reasons.warnings.pingNotWatched())
+            }
         }
+        view.status.warnings = view.status.codedWarnings.map(\.text)
         view.status.next = try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
         view.status.scheduleText = job.spec.scheduleText(for: schedule, in: detail.wording.language)
         view.status.codedScheduleText = job.spec.reasonInstead(of: schedule)

@@ -52,6 +52,9 @@ package struct PingState: Equatable, Sendable {
 
     var value: Value { encoded }
 
+    /// Whether a start or an end was ever reported; until then, no ping counts as missing.
+    package var isWatched: Bool { started != nil || ended != nil }
+
     /// Records a ping, and returns the inputs of a run if it is an end and not a duplicate.
     mutating func record(
         _ signal: Signal,

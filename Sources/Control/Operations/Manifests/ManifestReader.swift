@@ -170,6 +170,9 @@ struct ManifestReader {
         if let pause { step.noteUpdate("paused: \(pause.summary)") }
         let warnings = present.map { spec.warnings(ofJob: $0.uid) } ?? spec.warnings
         step.warnings = warnings + ignored + editor.notesOnTask(of: spec)
+        if spec.task.kind == .ping, old?.spec.task.kind != .ping {
+            step.warnings.append(Reasons.warnings.pingNotWatched())
+        }
         step.preview = try await preview(of: job, uid: present?.uid ?? edit.uid)
         return step
     }
