@@ -30,7 +30,8 @@ extension CommandTable {
             "This page is generated from the program's command definitions. The daemon's options "
                 + "can also be set in its [settings file](settings.md).",
             "Every command exits with 0 on success, 1 on failure, and 2 if its command line is "
-                + "invalid. `doctor` exits with 1 if a check fails.",
+                + "invalid. To check a host, use `rota doctor --local`, which exits with 1 if a "
+                + "check fails.",
         ])
     }
 

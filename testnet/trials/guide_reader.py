@@ -43,9 +43,9 @@ class Request(NamedTuple):
 class ExampleServer(ThreadingHTTPServer):
     """Answers with 200, and with the text that `answers` has for the path."""
 
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), ExampleHandler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
+    def __init__(self, host: str = "127.0.0.1") -> None:
+        super().__init__((host, 0), ExampleHandler)
+        self.url = f"http://{host}:{self.server_port}"
         self.requests: list[Request] = []
         self.answers: dict[str, str] = {}
 

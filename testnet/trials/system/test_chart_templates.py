@@ -1,5 +1,7 @@
 """What the Helm chart would install, without a cluster."""
 
+import re
+import shlex
 import subprocess
 from typing import Any
 
@@ -7,6 +9,7 @@ import yaml
 
 import conda_tools
 from cluster import ROOT
+from manual import Page
 
 CHART = ROOT / "packaging/helm"
 
@@ -16,9 +19,9 @@ def helm(*words: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run([program, "-n", "rota", *words, CHART], text=True, capture_output=True)
 
 
-def render(values: str) -> dict[str, Any]:
+def render(values: str, release: str = "cron") -> dict[str, Any]:
     """Its objects by `NAMESPACE/KIND/NAME`; Rota's own namespace is empty."""
-    done = helm("template", "--set", values, "cron")
+    done = helm("template", "--set", values, release)
     assert done.returncode == 0, done.stderr
     objects = filter(None, yaml.safe_load_all(done.stdout))
     return {f"{each['metadata'].get('namespace', '')}/{each['kind']}/{each['metadata']['name']}": each for each in objects}
@@ -47,3 +50,27 @@ def test_the_chart_installs_what_it_should() -> None:
         budget = chart[f"/PodDisruptionBudget/cron-{role}"]["spec"]
         assert budget["selector"]["matchLabels"] == pod["metadata"]["labels"], f"{role}s have their budget"
         assert ("authority.key" in str(pod)) == (role == "master"), f"{role}s have the authority's key only if they need it"
+
+
+def test_the_values_of_the_guide_give_what_its_commands_use() -> None:
+    page = Page(ROOT / "docs/operate/kubernetes.md")
+
+    def written(pattern: str) -> set[str]:
+        assert (found := set(re.findall(pattern, page.text))), f"{page} no longer has {pattern}"
+        return found
+
+    (release,) = written(r"helm -n rota install (\S+) packaging/helm ")
+    chart = render(",".join(shlex.split(" ".join(written(r"--set ([^\s`]+)")))), release)
+    (tag,) = written(r"with the tag `(.*?)`")
+    for role, count in ("master", 2), ("node", 3):
+        spec = chart[f"/StatefulSet/{release}-{role}"]["spec"]
+        (container,) = spec["template"]["spec"]["containers"]
+        assert (spec["replicas"], container["image"]) == (count, f"registry.example/rota-{role}:{tag}")
+        assert ("--tls-name=rota.example" in str(container)) == (role == "master")
+    assert "tenant default namespace shop" in chart[f"/ConfigMap/{release}-node"]["data"]["host.rule"]
+    assert chart[f"/Pod/{release}-test"]["metadata"]["annotations"]["helm.sh/hook"] == "test"
+    (master,) = written(r"exec (\S+)-0 ")
+    for name in written(r"(?:get secret|patch secret|secret generic) (\S+)") | written(r"-- cat (\S+)"):
+        assert repr(name) in str(chart[f"/StatefulSet/{master}"])
+    (service,) = written(r"service/(\S+)")
+    assert {str(each["port"]) for each in chart[f"/Service/{service}"]["spec"]["ports"]} == written(r"service/\S+ (\d+)")

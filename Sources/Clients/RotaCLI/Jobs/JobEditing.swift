@@ -28,6 +28,7 @@ struct JobEditing: CommandHandler {
         // With `-f`, the time options must stay unread, so that they are reported as unused.
         if !given.has(Self.noun.file) {
             warnAboutTimes(of: change.response.content, named: name)
+            noteZoneOfSingleStart(of: change.response.content)
         }
         await NodeNotice.warnIfUnknown(spec[JobSpec.name(of: \.selector)], session)
     }
@@ -60,6 +61,22 @@ struct JobEditing: CommandHandler {
                 """
             )
         }
+    }
+
+    /// Names the zone in which `--at` was read, if the job's own zone would give another time.
+    private func noteZoneOfSingleStart(of job: JobView) {
+        let zone = job.spec.read().timeZone
+        guard let text = given.text(SpecDocument.once.option), !given.has(SpecDocument.zoneOption),
+            !SpecDocument.isSchedule("@at \(text)", session),
+            let other = session.timeReader(in: zone).parse(text, looking: .forward),
+            TimeReader.dependsOnZone(text),
+            other != session.timeReader().parse(text, looking: .forward)
+        else { return }
+        let note =
+            "The time in --at was read in \(times.zone), but the job's zone is \(zone). "
+            + "If you meant that zone: rota job set \(job.head.name) "
+            + "'\(JobSpec.scheduleField)=@at \(other)'"
+        session.printNote(note.sanitized)
     }
 
     /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.

@@ -92,7 +92,17 @@ struct PauseCommands: CommandHandler {
             if printsOutcome { before = await ifAvailable { try await session.job(name).content } }
             return Endpoints.resumeJob(name, body: body)
         }
-        let jobs = try await changeEach(by: request) { job in
+        func missedReason(_ job: JobView) -> String? {
+            guard let reason = body.reason, let old = before?.status,
+                old.pause?.reason == job.status.pause?.reason,
+                old.pause?.parts.count == job.status.pause?.parts.count,
+                old.plannedPauses.count == job.status.plannedPauses.count
+            else { return nil }
+            let kind = body.cancelsPlanned ? "planned" : "current"
+            let rest = job.status.pause.map { "; it is still paused: \($0.reasons)" } ?? ""
+            return "has no \(kind) pause with the reason \(reason.quoted)\(rest)"
+        }
+        let jobs = try await changeEach(by: request, whyUnchanged: missedReason) { job in
             let status = job.status
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
@@ -210,8 +220,11 @@ struct PauseCommands: CommandHandler {
     }
 
     /// Sends `request` for each selected job, and reports each result using `describe`.
+    ///
+    /// In output for people, a text from `whyUnchanged` replaces the report of success.
     private func changeEach(
         by request: (String) async -> EndpointRequest<JobView>,
+        whyUnchanged: (JobView) -> String? = { _ in nil },
         describe: (JobView) -> String
     ) async throws(Failure) -> [JobView] {
         let names = try await Self.noun.chosenNames(session)
@@ -220,7 +233,11 @@ struct PauseCommands: CommandHandler {
         var jobs: [JobView] = []
         for name in names {
             let change = try await api.change(request(name))
-            report.add(Self.noun.title(name), describe(change.response.content), change)
+            if format.isForPeople, let why = whyUnchanged(change.response.content) {
+                session.print("= \(Self.noun.title(name)) \(why)".sanitized + "\n")
+            } else {
+                report.add(Self.noun.title(name), describe(change.response.content), change)
+            }
             jobs.append(change.response.content)
         }
         return jobs

@@ -73,6 +73,12 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
+    /// Returns the names that `text` may mean: itself, and `report` if it is `job/report`.
+    static func possibleNames(of text: String) -> [String] {
+        guard let noun = all.first(where: { text.hasPrefix($0.word + "/") }) else { return [text] }
+        return [text, String(text.dropFirst(noun.word.count + 1))].filter { !$0.isEmpty }
+    }
+
     /// Whether users choose the names of this kind, rather than Rota generating them.
     ///
     /// Such a name may itself begin with one of ``prefixes``, like a job named `job/cleanup`.

@@ -27,7 +27,7 @@ struct Audit: CommandHandler {
         var query = AuditQuery()
         query.actors = given.texts(Self.actors)
         query.actions = given.texts(Self.actions)
-        query.subjects = given.texts(Self.subjects)
+        query.subjects = given.texts(Self.subjects).flatMap(Noun.possibleNames)
         query.from = since
         var head = try await newest()
         var entries = try await api.list(

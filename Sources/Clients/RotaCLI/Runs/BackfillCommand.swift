@@ -48,6 +48,11 @@ struct BackfillCommand: CommandHandler {
         }
         if !given.has(RotaTable.confirmed) {
             session.printNote(String(table(plan.content).dropLast()))
+        } else if options.limit != nil, let next = plan.next {
+            session.warn(
+                "--limit reached, so later scheduled times are left out. For those, repeat the "
+                    + "command with --from \(times.iso(next))"
+            )
         }
         try session.confirm(
             "Run job/\(name) for \(plan.starts.counted("scheduled time")) in the past"
