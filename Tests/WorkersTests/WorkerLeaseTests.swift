@@ -34,10 +34,17 @@ import Workers
         #expect(lease.expiry.state == .lost)
     }
 
-    @Test mutating func `says that its worker was stopped`() throws {
+    @Test mutating func `returns a run that a planned stop has cancelled`() throws {
         hear(try report("a", "started"))
         let end = hear(try report("a", "cancelled", ["why": "stop"])).end
-        #expect(end?.state == .lost && end?.reason?.text.hasSuffix("told to stop") == true)
+        #expect(end?.state == .returned && end?.retry == .zero)
+        #expect(end?.reason?.code == Reasons.endings.workerStopped.code)
+    }
+
+    @Test mutating func `lets no leaving worker begin, even through another node`() throws {
+        let forwarded = try WorkReport(forwarded: report("a", "started", leaving: true).value)
+        #expect(hear(forwarded).response == WorkResponse.refusal)
+        #expect(hear(try report("b", "started")).response == ["go": true])
     }
 
     @Test mutating func `takes each byte of the log once`() throws {

@@ -281,8 +281,11 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func explainRuns(_ facts: WhyFacts) {
         for run in facts.runs { add(.attempt, Self.attempt(run, facts)) }
-        // A `returned` attempt was claimed but never started, unless it left a Pod running.
-        let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
+        // A `returned` attempt was claimed but never started, unless it left a Pod running or was
+        // interrupted.
+        let begun = facts.runs.first {
+            $0.state != .returned || $0.ending.isInterruption || $0.values.pod?.successor != nil
+        }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { add(.waiting, wait) }
         if let wait = last.approvalWait(facts.job.spec) { add(.approval, wait) }

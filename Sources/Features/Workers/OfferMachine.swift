@@ -103,12 +103,23 @@ package struct OfferMachine: Sendable {
     ///
     /// The worker does not count as having declined them, since it may return with a new token.
     package mutating func withdrawOffers(inPoll number: Int, at now: MonotonicInstant) {
-        let unsent = offers.filter { $1.holder != nil && $1.poll == number }.keys.sorted()
-        for run in unsent {
+        requeue(at: now) { $0.poll == number }
+    }
+
+    /// Ends the poll of a `worker` that is stopping, and requeues the runs that it has not begun.
+    package mutating func handleLeaving(of worker: WorkerID, at now: MonotonicInstant) {
+        workers[worker]?.isLeaving = true
+        respond(worker, with: [])
+        requeue(at: now) { $0.holder == worker }
+    }
+
+    private mutating func requeue(at now: MonotonicInstant, where matches: (Offer) -> Bool) {
+        let runs = offers.filter { $1.holder != nil && matches($1) }.keys.sorted()
+        for run in runs {
             offers[run]?.holder = nil
             offers[run]?.until = now + Self.pollWait
         }
-        waiting.insert(contentsOf: unsent, at: 0)
+        waiting.insert(contentsOf: runs, at: 0)
     }
 
     /// Processes a `report` that a worker sent directly to this node.
@@ -122,9 +133,7 @@ package struct OfferMachine: Sendable {
         workers[report.worker]?.runs = report.items.filter {
             [.started, .running].contains($0.state) && $0.run.text.utf8.count <= Self.idBytes
         }.prefix(Self.listedRuns).map(\.run)
-        guard report.isLeaving else { return }
-        workers[report.worker]?.isLeaving = true
-        respond(report.worker, with: [])
+        if report.isLeaving { handleLeaving(of: report.worker, at: now) }
     }
 
     /// Queues a claimed run; `document` is the offer that a worker receives.

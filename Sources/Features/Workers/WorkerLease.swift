@@ -4,8 +4,6 @@ package import Vocabulary
 
 /// Lets exactly one worker start a run, and accepts that worker's output and result only once.
 package struct WorkerLease: Sendable {
-    /// The `why` of a cancellation by a worker that was told to stop.
-    private static let stopReason = "stop"
     /// The time without a report after which a run is lost.
     static let reportTimeout = Duration.seconds(30)
     /// The longest lease, which makes a worker give up well before `reportTimeout` elapses.
@@ -101,7 +99,7 @@ package struct WorkerLease: Sendable {
     ) -> Outcome {
         guard worker.app == app, item.fence == fence, now < deadline else { return Outcome() }
         let becomesOwner =
-            isInherited ? item.state != .started : item.state == .started && cancellation.isEmpty
+            isInherited ? item.state != .started : item.asksToStart && cancellation.isEmpty
         if owner == nil, becomesOwner { owner = worker }
         guard owner?.name == worker.name else { return Outcome() }
         var outcome = Outcome(end: end(of: item, worker))
@@ -123,11 +121,14 @@ package struct WorkerLease: Sendable {
         case .started, .running: return nil
         case .succeeded: return End(state: .succeeded, reason: nil)
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
-        case .cancelled:
-            let makeReason =
-                item.why == Self.stopReason
-                ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
-            return End(state: .lost, reason: makeReason(worker.name))
+        // The handler is known to have stopped, through no fault of the job.
+        case .cancelled where item.isCancelledByStop && !isInherited:
+            return End(
+                state: .returned,
+                reason: Reasons.endings.workerStopped(worker.name),
+                retry: .zero
+            )
+        case .cancelled: return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         // The failure may have been caused by the cancellation.
         case .failed where isInherited && hasSentCancellation:
             return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))

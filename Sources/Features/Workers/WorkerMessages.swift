@@ -71,8 +71,13 @@ package struct WorkReport: Sendable {
         package let retry: Duration?
         /// The item as the worker sent it.
         let value: Value
+        /// Whether the worker wants to begin the run, which a leaving worker may not.
+        package let asksToStart: Bool
 
-        init(_ value: Value, at pointer: String) throws(Problem) {
+        /// Whether the worker has given the run up because it was told to stop.
+        var isCancelledByStop: Bool { state == .cancelled && why == "stop" }
+
+        init(_ value: Value, at pointer: String, isLeaving: Bool) throws(Problem) {
             let fields = Fields(value, at: pointer)
             guard let state = State(rawValue: value.text("state")) else {
                 let states = State.allCases.map(\.rawValue).joined(separator: ", ")
@@ -83,6 +88,7 @@ package struct WorkReport: Sendable {
             }
             self.value = value
             self.state = state
+            asksToStart = state == .started && !isLeaving
             self.fence = FencingToken(Int64(fence))
             run = RunID(try fields.name("run"))
             why = String(try fields.text("why").unicodeScalars.prefix(1_000)).sanitized
@@ -104,7 +110,9 @@ package struct WorkReport: Sendable {
         guard let runs = (value["runs"] ?? []).array else {
             throw Fields(value).invalid("runs", "a list")
         }
-        for (index, run) in runs.enumerated() { items.append(try Item(run, at: "#/runs/\(index)")) }
+        for (index, run) in runs.enumerated() {
+            items.append(try Item(run, at: "#/runs/\(index)", isLeaving: isLeaving))
+        }
     }
 
     /// Decodes a ``value`` that a node has validated and forwarded.
@@ -117,7 +125,7 @@ package struct WorkReport: Sendable {
         [
             "tenant": .string(worker.app.tenant), "app": .string(worker.app.name),
             "worker": .string(worker.name), "build": .of(worker.build),
-            "runs": .array(items.map(\.value)),
+            "leaving": .bool(isLeaving), "runs": .array(items.map(\.value)),
         ]
     }
 }

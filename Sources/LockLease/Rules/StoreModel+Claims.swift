@@ -312,7 +312,7 @@ extension StoreModel {
                 switch waiting.trigger.cause {
                 case .retry, .nodeLoss, .shard: true
                 // A manual start that ended as `returned` keeps its cause.
-                case .manual: run.record.hasNeverBegun && other.attempt == key.attempt + 1
+                case .manual: run.record.wasReturned && other.attempt == key.attempt + 1
                 case .schedule, .catchUp, .queued, .replacement, .backfill, .after, .timer: false
                 }
             return isNextAttempt && other.job == key.job && other.scheduledTime == key.scheduledTime

@@ -26,8 +26,8 @@ extension RunEnding {
 }
 
 extension RunRecord {
-    /// Whether the run's node gave it back unstarted, possibly after the run was declared lost.
-    var hasNeverBegun: Bool { ending.lateState ?? state == .returned }
+    /// Whether the run's node gave it back, possibly after the run was declared lost.
+    var wasReturned: Bool { ending.lateState ?? state == .returned }
 }
 
 extension StoreModel {

@@ -115,7 +115,7 @@ extension TimerRecord {
         attempt.finishedAt = now
         attempt.ledgerKeys = []
         attempts.append(attempt)
-        if attempt.state == .returned { returned += 1 }
+        if attempt.state == .returned, !completion.ending.isInterruption { returned += 1 }
         if let next { return beginRound(next, at: now) }
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
@@ -140,7 +140,7 @@ extension TimerRecord {
         guard run?.run == report.run, state == .waiting || state == .failed else { return }
         if report.state.isSuccessful { return enter(.done, at: now) }
         guard report.state == .returned, run?.kill == nil, !mayHaveRun else { return }
-        returned += 1
+        if !report.ending.isInterruption { returned += 1 }
         if state == .failed { enter(.waiting, at: now) }
     }
 

@@ -65,3 +65,10 @@ package struct RunEnding: Hashable, Sendable {
             ? Self(legacyText: newText) : Self(.relaying(newText), unconfirmedEnd: unconfirmedEnd)
     }
 }
+
+extension RunEnding {
+    /// Whether a planned stop of its worker ended the run, which may have done part of its work.
+    ///
+    /// Other `returned` runs have not begun, or continue in their Pod.
+    package var isInterruption: Bool { reason?.code == Reasons.endings.workerStopped.code }
+}

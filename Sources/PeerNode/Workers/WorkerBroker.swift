@@ -102,8 +102,10 @@ actor WorkerBroker: EventLoopActor {
     ) async -> (response: WorkResponse, others: [WorkReport.Item]) {
         if isDirect {
             machine.apply(report, at: SystemClock.monotonic)
-            if report.isLeaving || ticks == nil { stepSoon() }
+        } else if report.isLeaving {
+            machine.handleLeaving(of: report.worker, at: SystemClock.monotonic)
         }
+        if report.isLeaving || ticks == nil { stepSoon() }
         var (own, others, response) = (report, [WorkReport.Item](), WorkResponse())
         own.items = []
         for item in report.items {
