@@ -53,7 +53,8 @@ extension NodeContext {
     func publishStatus() async {
         let status = await dispatcher.status
         let conditions = health.conditions
-        let (running, slots) = (UInt32(clamping: status.openRuns), UInt32(clamping: status.slots))
+        let running = UInt32(clamping: await dispatcher.takenSlots)
+        let slots = UInt32(clamping: status.slots)
         await gossip.setLoad(MemberLoad(running: running, slots: slots))
         var flags = MemberFlags()
         flags[.draining] = status.isDraining
@@ -64,9 +65,24 @@ extension NodeContext {
         flags[.runnerUnresponsive] = conditions.isRunnerUnresponsive
         flags[.sessionLost] = conditions.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
-        let isExcluded = flags[.runnerUnresponsive] || flags[.sessionLost]
-        let isRedirecting = conditions.redirectsWorkers(at: SystemClock.monotonic)
-        await broker.setOpen(dispatcher.acceptsRuns && !isExcluded && !isRedirecting, as: name)
+        await broker.admit(admission(ofWorkersUnder: flags), as: name)
+    }
+
+    /// Decides which workers may wait at this node, given its health `flags`.
+    private func admission(ofWorkersUnder flags: MemberFlags) async -> OfferMachine.Admission {
+        guard await dispatcher.acceptsWorkerRuns, !flags[.runnerUnresponsive], !flags[.sessionLost]
+        else { return .only([]) }
+        guard flags[.clockSkewed] || flags[.stale] else { return .all }
+        let candidates = gossip.members.candidates(
+            name,
+            isDraining: false,
+            conditions: health.conditions
+        )
+        guard Eligibility(of: .anyNode, among: candidates).ineligible[name] != nil else {
+            return .all
+        }
+        // Such a node claims only what no other node can, as when a worker knows no other address.
+        return .only(await dispatcher.awaitedApps)
     }
 
     /// Passes the live nodes to the dispatcher, which derives from them who should claim each run.
@@ -97,7 +113,6 @@ extension NodeContext {
         let (isExcluded, isSplit) = (clock.isExcluded, clock.isSplit)
         health.change {
             $0.isClockSkewed = isExcluded
-            $0.clockSkewedSince = isExcluded ? $0.clockSkewedSince ?? SystemClock.monotonic : nil
             $0.areClocksSplit = isSplit
         }
         switch change {

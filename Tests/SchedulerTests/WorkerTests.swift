@@ -35,4 +35,16 @@ import Vocabulary
         #expect(!node.at(10.02, won: "c1").contains("claim"))
         #expect(node.at(10.5, slots(1)).contains("claim c2"))
     }
+
+    @Test func `needs no slot of the node, but its consent`() {
+        var node = node(jobs: ["a", "b"])
+        _ = node.at(2, .slots(free: 0))
+        _ = node.at(2, slots(2))
+        var drained = node
+        drained.machine.limitWorkerRuns(to: 0, reserving: [:])
+        #expect(!drained.at(10, .deadlineReached).contains("claim"))
+        #expect(drained.machine.awaitedApps == [Self.app])
+        _ = node.at(10, .deadlineReached)
+        #expect(node.plan("c1")?.items.count == 2)
+    }
 }

@@ -45,7 +45,7 @@ import Workers
 @Suite struct `A worker at a node that takes no runs` {
     @Test func `stays until its runs have ended, if its library is older`() throws {
         var machine = OfferMachine()
-        machine.setOpen(false, as: NodeName("n1"))
+        machine.admit(.only([]), as: NodeName("n1"))
         for state in ["running", "succeeded"] {
             machine.apply(try report("a", state), at: at(0))
             let refusal = machine.refusal(of: try poll("a", build: 0))
@@ -56,11 +56,11 @@ import Workers
     @Test func `loses its poll, and still reports there`() throws {
         var machine = OfferMachine()
         machine.open(try poll("a"), as: 1, at: at(0))
-        machine.setOpen(false, as: NodeName("n1"))
+        machine.admit(.only([]), as: NodeName("n1"))
         #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
         #expect(machine.refusal(of: try poll("a"))?.kind == .unavailable)
         #expect(machine.refusal(of: try report("a", "running")) == nil)
-        machine.setOpen(true, as: NodeName("n1"))
+        machine.admit(.all, as: NodeName("n1"))
         #expect(machine.refusal(of: try poll("a")) == nil)
     }
 }

@@ -43,7 +43,9 @@ struct ClaimRequest: Sendable {
     var items: [ClaimItem] = []
     /// What each item is about, in the items' order.
     var subjects: [Subject] = []
-    /// The number of run slots that the request reserves.
+    /// The worker that each item needs, if any, in the items' order.
+    var needs: [WorkerRequirement?] = []
+    /// The number of the node's slots that the request reserves; runs in workers take none.
     var runs = 0
     let sentAt: Moment
     /// The number of the request's runs that need each kind of worker.
@@ -60,10 +62,24 @@ struct ClaimRequest: Sendable {
     var isInLane: Bool { lane != nil }
 
     mutating func add(_ item: ClaimItem, about subject: Subject, for worker: WorkerRequirement?) {
-        if let worker { workers[worker, default: 0] += item.runCount }
+        if let worker {
+            workers[worker, default: 0] += item.runCount
+        } else {
+            runs += item.runCount
+        }
         items.append(item)
         subjects.append(subject)
-        runs += item.runCount
+        needs.append(worker)
+    }
+
+    /// Removes and returns the items of `jobs`, with their reservations.
+    mutating func remove(_ jobs: Set<UID>) -> [(Subject, ClaimItem)] {
+        let all = zip(zip(subjects, items), needs)
+        (subjects, items, needs, workers, runs) = ([], [], [], [:], 0)
+        for ((subject, item), need) in all where !jobs.contains(item.job) {
+            add(item, about: subject, for: need)
+        }
+        return all.map(\.0).filter { jobs.contains($1.job) }
     }
 }
 
@@ -117,13 +133,8 @@ struct PendingClaims: Sendable {
         from id: RequestID
     ) -> [(ClaimRequest.Subject, ClaimItem)] {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return [] }
-        let pairs = zip(requests[index].subjects, requests[index].items)
-        let withdrawn = pairs.filter { jobs.contains($1.job) }
-        let kept = pairs.filter { !jobs.contains($1.job) }
-        requests[index].subjects = kept.map { subject, _ in subject }
-        requests[index].items = kept.map { _, item in item }
-        for (_, item) in withdrawn { requests[index].runs -= item.runCount }
-        if kept.isEmpty { requests.remove(at: index) }
+        let withdrawn = requests[index].remove(jobs)
+        if requests[index].items.isEmpty { requests.remove(at: index) }
         return withdrawn
     }
 

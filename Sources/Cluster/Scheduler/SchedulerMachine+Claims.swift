@@ -90,7 +90,7 @@ extension SchedulerMachine {
         batch.examined += plan.examined
         guard plan.to > cursor else {
             switch plan.end {
-            case .noSlot: waitForSlot(item, slot, for: batch.capacity > 0 ? shared.worker : nil)
+            case .noSlot: waitForSlot(item, slot, for: shared.worker)
             case .paced: paced.insert(item)
             case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
@@ -138,7 +138,7 @@ extension SchedulerMachine {
     private func capacity(in batch: ClaimBatch, for worker: WorkerRequirement?) -> Int {
         guard let worker else { return batch.capacity }
         let reserved = pendingClaims.workers.merging(batch.request.workers, uniquingKeysWith: +)
-        return min(batch.capacity, workerWaits.capacity(for: worker, besides: reserved))
+        return workerWaits.capacity(for: worker, besides: reserved)
     }
 
     /// Makes a job wait until its next run is due by `clock`, which may be behind this node's own.
@@ -154,10 +154,15 @@ extension SchedulerMachine {
         _ slot: JobSlot,
         for worker: WorkerRequirement?
     ) {
-        if let worker { workerWaits.hold(item, for: worker) } else { slotWaits.insert(item) }
+        hold(item, for: worker)
         if hasCompetitors(slot) {
             passedShards.pass(jobs[record: slot].shard, through: item.scheduledTime)
         }
+    }
+
+    /// Queues `item` until a `worker` has a free slot, or this node has if it needs no worker.
+    private mutating func hold(_ item: ReadyItem, for worker: WorkerRequirement?) {
+        if let worker { workerWaits.hold(item, for: worker) } else { slotWaits.insert(item) }
     }
 
     /// Adds a trigger (a pending unscheduled start) to `batch`, or makes it wait if it cannot.
@@ -181,13 +186,10 @@ extension SchedulerMachine {
             )
             return triggers.wait(id, .waiting, until: next)
         }
-        guard batch.capacity > 0 else { return slotWaits.insert(item) }
         var worker = worker(of: slot)
         // Another node's shard is claimed only to abandon it, so it needs no worker.
         if case .shard(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
-        if let worker, capacity(in: batch, for: worker) == 0 {
-            return workerWaits.hold(item, for: worker)
-        }
+        guard capacity(in: batch, for: worker) > 0 else { return hold(item, for: worker) }
         triggers.enter(id, .claiming)
         let claim = ClaimItem(
             job: entry.trigger.key.job,
@@ -334,11 +336,10 @@ extension SchedulerMachine {
         for (index, subject) in request.subjects.enumerated() {
             let outcome = index < outcomes.count ? outcomes[index] : nil
             if case .won(let grants) = outcome {
-                pendingClaims.free -= grants.count
-                if !request.workers.isEmpty,
-                    let worker = jobs.slot(of: request.items[index].job).flatMap(worker)
-                {
+                if let worker = request.needs[index] {
                     workerWaits.count(won: grants.count, of: worker)
+                } else {
+                    pendingClaims.free -= grants.count
                 }
                 for grant in grants {
                     recordStart(grant)

@@ -51,18 +51,14 @@ extension SchedulerMachine {
         let moved = pendingClaims.withdraw(uids, from: id)
         var request = pendingClaims.finish(target) ?? ClaimRequest(id: target, sentAt: sentAt)
         request.lane = tenant
-        let source = pendingClaims.requests.firstIndex { $0.id == id }
         for (subject, item) in moved {
-            let worker = jobs.slot(of: item.job).flatMap(worker)
-            request.add(item, about: subject, for: worker)
-            guard let source, let worker else { continue }
-            pendingClaims.requests[source].workers[worker]? -= item.runCount
+            request.add(item, about: subject, for: jobs.slot(of: item.job).flatMap(worker))
         }
         if !request.items.isEmpty { pendingClaims.requests.append(request) }
         return moved.isEmpty ? nil : target
     }
 
-    /// Whether `item` is expected to go to a tenant's lane, because its job's last claim did.
+    /// Whether `item` is expected to reserve slots in a tenant's lane, as its last claim did.
     func isForLane(_ item: ReadyItem) -> Bool {
         guard !lanes.jobs.isEmpty else { return false }
         let slot =
@@ -71,7 +67,7 @@ extension SchedulerMachine {
             case .trigger(let id):
                 triggers.entries[id].flatMap { jobs.slot(of: $0.trigger.key.job) }
             }
-        return slot.map(lanes.jobs.contains) ?? false
+        return slot.map { lanes.jobs.contains($0) && worker(of: $0) == nil } ?? false
     }
 
     /// How many more run slots a tenant's lane may reserve; it gets about half of the idle ones.

@@ -7,8 +7,6 @@ package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
     /// The partitions (lanes) of the job's timers that this node tries to claim before other nodes.
     package let lanes: TimerLanes
-    /// The free slots of the job's workers; `nil` if the job needs no worker.
-    package let workerCapacity: Int?
 }
 
 extension SchedulerMachine {
@@ -38,10 +36,7 @@ extension SchedulerMachine {
         }
         return TimerAssignment(
             revision: jobs.revision(of: slot),
-            lanes: lanes,
-            workerCapacity: worker(of: slot).map {
-                workerWaits.capacity(for: $0, besides: pendingClaims.workers)
-            }
+            lanes: lanes
         )
     }
 

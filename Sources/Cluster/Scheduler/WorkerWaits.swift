@@ -10,7 +10,13 @@ struct WorkerWaits: Sendable {
     /// The waiting items by the worker they need; no heap is empty.
     private var waiting: [WorkerRequirement: BinaryHeap<ReadyItem>] = [:]
 
+    /// How many more runs in workers the node accepts, whatever their app.
+    var nodeCapacity = Int.max
+    /// The runs that timer claims in flight may win.
+    var reservedForTimers: [WorkerRequirement: Int] = [:]
+
     var isEmpty: Bool { waiting.isEmpty }
+    var awaitedApps: Set<AppName> { Set(waiting.keys.map(\.app)) }
 
     mutating func update(_ all: [WorkerSlots]) {
         (slots, won) = (Dictionary(grouping: all, by: \.app), [:])
@@ -25,11 +31,17 @@ struct WorkerWaits: Sendable {
 
     /// How many runs may be claimed, besides those that claims in flight have `reserved`.
     func capacity(for need: WorkerRequirement, besides reserved: [WorkerRequirement: Int]) -> Int {
-        let able = slots[need.app]?.filter { $0.serves(need) } ?? []
-        let competing = [won, reserved].joined().filter { other in
+        let able = slots(serving: need)
+        let competing = [won, reserved, reservedForTimers].joined().filter { other in
             able.contains { $0.serves(other.key) }
         }
-        return max(0, able.reduce(0) { $0 + $1.free } - competing.reduce(0) { $0 + $1.value })
+        let free = able.reduce(0) { $0 + $1.free } - competing.reduce(0) { $0 + $1.value }
+        let inFlight = [reserved, reservedForTimers].joined().reduce(0) { $0 + $1.value }
+        return max(0, min(free, nodeCapacity - inFlight))
+    }
+
+    func slots(serving need: WorkerRequirement) -> [WorkerSlots] {
+        slots[need.app]?.filter { $0.serves(need) } ?? []
     }
 
     /// Removes and returns the items that now have a free slot, oldest first.

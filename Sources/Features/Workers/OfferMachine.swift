@@ -13,6 +13,12 @@ package struct OfferMachine: Sendable {
         case giveBack(RunID)
     }
 
+    /// The apps whose workers may poll this node; the others are sent to another node.
+    package enum Admission: Equatable, Sendable {
+        case all
+        case only(Set<AppName>)
+    }
+
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
@@ -55,8 +61,8 @@ package struct OfferMachine: Sendable {
     private var actions: [Action] = []
     /// This node and the tenants it serves, or `nil` if it serves all.
     private var host: (node: NodeName, served: ServedTenants)?
-    /// The reason the node is currently not starting runs, if any.
-    private var closedReason: Problem?
+    /// The only apps that may poll, and what the others are told; `nil` if all may.
+    private var restriction: (apps: Set<AppName>, refusal: Problem)?
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
 
@@ -70,11 +76,14 @@ package struct OfferMachine: Sendable {
         for id in workers.keys where !isServed(id) { respond(id, with: []) }
     }
 
-    /// Sets whether `node` can start runs; while it cannot, polls go to other nodes.
-    package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
-        guard isOpen != (closedReason == nil) else { return }
-        closedReason = isOpen ? nil : Problems.workers.nodeTakesNoRuns(node)
-        for id in workers.keys where !isOpen { respond(id, with: []) }
+    /// Sets the apps that may poll `node`, and ends the open polls of the others.
+    ///
+    /// An app is sent away only once the runs that are already claimed for it have been offered.
+    package mutating func admit(_ admission: Admission, as node: NodeName) {
+        guard case .only(var apps) = admission else { return restriction = nil }
+        apps.formUnion(waiting.compactMap { offers[$0]?.need.app })
+        restriction = (apps, Problems.workers.nodeTakesNoRuns(node))
+        for id in workers.keys where !apps.contains(id.app) { respond(id, with: []) }
     }
 
     /// Registers poll `number`, which replaces the worker's previous poll.
@@ -217,7 +226,9 @@ package struct OfferMachine: Sendable {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
         // A busy worker of 0.2.0 (no `capacity`) stays: refused, it would move its reports too.
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
-        if let closedReason, !isBound { return closedReason }
+        if let restriction, !isBound, !restriction.apps.contains(poll.worker.app) {
+            return restriction.refusal
+        }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
         let allocated = workers[poll.worker]?.tableUsage ?? 0
         return tableUsage.refusal(of: needed - allocated, for: poll.worker.app)

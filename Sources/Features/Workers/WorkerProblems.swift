@@ -12,7 +12,8 @@ package final class WorkerProblems: Catalogue {
         "node-takes-no-runs",
         .unavailable,
         """
-        Node {node} is not accepting runs: it is drained, or cannot reach its store or its runner.
+        Node {node} is not accepting runs: it is drained, overloaded or unhealthy; rota status \
+        has the details.
         """,
         hint: "List several nodes in ROTA_URL"
     )

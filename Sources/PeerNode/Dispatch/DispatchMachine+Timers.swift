@@ -140,22 +140,27 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
-        let share = TimerUsage.share(of: slots) - timers.runs.count - timers.queues.reserved
-        var capacity = min(share, scheduler.spareSlots)
+        let running = timers.runs.keys.count { !workerRuns.contains($0) }
+        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
+        var nodeCapacity = min(share, scheduler.spareSlots)
+        let needs = jobs.map(scheduler.workerRequirement)
+        // The jobs of an app share its workers' slots, and all other jobs share the node's.
+        var competitors = Dictionary(needs.map { ($0?.app, 1) }, uniquingKeysWith: +)
         var actions: [Action] = []
-        for (index, job) in jobs.enumerated() where capacity > 0 {
+        for (job, need) in zip(jobs, needs) {
+            defer { competitors[need?.app]? -= 1 }
+            let capacity = need.map(scheduler.spareSlots(for:)) ?? nodeCapacity
+            guard capacity > 0 else { continue }
             guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
             }
-            let evenShare = max(1, capacity / (jobs.count - index))
-            let limit = min(evenShare, assignment.workerCapacity ?? .max)
-            guard limit > 0 else { continue }
+            let limit = max(1, capacity / competitors[need?.app, default: 1])
             let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
             var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes
-            claim = timers.queues.send(claim, of: job, at: now)
-            capacity -= claim.limit
+            claim = timers.queues.send(claim, of: job, for: need, at: now)
+            if need == nil { nodeCapacity -= claim.limit } else { limitWorkerRuns() }
             actions.append(.timers(.claim(job, claim)))
         }
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
@@ -236,6 +241,7 @@ extension DispatchMachine {
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
+            exemptFromSlots(grant.run, ifItIs: definition.spec.task)
             openRuns[grant.run] = OpenRun(
                 session: claim.session,
                 retries: definition.spec.retries,

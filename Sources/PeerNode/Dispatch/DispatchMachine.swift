@@ -107,8 +107,6 @@ package struct DispatchMachine: Sendable {
 
     /// The number of items at which a claim that is waiting in its lane is full.
     private static let laneBatch = 250
-    /// The number of approvals that need no slot; further ones do, to bound a node's open runs.
-    private static let freeApprovals = 1_000
     private static let unconfirmedLimit = 10_000
 
     private let me: NodeName
@@ -123,7 +121,9 @@ package struct DispatchMachine: Sendable {
     var timers: TimerDispatch
     var openRuns: [RunID: OpenRun] = [:]
     /// The open runs that are only waiting for approval, and take no slot.
-    private var approvals: Set<RunID> = []
+    var approvals: Set<RunID> = []
+    /// The open runs that take a worker's slot instead of one of this node's.
+    var workerRuns: Set<RunID> = []
     /// The runs requested by claims that failed, which the store may have opened although this node
     /// never started them.
     ///
@@ -253,7 +253,7 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Whether a claim is under way, or about to be sent.
-    var isClaiming: Bool { !requests.isEmpty || timers.queues.reserved > 0 }
+    var isClaiming: Bool { !requests.isEmpty || timers.queues.isClaiming }
 
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         (scheduler.status.jobs, openRuns.count, slots, isDraining)
@@ -262,15 +262,14 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    var freeSlots: Int { acceptsRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
     var acceptsRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
-    private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's actions
 
     /// Passes `event` to the scheduler and turns its decisions into actions, recording each granted
     /// run as open.
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
+        limitWorkerRuns()
         let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
         let approvalsBefore = approvals.count
@@ -442,7 +441,7 @@ package struct DispatchMachine: Sendable {
             timer: grant.cause.timer
         )
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
-        if case .approval = order.spec.task { approvals.insert(grant.run) }
+        exemptFromSlots(grant.run, ifItIs: order.spec.task)
     }
 
     /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
@@ -470,7 +469,7 @@ package struct DispatchMachine: Sendable {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)
         let job = granted[grant.key.job]
-        if case .approval? = job?.spec.task { approvals.insert(grant.run) }
+        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task) }
         let lane = job?.lane ?? .plain
         openRuns[grant.run] = OpenRun(session: session, retries: job?.spec.retries, lane: lane)
     }
@@ -508,6 +507,7 @@ package struct DispatchMachine: Sendable {
     private mutating func close(_ report: RunReport) -> EndedRun? {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
+        workerRuns.remove(report.run)
         successors.remove(report.run)
         timers.runs[report.run] = nil
         return EndedRun(

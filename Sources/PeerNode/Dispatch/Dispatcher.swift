@@ -93,7 +93,13 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// Whether the disk is writable, which this node requires to claim runs.
     var isDiskWritable: Bool { machine.isDiskWritable }
 
-    var acceptsRuns: Bool { machine.acceptsRuns }
+    var acceptsWorkerRuns: Bool { machine.workerCapacity > 0 }
+    var takenSlots: Int { machine.takenSlots }
+
+    /// The apps whose due work waits for a worker at this node.
+    var awaitedApps: Set<AppName> {
+        machine.awaitedApps(at: Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic))
+    }
 
     func updateRunner(isOutdated: Bool) {
         if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }

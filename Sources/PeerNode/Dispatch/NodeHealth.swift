@@ -20,16 +20,6 @@ final class NodeHealth: Sendable {
         var isRunnerUnresponsive = false
         /// The time since which the node cannot be sure that its store session is alive.
         var untrustedSince: MonotonicInstant?
-        var clockSkewedSince: MonotonicInstant?
-
-        /// Whether to turn polling workers away because this node's clock is off, so that they move
-        /// to another node.
-        ///
-        /// This is true for only two seconds a minute, since a worker without another node must
-        /// come back.
-        func redirectsWorkers(at now: MonotonicInstant) -> Bool {
-            clockSkewedSince.map { $0.duration(to: now).milliseconds % 60_000 < 2_000 } ?? false
-        }
         /// Whether run output is no longer stored here; this flag does not make the node
         /// ineligible.
         var isDiskFull = false

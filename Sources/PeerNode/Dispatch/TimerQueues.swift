@@ -26,6 +26,8 @@ struct TimerQueues: Sendable {
         /// in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
+        /// The workers whose slots the claim reserves; `nil` if it reserves the node's.
+        var worker: WorkerRequirement?
         /// The sequence number of the last claim in which this job won a timer.
         var lastServedTurn = 0
         var scope: CapacityScope?
@@ -49,8 +51,20 @@ struct TimerQueues: Sendable {
     private var clockSample: (clock: Instant, at: MonotonicInstant)?
     private var turn = 0
 
-    /// The slots that claims under way may need.
-    var reserved: Int { queues.values.reduce(0) { $0 + ($1.sent?.claim.limit ?? 0) } }
+    var isClaiming: Bool { queues.values.contains { $0.sent != nil } }
+
+    /// The node's slots that claims under way may need.
+    var reserved: Int {
+        queues.values.reduce(0) { $0 + ($1.worker == nil ? $1.sent?.claim.limit ?? 0 : 0) }
+    }
+
+    /// The workers' slots that claims under way may need.
+    var reservedInWorkers: [WorkerRequirement: Int] {
+        queues.values.reduce(into: [:]) { counts, queue in
+            guard let worker = queue.worker, let sent = queue.sent else { return }
+            counts[worker, default: 0] += sent.claim.limit
+        }
+    }
 
     /// Returns the claim for `job` that is in flight, if any.
     func claim(of job: UID) -> TimerClaim? { queues[job]?.sent?.claim }
@@ -116,13 +130,19 @@ struct TimerQueues: Sendable {
     }
 
     /// Completes `draft` from the state of the job's queue, and records it as in flight.
-    mutating func send(_ draft: TimerClaim, of job: UID, at now: Moment) -> TimerClaim {
+    mutating func send(
+        _ draft: TimerClaim,
+        of job: UID,
+        for worker: WorkerRequirement? = nil,
+        at now: Moment
+    ) -> TimerClaim {
         var queue = queues[job] ?? Queue()
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
         claim.takeoverDelay = claim.lanes.isEmpty ? Self.lanelessStealDelay : Self.stealDelay
         claim.earliest = queue.lowerBound ?? clock(at: now) - Self.summaryInterval * 2
         queue.next = nil
+        queue.worker = worker
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
         return claim

@@ -47,11 +47,10 @@ actor WorkerBroker: EventLoopActor {
         if !machine.isIdle { stepSoon() }
     }
 
-    /// Sets whether workers are accepted, since they would wait in vain at a node that starts
-    /// nothing.
-    func setOpen(_ isOpen: Bool, as node: NodeName) {
-        machine.setOpen(isOpen, as: node)
-        if !isOpen, !machine.isIdle { stepSoon() }
+    /// Sets whose polls are accepted, since workers would wait in vain where nothing is claimed.
+    func admit(_ admission: OfferMachine.Admission, as node: NodeName) {
+        machine.admit(admission, as: node)
+        if admission != .all, !machine.isIdle { stepSoon() }
     }
 
     /// Opens a long poll, first loading the tenant's drains (workers that may take no new runs).

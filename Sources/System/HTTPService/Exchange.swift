@@ -195,7 +195,10 @@ final class Exchange: Sendable {
         for (name, value) in response.headers where !ours.contains(name.lowercased()) {
             guard native.add(name, value) else { return .NO }
         }
-        if response.status == 400, response.headers.contains(where: { $0.name == "Connection" }) {
+        // After a 503, a new connection lets a load balancer choose another member.
+        let isAmbiguous =
+            response.status == 400 && response.headers.contains { $0.name == "Connection" }
+        if isAmbiguous || response.status == 503 {
             guard native.add("Connection", "close") else { return .NO }
         }
         return connection.queue(native, status: response.status) ? .YES : .NO

@@ -36,9 +36,13 @@ package struct DueStart {
         let eligible = Set(
             Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible
         )
-        let hasFreeSlot = members.contains {
-            eligible.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
-        }
+        let isInWorker = if case .worker = spec.task { true } else { false }
+        let hasFreeSlot =
+            isInWorker
+            || members.contains {
+                eligible.contains($0.name)
+                    && ($0.load.running < $0.load.slots || $0.load.slots == 0)
+            }
         var found = Obligation(
             cause == nil ? .scheduledTime(key) : .start(key),
             of: name,

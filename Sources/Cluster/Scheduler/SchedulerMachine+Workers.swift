@@ -1,0 +1,27 @@
+// The scheduler's account of workers' slots, which it shares with the claims of timers.
+
+package import Vocabulary
+
+extension SchedulerMachine {
+    /// The apps with runs that are due here, and wait for a worker.
+    package var awaitedApps: Set<AppName> { workerWaits.awaitedApps }
+
+    /// The workers that can run `job`; `nil` if it does not run in a worker.
+    package func workerRequirement(of job: UID) -> WorkerRequirement? {
+        jobs.slot(of: job).flatMap(worker)
+    }
+
+    /// Sets how many more runs in workers this node accepts, and what timer claims have reserved.
+    package mutating func limitWorkerRuns(
+        to capacity: Int,
+        reserving reserved: [WorkerRequirement: Int]
+    ) {
+        workerWaits.nodeCapacity = capacity
+        workerWaits.reservedForTimers = reserved
+    }
+
+    /// The free slots of suitable workers that no claim in flight has reserved.
+    package func spareSlots(for need: WorkerRequirement) -> Int {
+        workerWaits.capacity(for: need, besides: pendingClaims.workers)
+    }
+}

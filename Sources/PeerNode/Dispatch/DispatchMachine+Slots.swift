@@ -1,0 +1,37 @@
+// How many more runs a node accepts.
+
+internal import Scheduler
+internal import Vocabulary
+
+extension DispatchMachine {
+    /// The number of approvals that need no slot; further ones do, to bound a node's open runs.
+    private static let freeApprovals = 1_000
+    /// The most runs in workers that a node supervises, since it buffers the output of each.
+    private static let workerRunLimit = 4_000
+
+    var takenSlots: Int {
+        openRuns.count - workerRuns.count - min(approvals.count, Self.freeApprovals)
+    }
+
+    var freeSlots: Int { acceptsRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
+
+    /// How many more runs this node may hand to workers.
+    var workerCapacity: Int { acceptsRuns ? max(0, Self.workerRunLimit - workerRuns.count) : 0 }
+
+    /// Records that `run` takes no slot, if its task does no work on this host.
+    mutating func exemptFromSlots(_ run: RunID, ifItIs task: TaskSpec) {
+        if case .approval = task { approvals.insert(run) }
+        if case .worker = task { workerRuns.insert(run) }
+    }
+
+    /// Tells the scheduler how many runs it may claim for workers.
+    mutating func limitWorkerRuns() {
+        scheduler.limitWorkerRuns(to: workerCapacity, reserving: timers.queues.reservedInWorkers)
+    }
+
+    /// The apps for which this node would claim a run or a timer now, if it had a free worker.
+    func awaitedApps(at now: Moment) -> Set<AppName> {
+        let due = timers.queues.due(at: timers.queues.clock(at: now))
+        return scheduler.awaitedApps.union(due.compactMap(scheduler.workerRequirement).map(\.app))
+    }
+}
