@@ -290,6 +290,8 @@ package struct Grant: Equatable, Sendable {
     package var firstJob: UID?
     /// For an approval that has already waited on another node, when its wait began.
     package var waitStart: Instant?
+    /// For a timer, the lowest build of the app that may run it, besides what its job requires.
+    package var lowestBuild = 0
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: FencingToken, digest: Digest) {
         self.run = run

@@ -70,6 +70,11 @@ struct Ranking: Sendable {
     /// Whether this node takes runs of every tenant.
     var servesAll: Bool { candidates.first { $0.name == me }?.servedTenants ?? .all == .all }
 
+    /// The highest build of `app` that has a worker at any node; 0 if there is none.
+    func newestBuild(of app: AppName) -> Int {
+        candidates.compactMap { $0.tags[app.tag].flatMap { Int($0) } }.max() ?? 0
+    }
+
     var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerUnresponsive } }
 
     /// The largest difference between the clocks of the competing nodes, including this one.

@@ -24,4 +24,9 @@ extension SchedulerMachine {
     package func spareSlots(for need: WorkerRequirement) -> Int {
         workerWaits.capacity(for: need, besides: pendingClaims.workers)
     }
+
+    /// The builds of the workers that meet `need`.
+    package func builds(for need: WorkerRequirement) -> AvailableBuilds {
+        AvailableBuilds(workerWaits.slots(serving: need), newest: ranking.newestBuild(of: need.app))
+    }
 }

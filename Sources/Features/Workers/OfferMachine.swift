@@ -190,7 +190,11 @@ package struct OfferMachine: Sendable {
         var polls = waiting.isEmpty ? [] : openPolls.map { (id: $0, slots: $1, given: [Value]()) }
         var bytesLeft = polls.map { _ in Self.payloadBytes }
         func free(_ index: Int) -> Int { polls[index].slots.free - polls[index].given.count }
-        for run in exchange(&waiting, with: []) {
+        // Runs that need a newer build choose first, since the others can go to any worker.
+        let queue = exchange(&waiting, with: []).sorted {
+            offers[$0]?.need.build ?? 0 > offers[$1]?.need.build ?? 0
+        }
+        for run in queue {
             guard let offer = offers[run] else { continue }
             let eligible = polls.indices.filter {
                 free($0) > 0 && bytesLeft[$0] > 0 && polls[$0].slots.serves(offer.need)

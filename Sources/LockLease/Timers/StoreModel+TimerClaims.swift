@@ -5,6 +5,8 @@ internal import Vocabulary
 extension StoreModel {
     /// The limit on timer data in one claim, so that its commit fits every store.
     private static let claimBytes = 512 << 10
+    /// How soon a node asks again if all that it found is for newer builds at other nodes.
+    private static let pauseForBuild = Duration.milliseconds(100)
 
     /// Starts due timers of `job` on `node` as limits allow, and reports when to claim again.
     mutating func claim(
@@ -17,11 +19,12 @@ extension StoreModel {
         let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(
             max(0, claim.limit)
         )
-        let candidates = selectStartable(due, by: claim.deadline, &call)
+        let startable = selectStartable(due, by: claim.deadline, &call)
+        let candidates = match(startable, with: claim.builds)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
         let fence = FencingToken(first + (timerFacts.number ?? counters.writes) + 1)
-        for var timer in candidates.prefix(admission.count) {
+        for (var timer, lowestBuild) in candidates.prefix(admission.count) {
             var attempt = TimerAttempt(
                 run: RunID(at: now, timer.id.keyHash, claim.nonce),
                 of: job.name
@@ -37,7 +40,14 @@ extension StoreModel {
             attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
             timer.begin(attempt)
             save(timer, &call)
-            call.outcome.grants.append(Grant(attempt, of: timer, digest: job.digest))
+            var grant = Grant(attempt, of: timer, digest: job.digest)
+            grant.lowestBuild = lowestBuild
+            call.outcome.grants.append(grant)
+        }
+        if candidates.isEmpty, !startable.isEmpty {
+            call.outcome.blocker = .build
+            call.outcome.next = now + Self.pauseForBuild
+            return
         }
         call.outcome.blocker = admission.blocker
         let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
@@ -47,6 +57,19 @@ extension StoreModel {
         call.outcome.next =
             admission.retry
             ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
+    }
+
+    /// Returns the `timers` for which `builds` has a slot, each with the lowest build to run it.
+    private func match(
+        _ timers: [TimerRecord],
+        with builds: AvailableBuilds?
+    ) -> [(TimerRecord, Int)] {
+        guard var builds else { return timers.map { ($0, 0) } }
+        return timers.compactMap { timer in
+            builds.reserve(for: timer.plan.build, dueFor: timer.at.duration(to: now)).map {
+                (timer, $0)
+            }
+        }
     }
 
     /// Ends the `due` timers that must not start; returns as many of the rest as fit one commit.

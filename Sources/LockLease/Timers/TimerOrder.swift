@@ -123,6 +123,8 @@ package struct TimerSetting: Equatable, Sendable {
     package var stamp: UInt64
     /// The request's trace context, if it is traced.
     package var link: TraceContext?
+    /// The build of the job's app that makes the request; 0 if it is not known.
+    package var build = 0
 
     package init(_ time: Time, stamp: UInt64) {
         self.time = time
@@ -169,6 +171,8 @@ package struct TimerClaim: Equatable, Sendable {
     package var earliest = Instant.epoch
     /// How late a first attempt may be.
     package var deadline: Duration?
+    /// The builds that can take the timers, if the job runs in workers.
+    package var builds: AvailableBuilds?
 
     package init(by session: SessionID, revision: Revision, nonce: ClaimNonce, limit: Int) {
         self.session = session
@@ -211,6 +215,8 @@ package struct TimerOutcome: Equatable, Sendable {
         case stale
         /// The job is paused, its pool is full or at its rate limit, or its tenant is at a quota.
         case paused, pool, rate, quota
+        /// The due timers wait for a newer build than the node's free workers have.
+        case build
     }
 
     package var blocker: Blocker?

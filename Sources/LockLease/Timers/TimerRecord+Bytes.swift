@@ -34,7 +34,8 @@ extension TimerRecord: StoreEncodable {
         writer.put(mayHaveRun)
         writer.put(requestStamp)
         writer.put(UInt64(epoch))
-        let hasGrace = attempts.contains { $0.outageGrace > .zero }
+        let hasBuilds = plan.build > 0 || next?.build ?? 0 > 0
+        let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
         let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
         let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
         if hasLinks || !earlierRequestStamps.isEmpty {
@@ -46,6 +47,7 @@ extension TimerRecord: StoreEncodable {
         }
         if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
+        if hasBuilds { for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) } }
     }
 
     package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {
@@ -80,6 +82,11 @@ extension TimerRecord: StoreEncodable {
         }
         for index in attempts.indices where !reader.isAtEnd {
             attempts[index].outageGrace = try reader.duration()
+        }
+        if !reader.isAtEnd {
+            plan.build = Int(try reader.number())
+            let nextBuild = Int(try reader.number())
+            next?.build = nextBuild
         }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()

@@ -192,5 +192,6 @@ extension TimerPlan {
         let due = setting.time.resolved(from: now)
         self.init(due: min(due, latest ?? due), latest: latest, data: setting.data)
         traceContext = setting.link
+        build = setting.build
     }
 }

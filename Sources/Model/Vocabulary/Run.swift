@@ -115,8 +115,8 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case lost
     /// The task reported that there was nothing to do.
     case skipped
-    /// The node released the run before its task began; it is attempted again without using up a
-    /// retry.
+    /// The node released the run before its task began, or its worker was told to stop; it is
+    /// attempted again without using up a retry.
     case returned
 
     package var isOpen: Bool { self == .open }

@@ -28,7 +28,7 @@ package struct WorkerRequirement: Hashable, Sendable {
     package let app: AppName
     package let handler: String
     /// The lowest build number of the app that may run the job.
-    package let build: Int
+    package var build: Int
 
     /// Returns the requirements of a worker task, or `nil` for any other task.
     package init?(of task: TaskSpec, in tenant: String) {

@@ -159,6 +159,7 @@ extension DispatchMachine {
             let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
             var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes
+            claim.builds = need.map(scheduler.builds)
             claim = timers.queues.send(claim, of: job, for: need, at: now)
             if need == nil { nodeCapacity -= claim.limit } else { limitWorkerRuns() }
             actions.append(.timers(.claim(job, claim)))

@@ -77,9 +77,10 @@ actor WorkerBroker: EventLoopActor {
 
     /// Offers `order` to workers if it has a worker task.
     func offer(_ order: RunOrder) {
-        guard let need = WorkerRequirement(of: order.spec.task, in: order.name.tenant) else {
+        guard var need = WorkerRequirement(of: order.spec.task, in: order.name.tenant) else {
             return
         }
+        need.build = max(need.build, order.grant.lowestBuild)
         if let offer = order.offer {
             machine.add(order.grant.run, need, offer, at: SystemClock.monotonic)
         }

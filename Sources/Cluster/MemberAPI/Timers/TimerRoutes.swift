@@ -70,12 +70,15 @@ package struct TimerRoutes: Sendable {
         let idempotencyHash = call.request.header("idempotency-key").map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
+        guard let builds = call.request.header(AppBuilds.header).map(AppBuilds.init) ?? AppBuilds()
+        else { throw Problems.timers.buildHeaderInvalid() }
         let outcomes = try await operations.timers.changeTimers(
             of: job,
             items,
             as: caller(call),
             stamp: idempotencyHash,
-            link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:))
+            link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:)),
+            builds: builds
         )
         return zip(outcomes, items).map { outcome, item in
             var view = TimerChangeView(outcome, key: item.key)

@@ -85,6 +85,11 @@ package final class TimerProblems: Catalogue {
         "Run {run} belongs to a timer of {job}, whose key is {key}. Retry or cancel the timer.",
         hint: "rota timer retry {job} KEY"
     )
+    package let buildHeaderInvalid = PlainProblemType(
+        "build-header-invalid",
+        .badRequest,
+        "The header Rota-Build is not valid. Write the app and its build number, as in billing=417."
+    )
     package let timersBeingRestored = PlainProblemType(
         "timers-being-restored",
         .unavailable,

@@ -14,6 +14,7 @@ struct TimerContext {
     let now: Instant
     /// The request's trace context.
     var link: TraceContext?
+    var builds = AppBuilds()
 }
 
 extension TimerRequest {
@@ -46,6 +47,7 @@ extension TimerRequest {
         var setting = TimerSetting(time, stamp: stamp)
         setting.keep = spec.timers?.keep
         setting.link = context.link
+        setting.build = context.builds.build(for: spec.task)
         setting.replaces = existing?.known == .replace
         switch latest {
         case nil: break

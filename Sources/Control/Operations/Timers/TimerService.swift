@@ -24,6 +24,7 @@ package struct TimerService: OperationService {
     ///   - caller: The requester. Retries and batch cancellations are audited.
     ///   - stamp: The idempotency key, if repeating the request must change nothing.
     ///   - link: The request's trace context, which the timers' spans will link to.
+    ///   - builds: The caller's builds; its timers are kept from the workers of older ones.
     /// - Returns: One result for each item.
     /// - Throws: If the job does not exist or takes no timers; a validation error below
     ///   `#/items/N`.
@@ -33,7 +34,8 @@ package struct TimerService: OperationService {
         _ items: [TimerItem],
         as caller: Caller,
         stamp: UInt64? = nil,
-        link: TraceContext? = nil
+        link: TraceContext? = nil,
+        builds: AppBuilds = AppBuilds()
     ) async throws(Problem) -> [TimerResponse] {
         if caller.role != .worker { try caller.require(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
@@ -57,7 +59,7 @@ package struct TimerService: OperationService {
         let now = clock.now
         let firstStamp = stamp ?? SecureRandom.seed()
         return try await changeTimers(of: caller.job(name), as: caller, posting: writes) { spec in
-            let context = TimerContext(job: name, spec: spec, now: now, link: link)
+            let context = TimerContext(job: name, spec: spec, now: now, link: link, builds: builds)
             return try items.enumerated().map { index, item in
                 let own = firstStamp &+ UInt64(index)
                 do throws(Problem) {

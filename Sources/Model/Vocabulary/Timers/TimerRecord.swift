@@ -53,6 +53,8 @@ package struct TimerPlan: Equatable, Sendable {
     package var data: TimerData
     /// The trace context of the request that set the timer, if it was traced.
     package var traceContext: TraceContext?
+    /// The build of the job's app that set the timer; 0 if it is not known.
+    package var build = 0
 
     package init(due: Instant, latest: Instant? = nil, data: TimerData = TimerData()) {
         self.due = due

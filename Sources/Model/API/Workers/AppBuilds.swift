@@ -1,0 +1,25 @@
+// The header by which an application says which of its builds sets a timer.
+
+package import Vocabulary
+
+/// The build numbers of the apps in the calling process.
+package struct AppBuilds: Equatable, Sendable {
+    package static let header = "Rota-Build"
+
+    private var numbers: [String: Int] = [:]
+
+    package init() {}
+
+    /// Parses a value such as `billing=417, mail=3`; `nil` if it has another form.
+    package init?(_ text: String) {
+        for entry in text.split(separator: ",") {
+            let halves = entry.split(separator: "=").map { String($0.trimmed) }
+            guard halves.count == 2, let number = Int(halves[1]), (0...1 << 53).contains(number)
+            else { return nil }
+            numbers[halves[0]] = number
+        }
+    }
+
+    /// The caller's build of the app that runs `task`; 0 if it has named none.
+    package func build(for task: TaskSpec) -> Int { task.app.flatMap { numbers[$0] } ?? 0 }
+}

@@ -1,0 +1,35 @@
+// Keeps a timer that a new build of an app has set away from the workers of older builds.
+
+/// The builds of an app's workers, as the node that claims the app's timers knows them.
+package struct AvailableBuilds: Equatable, Sendable {
+    /// How long a due timer waits for its build while no node has a worker of it.
+    ///
+    /// The build may be about to start, or may have been rolled back for good. This is less than
+    /// the minute after which a timer counts as late.
+    private static let waitForAbsent = Duration.seconds(45)
+    /// How long it waits while the build has workers, which may all lack the timer's handler.
+    private static let waitForPresent = Duration.seconds(300)
+
+    /// The free slots at this node, by build.
+    private var free: [Int: Int]
+    private let newest: Int
+
+    /// Creates the list from this node's `slots`, and the `newest` build that any node has.
+    package init(_ slots: [WorkerSlots], newest: Int) {
+        free = Dictionary(slots.map { ($0.build, $0.free) }, uniquingKeysWith: +)
+        self.newest = newest
+    }
+
+    /// Reserves a slot for a timer that `build` has set, and that has been due for `wait`.
+    ///
+    /// - Returns: The lowest build that may run the timer, or `nil` if it must keep waiting.
+    package mutating func reserve(for build: Int, dueFor wait: Duration) -> Int? {
+        let isOverdue = wait >= (newest >= build ? Self.waitForPresent : Self.waitForAbsent)
+        for lowest in isOverdue ? [build, 0] : [build] {
+            guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { continue }
+            free[chosen]? -= 1
+            return lowest
+        }
+        return nil
+    }
+}
