@@ -129,7 +129,11 @@ extension NodeContext {
     private func checkCgroups() -> CheckResult {
         let fix = reasons.useUnits()
         if CheckResult.isInImage {
-            return .ok(.cgroups, "the node is in a container, whose limits all its runs share")
+            return .ok(
+                .cgroups,
+                "the node is in a container, whose limits all its runs share; a job's own limits "
+                    + "apply to each of its processes"
+            )
         }
         guard let group = text(at: settings.path(of: .cgroup)) else {
             return .warn(.cgroups, reasons.noCgroups(), fix: fix)
