@@ -30,6 +30,24 @@ import Workers
         #expect(step(1) == [.giveBack(RunID("C"))])
     }
 
+    @Test mutating func `leave a new build's slot to the run that needs it`() throws {
+        machine.open(try poll("new", build: 2), as: 1, at: at(0))
+        machine.open(try poll("old"), as: 2, at: at(0))
+        try add("A")
+        try add("B", build: 2)
+        #expect(step(0) == [.respond(poll: 1, offers: ["B"]), .respond(poll: 2, offers: ["A"])])
+    }
+
+    @Test mutating func `go to another worker at once if the first is leaving`() throws {
+        let first = try poll("a", free: 2)
+        machine.open(first, as: 1, at: at(0))
+        machine.open(try poll("b"), as: 2, at: at(0))
+        try add("R")
+        #expect(step(0) == [.respond(poll: 1, offers: ["R"])])
+        machine.handleLeaving(of: first.worker, at: at(1))
+        #expect(step(1) == [.respond(poll: 2, offers: ["R"])])
+    }
+
     @Test mutating func `wait for the next poll if an answer is full`() throws {
         let task = WorkerTask(app: "billing", handler: "close")
         let need = try #require(WorkerRequirement(of: .worker(task), in: "acme"))

@@ -1,0 +1,65 @@
+// What happens to timers while their application is being deployed.
+
+import LockLease
+import Testing
+import Vocabulary
+
+@Suite struct `A timer in a rolling deploy` {
+    /// One free slot for each of `builds`.
+    private func workers(_ builds: [Int], newest: Int) -> AvailableBuilds {
+        let app = AppName("shop", in: "default")
+        return AvailableBuilds(
+            builds.map { WorkerSlots(app: app, build: $0, handlers: [], free: 1) },
+            newest: newest
+        )
+    }
+
+    @Test func `waits for its build, but not for ever`() {
+        let cases: [(free: [Int], newest: Int, seconds: Int, lowest: [Int?])] = [
+            ([2, 3], 3, 0, [2, 2]), ([1, 2], 2, 0, [2, nil]), ([1], 1, 44, [nil]),
+            ([1], 1, 45, [0, nil]),
+            ([1], 2, 299, [nil]), ([1, 2], 2, 300, [2, 0]),
+        ]
+        for (free, newest, seconds, lowest) in cases {
+            var builds = workers(free, newest: newest)
+            let found = lowest.map { _ in builds.reserve(for: 2, dueFor: .seconds(seconds)) }
+            #expect(found == lowest, "\(free), \(newest), \(seconds)")
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is not claimed for an older build`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set("old")
+        try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }), "new")
+        let old = workers([1, 1], newest: 2)
+        #expect(try await timers.claim { $0.builds = old }.grants.keys == ["old"])
+        #expect(try await timers.claim { $0.builds = old }.blocker == .build)
+        let grants = try await timers.claim { $0.builds = workers([3], newest: 3) }.grants
+        #expect(grants.map(\.lowestBuild) == [2])
+        #expect(try await timers.timer("new").plan.build == 2)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is tried again after an interruption, even past its deadline`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        let grant = try #require(try await timers.take().first)
+        let ending = RunEnding(Reasons.endings.workerStopped("web1"))
+        let end = Completion(
+            run: grant.run,
+            fence: grant.fence,
+            state: .returned,
+            exit: nil,
+            ending: ending,
+            retryDelay: .zero
+        )
+        _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
+        let timer = try await timers.timer()
+        #expect(timer.hasStarted && timer.retries == 0 && timer.losses == 0)
+        timers.bench.advance(to: 5)
+        #expect(try await timers.claim { $0.deadline = .seconds(1) }.grants.keys == ["k"])
+    }
+}
