@@ -112,7 +112,7 @@ import Vocabulary
             name: NodeName("n2"),
             role: .node,
             address: PeerAddress(""),
-            tags: isTransient ? [Member.transientTag: "yes"] : [:],
+            tags: isTransient ? Member.Transience.forgottenAfterStop.tags : [:],
             version: MemberVersion(bootEpoch: epoch, incarnation: 0, state: state)
         )
         return HolderCandidates(for: NodeName("n1"), among: [member])

@@ -1,0 +1,155 @@
+"""Applications lose no work to deploys, unfit nodes or pauses, and the released libraries keep working."""
+
+import signal
+import subprocess
+import tarfile
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from cluster import ROOT, eventually
+from deployment import Deployment, Event, deployment
+from watched import Webhook
+
+APPS = ["java", "python"]
+
+
+def await_each_time(site: Deployment, job: str, period: int, end: float) -> None:
+    """Waits until each scheduled time of `job` has succeeded, from the first that began until `end`."""
+    def times(kind: str) -> set[int]:
+        return {int(event.scheduled_time) for event in site.events(kind) if event.job == job}
+
+    eventually(lambda: times("success") >= set(range(min(times("begin")), int(end), period)), what=f"no time of {job} is left")
+
+
+def await_each_timer(site: Deployment) -> None:
+    def subjects(kind: str) -> set[tuple[str, str]]:
+        return {(event.job, event.subject) for event in site.events(kind)}
+
+    eventually(lambda: subjects("set") <= subjects("success"), what="every timer has succeeded")
+
+
+@pytest.mark.parametrize("store", ["postgres", *(pytest.param(store, marks=pytest.mark.full) for store in ("sqlite", "etcd"))])
+def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
+    deploys, replicas, rate = (20, 4, 6.25) if is_full else (2, 2, 2)
+    with deployment(store) as site, ThreadPoolExecutor() as threads:
+        cluster, url, webhook = site.cluster, site.balancer(), Webhook()
+        cluster.rota("channel", "add", "ops", "--type", "webhook", "--url", webhook.url, "--yes")
+        for app in APPS:
+            site.add_app(app, url, rate)
+        workers = {app: [site.start(app) for _ in range(replicas)] for app in APPS}
+        spec = {"schedule": "*/2 * * * * *", "overlap": "allow", "misfire": "all(1000)", "keep": {"runs": 10_000}}
+        cluster.add({f"{app}/long": spec | {"worker": {"app": app, "handler": "nap", "payload": 6}} for app in APPS})
+
+        def deploy(app: str, build: int) -> None:
+            for _ in range(replicas):
+                workers[app].append(site.start(app, build))
+                # Both builds work side by side until the new one has set a timer.
+                eventually(lambda: workers[app][-1].pid in {event.process for event in site.events("set")})
+                workers[app][0].terminate()
+                workers[app].pop(0).wait()
+
+        with site.sending_timers():
+            start, build = time.time(), 1
+            while build <= deploys or not {f"{app}/long" for app in APPS} <= {event.job for event in site.events("abort")}:
+                build += 1
+                list(threads.map(deploy, APPS, [build] * 2))
+        end = time.time()
+        await_each_timer(site)
+        for app in APPS:
+            await_each_time(site, f"{app}/tick", 1, end)
+            await_each_time(site, f"{app}/long", 2, end)
+            eventually(lambda: {timer["state"] for timer in cluster.all(f"jobs/{app}%2Forder/timers")} == {"done"})
+        for subject, history in site.histories().items():
+            assert set(history[::2]) == {"begin"} and "begin" not in history[1::2], f"handlers of {subject} overlap: {history}"
+            assert "success" not in history[:-1], f"{subject} ran again after its success: {history}"
+        states = Counter(run["state"] for run in cluster.all("runs"))
+        assert set(states) <= {"succeeded", "returned", "running"}, states
+        assert not [alert for alert in webhook.alerts if is_full or alert["kind"] in ("failed", "declaration-refused")]
+        counts = Counter(event.kind for event in site.events())
+        print(f"{store}: {build - 1} deploys in {end - start:.0f} s, {counts['set'] / (end - start):.0f} timers a second, {counts}")
+
+
+def make_unfit(site: Deployment, fault: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = site.cluster
+    if fault == "drained":
+        cluster.rota("node", "drain", "n1", "--yes")
+    elif fault == "full":
+        cluster.add({"blocker": {"shell": "sleep 600", "where": {"nodes": ["n1"]}}})
+        cluster.ask("POST", "jobs/blocker/runs")
+        eventually(lambda: list(cluster.all("runs", job="blocker", state="running")))
+    else:
+        subprocess.run(["gcc", "-shared", "-fPIC", ROOT / "testnet/trials/old-clock.c", "-o", site.folder / "clock.so"], check=True)
+        with monkeypatch.context() as patch:
+            patch.setenv("LD_PRELOAD", str(site.folder / "clock.so"))
+            patch.setenv("OLD_CLOCK_OFFSET", "-600")
+            cluster.restart("n1")
+        eventually(lambda: "clock.out-of-race" in (site.folder / "n1/log").read_text())
+
+
+@pytest.mark.parametrize("fault", ["full", "drained", "clock"])
+def test_an_unfit_node_delays_no_job_of_a_worker(fault: str, is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    with deployment("postgres") as site:
+        site.cluster.restart("n1", "--slots", 1)
+        # These workers almost always begin at n1.
+        site.add_app("listed", ",".join(site.nodes[:1] * (1 if fault == "full" else 6) + site.nodes[1:2] * (fault != "full")))
+        site.add_app("java" if is_full else "balanced", site.balancer())
+        if fault == "clock":
+            make_unfit(site, fault, monkeypatch)
+        for app in site.apps:
+            site.start(app)
+        with site.sending_timers():
+            start = time.time()
+            if fault != "clock":
+                make_unfit(site, fault, monkeypatch)
+            end = time.time() + (70 if is_full else 4)
+            for app in site.apps:
+                await_each_time(site, f"{app}/tick", 1, end)
+        await_each_timer(site)
+        due = {(event.job, event.subject): event.time for event in site.events("set")}
+
+        def delay(event: Event) -> float:
+            return event.time - (event.scheduled_time if event.job.endswith("tick") else due.get((event.job, event.subject), event.time))
+
+        delays = [delay(event) for event in site.events("begin") if event.time > start]
+        print(f"{fault}: the latest of {len(delays)} runs began after {max(delays):.2f} s")
+
+
+def test_a_jvm_that_is_stopped_for_ten_seconds_finishes_its_runs() -> None:
+    with deployment(nodes=1) as site:
+        site.add_app("java", site.nodes[0])
+        worker = site.start("java")
+        site.cluster.add({"long": {"worker": {"app": "java", "handler": "nap", "payload": 13}}})
+        site.cluster.ask("POST", "jobs/long/runs")
+        eventually(lambda: "long" in {event.job for event in site.events("begin")})
+        worker.send_signal(signal.SIGSTOP)
+        time.sleep(10)
+        worker.send_signal(signal.SIGCONT)
+        assert eventually(lambda: [run["state"] for run in site.cluster.all("runs", job="long") if run["state"] != "running"]) == [
+            "succeeded"
+        ]
+
+
+def test_the_released_libraries_work_unchanged(tmp_path: Path) -> None:
+    """The archives are `git archive` of each release's `clients` folder, without tests."""
+    with deployment(nodes=2) as site:
+        url = site.balancer()
+        for app, release, rate in ("python2", "0.2.0", 0), ("python3", "0.3.0", 2), ("java", "0.3.0", 2):
+            with tarfile.open(ROOT / f"testnet/trials/released_clients/{release}.tar.xz") as archive:
+                archive.extractall(tmp_path / app)
+            site.add_app(app, url, rate, tmp_path / app)
+        workers = [site.start(app) for app in site.apps]
+        with site.sending_timers():
+            eventually(lambda: {"python3/order", "java/order"} <= {event.job for event in site.events("success")})
+        await_each_timer(site)
+        site.cluster.add({"long": {"worker": {"app": "python3", "handler": "nap", "payload": 600}}})
+        site.cluster.ask("POST", "jobs/long/runs")
+        eventually(lambda: "long" in {event.job for event in site.events("begin")})
+        site.start("python3")
+        workers[1].terminate()
+        eventually(lambda: sorted(run["state"] for run in site.cluster.all("runs", job="long")) == ["returned", "running"])
+        for app in site.apps:
+            await_each_time(site, f"{app}/tick", 1, time.time())
