@@ -78,6 +78,8 @@ import Testing
         }
         #expect(try await cluster.rota("job", "run", "never", "--wait").code == 6)
         #expect(try await cluster.states(of: "never") == ["failed"])
+        let started = try await Jobs(connection: Connection(url: url, token: token)).start("close")
+        #expect(try await started.wait(timeout: .seconds(600)).state == "succeeded")
 
         try await cluster.output(of: "job run long")
         await eventually("it has begun") { starts.withLock(\.self) == 1 }
@@ -89,8 +91,11 @@ import Testing
 
         try await cluster.output(of: "job run long")
         await eventually("it has begun again") { starts.withLock(\.self) == 2 }
-        await cluster.crash("n1")
-        try await cluster.start("n1")
+        let owner = try #require(
+            await cluster.items(of: "run list --job long").first?["node"] as? String
+        )
+        await cluster.crash(owner)
+        try await cluster.start(owner)
         let host = ProcessInfo.processInfo.hostName
         try await eventually("it is known") {
             try await cluster.items(of: "worker list").count == 1

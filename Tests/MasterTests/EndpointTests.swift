@@ -14,7 +14,8 @@ import Vocabulary
         Endpoints.nodeStatus.descriptor, Endpoints.jobFeed.descriptor,
         Endpoints.callback.descriptor,
         Endpoints.pollWork.descriptor, Endpoints.reportWork.descriptor,
-        Endpoints.declareJobs.descriptor,
+        Endpoints.declareJobs.descriptor, Endpoints.startWork.descriptor,
+        Endpoints.workResult.descriptor,
     ]
 
     private let endpoints: [EndpointDescription]

@@ -43,14 +43,17 @@ services:
   n1:
     <<: *node
     hostname: n1
+    ports: ["127.0.0.1:${N1_PORT:-8471}:8471"]
     volumes: ["nodes:/etc/rota:ro", "n1:/var/lib/rota"]
   n2:
     <<: *node
     hostname: n2
+    ports: ["127.0.0.1:${N2_PORT:-8481}:8471"]
     volumes: ["nodes:/etc/rota:ro", "n2:/var/lib/rota"]
   n3:
     <<: *node
     hostname: n3
+    ports: ["127.0.0.1:${N3_PORT:-8491}:8471"]
     volumes: ["nodes:/etc/rota:ro", "n3:/var/lib/rota"]
 
 volumes: {store: {}, masters: {}, nodes: {}, m1: {}, m2: {}, n1: {}, n2: {}, n3: {}}

@@ -2,16 +2,18 @@
 
 internal import Foundation
 internal import HTTPClient
+internal import Synchronization
 
 /// Where the nodes are, and the worker's token.
 public struct Connection: Sendable {
+    /// The nodes' addresses, beginning at a random one so that applications spread over them.
     let urls: [String]
     private let givenToken: String?
     private let tokenFile: TokenFile?
     /// Why `ROTA_TOKEN_FILE` could not be read.
     let tokenError: String?
     private let authorityFile: String?
-    private let client = HTTPClient()
+    private let pool = Pool()
 
     /// Creates a connection, taking omitted arguments from the environment.
     ///
@@ -21,8 +23,11 @@ public struct Connection: Sendable {
     ///   - authorityFile: The cluster's certificate authority; `ROTA_AUTHORITY_FILE` by default.
     public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
         let environment = ProcessInfo.processInfo.environment
-        urls = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(separator: ",").map
-        { $0.trimmingCharacters(in: ["/", " "]) }
+        let listed = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(
+            separator: ","
+        ).map { $0.trimmingCharacters(in: ["/", " "]) }
+        let first = listed.indices.randomElement() ?? 0
+        urls = Array(listed[first...] + listed[..<first])
         givenToken = (token ?? environment["ROTA_TOKEN"])?.trimmingCharacters(
             in: .whitespacesAndNewlines
         )
@@ -37,30 +42,86 @@ public struct Connection: Sendable {
     struct ErrorResponse: Error, CustomStringConvertible {
         let status: Int
         let description: String
+
+        /// Whether another node, or a later attempt, may accept the request.
+        var isTransient: Bool { status == 429 || status >= 500 }
     }
 
+    /// The open connections, which all copies of a ``Connection`` share.
+    private final class Pool: Sendable {
+        let client = Mutex(HTTPClient())
+    }
+
+    /// Sends a change to the nodes in turn, under one idempotency key, until one decides it.
+    ///
+    /// One address may lead to several nodes, so there are more attempts than addresses. If all
+    /// fail, the error begins with `doubt`, which says what is unknown.
+    func change(
+        _ body: [String: JSON],
+        at path: String,
+        headers: [(name: String, value: String)] = [],
+        doubt: String
+    ) async throws -> JSON {
+        guard !urls.isEmpty else { throw WorkerError("there is no node URL; set ROTA_URL") }
+        let headers = headers + [(name: "Idempotency-Key", value: UUID().uuidString)]
+        var lastError = ""
+        var isInDoubt = false
+        for attempt in 0..<urls.count + 4 {
+            if attempt >= urls.count { try await Task.sleep(for: .milliseconds(100)) }
+            let url = urls[attempt % urls.count]
+            do {
+                return try await post(body, to: url + path, within: .seconds(10), headers: headers)
+            } catch let error as ErrorResponse where error.status < 500 {
+                lastError = error.description
+                if !error.isTransient { break }
+            } catch {
+                try Task.checkCancellation()
+                lastError = "\(url): \(error)"
+                isInDoubt = true
+            }
+        }
+        throw WorkerError(isInDoubt ? "\(doubt). \(lastError)" : lastError)
+    }
+
+    /// Sends one request; after a failure, the next opens a connection that may reach another node.
     func post(
         _ body: [String: JSON],
         to url: String,
         within timeout: Duration,
         headers: [(name: String, value: String)] = []
     ) async throws -> JSON {
+        let encoder = JSONEncoder()
+        // Nodes recognize a repeated request by its key and its exact bytes.
+        encoder.outputFormatting = .sortedKeys
         let call = HTTPCall(
             method: "POST",
             url: url,
             headers: [("Authorization", "Bearer " + token), ("Content-Type", "application/json")]
                 + headers,
-            body: Array(try JSONEncoder().encode(body)),
+            body: Array(try encoder.encode(body)),
             timeout: timeout,
             connectTimeout: .seconds(2),
             maximumResponse: 128 << 20,
             identity: HTTPIdentity(authorities: authorityFile)
         )
-        let response = try await client.send(call)
+        let client = pool.client.withLock { $0 }
+        do {
+            return try Self.document(in: await client.send(call))
+        } catch {
+            if !Task.isCancelled, (error as? ErrorResponse)?.isTransient != false {
+                // The old client closes its connections once its other requests have ended.
+                pool.client.withLock { if $0 === client { $0 = HTTPClient() } }
+            }
+            throw error
+        }
+    }
+
+    private static func document(in response: HTTPClientResponse) throws -> JSON {
+        let isSuccess = [200, 202].contains(response.status)
         guard let document = try? JSONDecoder().decode(JSON.self, from: Data(response.body)),
-            case .object = document, response.status == 200 || document["detail"] != nil
+            case .object = document, isSuccess || document["detail"] != nil
         else { throw WorkerError("HTTP \(response.status), but not from a Rota node") }
-        if response.status == 200 { return document }
+        if isSuccess { return document }
         let texts = ["detail", "hint"].compactMap { document[$0]?.text }
         throw ErrorResponse(status: response.status, description: texts.joined(separator: " "))
     }

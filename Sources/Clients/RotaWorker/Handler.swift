@@ -14,6 +14,7 @@ public struct Handler: Sendable {
     let body: @Sendable (Run) async throws -> Void
     /// Builders for the manifests of the jobs that are declared for this handler.
     var jobs: [@Sendable () throws -> JSON] = []
+    private(set) var formerNames: [String] = []
 
     /// A handler without a payload.
     public init(_ name: String, _ body: @escaping @Sendable (Run) async throws -> Void) {
@@ -86,6 +87,27 @@ public struct Handler: Sendable {
     ) -> Self {
         let timers = JSON.object(keep.map { ["keep": JSON($0)] } ?? [:])
         return declaring(name, ["timers": timers], nil, retries: retries, timeout: timeout)
+    }
+
+    /// Gives up to eight earlier names of this handler, whose runs it also takes.
+    ///
+    /// The job that is named after the handler takes over the job with such a name, including its
+    /// timers and history. This needs nodes of 0.4.0 or later.
+    public func formerly(_ names: String...) -> Self {
+        var handler = self
+        handler.formerNames += names
+        return handler
+    }
+
+    /// Returns this handler's items of a declaration.
+    func declarations() throws -> [JSON] {
+        try jobs.map { build in
+            let job = try build()
+            guard !formerNames.isEmpty, job["name"]?.text == name, case .object(var item) = job
+            else { return job }
+            item["formerly"] = .array(formerNames.map(JSON.text))
+            return .object(item)
+        }
     }
 
     private func declaring(

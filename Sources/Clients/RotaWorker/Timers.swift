@@ -1,6 +1,7 @@
 // Setting and cancelling timers from an application.
 
 public import Foundation
+internal import Synchronization
 
 /// A thread-safe client for a job's timers: one-off starts, each with a key, time and payload.
 ///
@@ -12,6 +13,7 @@ public struct Timers: Sendable {
     private let job: String
     private let connection: Connection
     private var traceparent: String?
+    private var builds: [String: Int] = [:]
 
     /// Creates a client for `job`, named as in `rota job list`; a worker's token covers its app's
     /// jobs.
@@ -27,6 +29,15 @@ public struct Timers: Sendable {
     public func linked(to traceparent: String) -> Self {
         var timers = self
         timers.traceparent = traceparent
+        return timers
+    }
+
+    /// Returns a copy whose timers go only to workers of `app` with this `build` or a later one.
+    ///
+    /// A process that has created a ``Worker`` sends that worker's build by default.
+    public func from(app: String, build: Int) -> Self {
+        var timers = self
+        timers.builds[app] = build
         return timers
     }
 
@@ -87,36 +98,28 @@ public struct Timers: Sendable {
     /// Sends one timer operation, and returns the node's result, such as `kept` or `cancelled`.
     private func send(_ item: [String: JSON]) async throws -> String {
         let name = job.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
-        var headers = [(name: "Idempotency-Key", value: UUID().uuidString)]
+        var headers: [(name: String, value: String)] = []
         if let link = traceparent ?? Run.current.get()?.traceparent {
             headers.append(("traceparent", link))
         }
-        var lastError = "no node URL is configured"
-        for url in connection.urls {
-            let response: JSON
-            do {
-                let address = "\(url)/v1/jobs/\(name)/timers:batch"
-                response = try await connection.post(
-                    ["items": .array([.object(item)])],
-                    to: address,
-                    within: .seconds(10),
-                    headers: headers
-                )
-            } catch let error as Connection.ErrorResponse where error.status < 500 {
-                throw WorkerError(error.description)
-            } catch {
-                try Task.checkCancellation()
-                lastError = "\(url): \(error)"
-                continue
-            }
-            guard case .array(let items)? = response["items"],
-                let result = items.first?["result"]?.text
-            else { throw WorkerError("the response from \(url) has no result for the timer") }
-            guard result != "over-quota" else {
-                throw WorkerError("the tenant has reached its quota of timers")
-            }
-            return result
+        let known = Worker.builds.withLock { $0 }.merging(builds) { $1 }
+        if !known.isEmpty {
+            headers.append(
+                ("Rota-Build", known.map { "\($0)=\($1)" }.sorted().joined(separator: ","))
+            )
         }
-        throw WorkerError("the timer may or may not be changed; call again. \(lastError)")
+        let response = try await connection.change(
+            ["items": .array([.object(item)])],
+            at: "/v1/jobs/\(name)/timers:batch",
+            headers: headers,
+            doubt: "the timer may or may not be changed; call again"
+        )
+        guard let result = response["items"]?.items.first?["result"]?.text else {
+            throw WorkerError("the node's response has no result for the timer")
+        }
+        guard result != "over-quota" else {
+            throw WorkerError("the tenant has reached its quota of timers")
+        }
+        return result
     }
 }

@@ -9,7 +9,7 @@ internal import Foundation
 actor WorkLoop {
     private struct ActiveRun {
         let run: Run
-        var leaseEnd: ContinuousClock.Instant
+        var lease = Lease(start: .now, length: .zero)
         /// The handler's task, or `nil` until a node confirms the start with `go` in a response.
         var task: Task<Void, Never>?
         /// The run's final state and related report fields, once it has ended.
@@ -19,15 +19,23 @@ actor WorkLoop {
         /// Whether this worker no longer owns the run, which keeps its slot until the handler
         /// returns.
         var isDisowned = false
+        /// Whether the shutdown cancelled the handler, rather than a node or the end of the lease.
+        var isStopped = false
     }
 
     private enum Request { case poll, report, declaration }
+
+    /// The report fields of a run that a shutdown gives back, so that another worker repeats it.
+    private static let stopped: [String: JSON] = [
+        "state": .text("cancelled"), "why": .text("stop"),
+    ]
 
     private let queue = OwnQueue()
     private let worker: Worker
     private let connection: Connection
     private let grace: Duration
     private let threads: HandlerThreads
+    private let name: String
     private let identity: [String: JSON]
     private let jobs: [JSON]
     private let began = ContinuousClock.now
@@ -44,6 +52,11 @@ actor WorkLoop {
     /// is still renewing leases.
     private var pollNode = 0
     private var reportNode = 0
+    /// The number of consecutive polls that were refused with 503.
+    private var refusedPolls = 0
+    private var lastActive = ContinuousClock.now
+    /// When the process last continued after a stall.
+    private var resumedAt: ContinuousClock.Instant?
     private var lastLogged = ""
     private var warnings: Set<String> = []
     private var shutdownAt: ContinuousClock.Instant?
@@ -65,11 +78,11 @@ actor WorkLoop {
         (self.worker, self.connection, self.grace) = (worker, connection, grace)
         threads = HandlerThreads(unblocking: signals)
         let randomID = UUID().uuidString.prefix(8).lowercased()
-        let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(randomID)"
+        name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(randomID)"
         identity = [
             "app": .text(worker.app), "build": .integer(worker.build), "worker": .text(name),
         ]
-        jobs = try worker.handlers.values.flatMap(\.jobs).map { try $0() }
+        jobs = try worker.handlers.values.flatMap { try $0.declarations() }
     }
 
     func run() async throws {
@@ -95,8 +108,14 @@ actor WorkLoop {
     private func tick() {
         guard waiter != nil else { return }
         let now = ContinuousClock.now
+        detectStall(at: now)
         for (id, entry) in open where entry.end == nil {
-            if entry.leaseEnd < now || shutdownAt.map({ $0 + grace < now }) == true { cancel(id) }
+            if entry.lease.isLost(at: now, resumedAt: resumedAt) {
+                cancel(id)
+            } else if let shutdownAt, shutdownAt + grace < now, entry.graceEnd == nil {
+                open[id]?.isStopped = true
+                cancel(id)
+            }
             if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
                 logOnce("run \(id) ignores its cancellation; the process ends")
                 _exit(70)
@@ -106,9 +125,21 @@ actor WorkLoop {
         queue.call(after: .milliseconds(100)) { self.assumeIsolated { $0.tick() } }
     }
 
+    /// Asks for a report if several ticks were missed, as after SIGSTOP.
+    private func detectStall(at now: ContinuousClock.Instant) {
+        if lastActive + .milliseconds(350) < now { (resumedAt, needsReport) = (now, true) }
+        lastActive = now
+    }
+
     /// Sends the requests that are due, and ends the loop once shutdown is complete.
     private func step() {
         guard waiter != nil else { return }
+        if shutdownAt != nil {
+            for (id, entry) in open where entry.task == nil && entry.end == nil {
+                open[id]?.end = Self.stopped
+                needsReport = true
+            }
+        }
         if needsReport, inFlight[.report] == nil {
             (needsReport, notBefore[.report]) = (false, nil)
         }
@@ -118,8 +149,8 @@ actor WorkLoop {
             if accepted.contains(.report) { begin(.declaration) }
             return
         }
-        // Only the report node is notified that we are leaving, so cancel a poll to another node.
-        if pollNode != reportNode { inFlight[.poll]?.cancel() }
+        // Only the report node is notified that we are leaving, and one address may be many nodes.
+        inFlight[.poll]?.cancel()
         let isDone = open.isEmpty && (inFlight.isEmpty || shutdownAt + .seconds(2) < .now)
         if isDone || shutdownAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
     }
@@ -143,6 +174,7 @@ actor WorkLoop {
                 }
             notBefore[request] = .now + pause
             accepted.insert(request)
+            if request == .poll { refusedPolls = 0 }
         } catch {
             if !Task.isCancelled { failed(request, error, at: node) }
         }
@@ -162,6 +194,13 @@ actor WorkLoop {
             inFlight[.poll]?.cancel()
         }
         let status = (error as? Connection.ErrorResponse)?.status ?? 0
+        if request == .poll {
+            refusedPolls = status == 503 ? refusedPolls + 1 : 0
+            if (1...8).contains(refusedPolls) {
+                notBefore[.poll] = .now + .milliseconds(50)
+                queue.call(after: .milliseconds(50)) { self.assumeIsolated { $0.step() } }
+            }
+        }
         // A new token takes a moment to reach every node.
         let isPermanent =
             [400, 403, 404, 413, 422].contains(status)
@@ -179,23 +218,26 @@ actor WorkLoop {
         let response = try await connection.post(
             ["items": .array(jobs)],
             to: url + "apply?from=\(worker.app)&build=\(worker.build)",
-            within: .seconds(30)
+            within: .seconds(30),
+            headers: [("Rota-Worker", name)]
         )
         for result in response["results"]?.items ?? [] {
-            for warning in result["warnings"]?.items.compactMap(\.text) ?? [] {
-                let line = "job \(result["name"]?.text ?? ""): \(warning)"
-                if warnings.insert(line).inserted { write(line) }
+            let job = "job \(result["name"]?.text ?? "")"
+            var lines = (result["warnings"]?.items ?? []).compactMap(\.text).map { "\(job): \($0)" }
+            if result["action"]?.text == "refused" {
+                lines.append("\(job) is refused: \(result["detail"]?.text ?? "")")
             }
+            for line in lines where warnings.insert(line).inserted { write(line) }
         }
         // Declare periodically: after a rollback, this build is the highest one again.
-        return .seconds(60)
+        return max(.milliseconds(100), response["repeat_ms"]?.duration ?? .seconds(60))
     }
 
     /// Waits for a node to offer runs, records them, and returns the delay until the next poll.
     private func poll(_ url: String) async throws -> Duration {
         let sentAt = ContinuousClock.now
         let body: [String: JSON] = [
-            "handlers": .array(worker.handlers.keys.map(JSON.text)),
+            "handlers": .array(worker.handlerNames.map(JSON.text)),
             "free": .integer(worker.slots - open.count), "wait_ms": .integer(25_000),
             "slots": .integer(worker.slots),
         ]
@@ -207,7 +249,7 @@ actor WorkLoop {
         let offers: [Offer] = try (response["runs"] ?? .null).decoded()
         if !offers.isEmpty { reportNode = pollNode }
         for offer in offers where open[offer.run] == nil {
-            (open[offer.run], needsReport) = (ActiveRun(run: Run(offer), leaseEnd: .now), true)
+            (open[offer.run], needsReport) = (ActiveRun(run: Run(offer)), true)
         }
         // A stopping node responds immediately, so pause to avoid a busy loop.
         return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
@@ -230,10 +272,11 @@ actor WorkLoop {
             items.append(.object(item.merging(end ?? [:]) { $1 }))
         }
         let sentAt = ContinuousClock.now
+        defer { markUnanswered(sent.keys, since: sentAt) }
         let response = try await connection.post(
             identity.merging(["leaving": .bool(shutdownAt != nil), "runs": .array(items)]) { $1 },
             to: url + "work:report",
-            within: .seconds(3)
+            within: Lease.reportTimeout
         )
         var pause = response["beat_ms"]?.duration ?? .seconds(1)
         for (id, part) in sent {
@@ -244,18 +287,25 @@ actor WorkLoop {
             open[id]?.run.confirm(part.bytes)
             if !part.isAll { pause = .zero }
             let lease = (reply["lease_ms"] ?? response["lease_ms"])?.duration ?? .zero
-            applyReply(reply, for: id, until: sentAt + lease)
+            applyReply(reply, for: id, under: Lease(start: sentAt, length: lease))
         }
         return pause
+    }
+
+    /// Marks the leases that a report has not renewed, unless a stall interrupted that report.
+    private func markUnanswered(_ ids: some Sequence<String>, since sentAt: ContinuousClock.Instant)
+    {
+        detectStall(at: .now)
+        if let resumedAt, sentAt < resumedAt { return }
+        for id in ids where open[id]?.lease.start != sentAt { open[id]?.lease.isUnanswered = true }
     }
 
     // MARK: Handlers
 
     /// Renews a run's lease, and starts, cancels or gives up the run as the node's `reply` says.
-    private func applyReply(_ reply: JSON, for id: String, until leaseEnd: ContinuousClock.Instant)
-    {
+    private func applyReply(_ reply: JSON, for id: String, under lease: Lease) {
         guard let entry = open[id] else { return }
-        open[id]?.leaseEnd = leaseEnd
+        open[id]?.lease = lease
         if reply["go"] != .bool(true) {
             cancel(id)
             if entry.task == nil || entry.end != nil {
@@ -264,9 +314,9 @@ actor WorkLoop {
                 open[id]?.isDisowned = true
             }
         } else if reply["cancel"] != nil {
-            if entry.task == nil { ended(id, ["state": .text("cancelled")]) }
+            if entry.task == nil, entry.end == nil { ended(id, ["state": .text("cancelled")]) }
             cancel(id, grace: reply["grace_ms"]?.duration)
-        } else if entry.task == nil, entry.end == nil, .now < leaseEnd {
+        } else if entry.task == nil, entry.end == nil, .now < lease.end {
             let run = entry.run
             open[id]?.task = Task.detached(executorPreference: threads) { @Sendable [worker] in
                 await self.ended(id, Self.end(of: run, in: worker))
@@ -282,7 +332,8 @@ actor WorkLoop {
 
     private func ended(_ id: String, _ end: [String: JSON]) {
         var end = end
-        if end["state"] == .text("cancelled"), shutdownAt != nil { end["why"] = .text("stop") }
+        let isError = ["cancelled", "failed"].contains(end["state"]?.text)
+        if isError, open[id]?.isStopped == true { end = Self.stopped }
         if open[id]?.isDisowned == true { open[id] = nil } else { open[id]?.end = end }
         needsReport = true
         step()

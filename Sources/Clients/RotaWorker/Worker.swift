@@ -1,6 +1,7 @@
 // The entry point for running an application as a Rota worker.
 
 internal import Foundation
+internal import Synchronization
 
 /// Runs an application's handlers when Rota offers their runs.
 ///
@@ -11,6 +12,9 @@ internal import Foundation
 /// try await worker.run()
 /// ```
 public struct Worker: Sendable {
+    /// The highest build of each app for which this process has created a worker.
+    static let builds = Mutex<[String: Int]>([:])
+
     let app: String
     let build: Int
     let slots: Int
@@ -34,6 +38,12 @@ public struct Worker: Sendable {
         self.handlers = Dictionary(handlers().map { ($0.name, $0) }) { first, _ in
             preconditionFailure("two handlers are called \(first.name); rename one")
         }
+        if build > 0 { Self.builds.withLock { $0[app] = max(build, $0[app] ?? 0) } }
+    }
+
+    /// The current and former names of all handlers.
+    var handlerNames: [String] {
+        Set(handlers.keys).union(handlers.values.flatMap(\.formerNames)).sorted()
     }
 
     /// Runs until the task is cancelled or one of `signals` arrives, retrying unavailable nodes.
@@ -94,7 +104,9 @@ public struct Worker: Sendable {
     }
 
     @concurrent func perform(_ run: Run) async throws {
-        guard let handler = handlers[run.offer.handler] else {
+        let name = run.offer.handler
+        let found = handlers[name] ?? handlers.values.first { $0.formerNames.contains(name) }
+        guard let handler = found else {
             throw WorkerError(
                 "there is no handler \(run.offer.handler); write one of \(handlers.keys.sorted())"
             )

@@ -8,6 +8,12 @@ extension Problems {
 
 /// The errors for requests that cannot be parsed or routed.
 package final class RequestProblems: Catalogue {
+    package let idempotencyKeyInvalid = ProblemType<Int, Int>(
+        "idempotency-key-invalid",
+        .badRequest,
+        "Idempotency-Key is {bytes} bytes long; it must be 1 to {limit} bytes.",
+        hint: "Use a unique key for each request, such as a UUID"
+    )
     package let bodyNotJSON = ProblemType<String>(
         "body-not-json",
         .badRequest,

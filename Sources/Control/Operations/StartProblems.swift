@@ -193,6 +193,35 @@ package final class StartProblems: Catalogue {
         "{job} waits for external pings and cannot be started manually.",
         hint: "Send it a ping, or acknowledge the incident: rota incident ack {job}"
     )
+    package let codeSkipsApproval = ProblemType<String>(
+        "code-skips-approval",
+        .notAllowed,
+        "{job} comes after an approval, so a worker's token may not start it.",
+        hint: "Start the chain's first job. To find it: rota job graph {job}"
+    )
+    package let codeStartsPausedJob = ProblemType<String>(
+        "code-starts-paused-job",
+        .conflict,
+        "{job} is paused, so an application cannot start it.",
+        hint: "See why it is paused: rota why {job}"
+    )
+    package let startNameInvalid = PlainSentence(
+        "start-name-invalid",
+        "must be the name of a job, as shown by rota job list"
+    )
+    package let noStartAtTime = ProblemType<String, Instant>(
+        "no-start-at-time",
+        .notFound,
+        """
+        {job} has no start for {instant}. It was cancelled before it ran, was never requested, or \
+        is no longer in the history.
+        """,
+        hint: "rota run list --job {job}"
+    )
+    package let resultsUnavailable = Sentence<RunID>(
+        "results-unavailable",
+        "results may be missing, because the log of run {run} is incomplete or unavailable"
+    )
     package let runInProgress = ProblemType<RunID>(
         "run-under-way",
         .conflict,

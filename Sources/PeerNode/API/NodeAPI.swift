@@ -28,7 +28,8 @@ struct NodeAPI: Sendable {
         let shared =
             [.health, .readiness(checks), node.events.route] + LogRoutes(node.logProxy).routes
         let timers = TimerRoutes(node.operations, at: node.name) { node.members }.routes
-        return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes + timers
+        let work = WorkRoutes(node: node).routes + WorkStartRoutes(node: node).routes
+        return shared + ownRoutes + memberRoutes + work + timers
     }
 
     private var ownRoutes: [Route] {

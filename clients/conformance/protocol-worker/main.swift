@@ -75,6 +75,15 @@ let worker = Worker("shop", build: build) {
             payload: payload
         )
     }
+    On("start") { (job: String, run) in
+        let started = try await Jobs().start(job, parameters: ["month": "12"])
+        let outcome = try await started.wait(timeout: .seconds(120))
+        run.set("state", outcome.state)
+        run.set("rows", outcome.results["rows"] ?? "")
+    }
+    if let former = environment["FORMERLY"] {
+        On("renamed") { run in note("began", run) }.due("0 0 29 2 *").formerly(former)
+    }
     if environment["FOLLOWER"] != nil {
         On("load") { _ in }.after("extract", retries: 3, timeout: .seconds(300))
     }

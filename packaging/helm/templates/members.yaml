@@ -35,6 +35,7 @@ spec:
             - --tls-name={{ include "rota.address" $ }}
             - --tls-name={{ $.Release.Name }}.{{ $.Release.Namespace }}.svc
             {{- else }}
+            - --tls-name={{ $name }}.{{ $.Release.Namespace }}.svc
             - --grace={{ int $.Values.grace }}s
             {{- end }}
             - --config=/etc/rota/{{ $role }}.conf
@@ -117,3 +118,11 @@ spec:
   type: {{ .Values.serviceType }}
   selector: {{- include "rota.labels" (list . "master") | nindent 4 }}
   ports: [{name: https, port: 8470}]
+---
+# For the workers in applications.
+apiVersion: v1
+kind: Service
+metadata: {name: {{ .Release.Name }}-node}
+spec:
+  selector: {{- include "rota.labels" (list . "node") | nindent 4 }}
+  ports: [{name: https, port: 8471}]

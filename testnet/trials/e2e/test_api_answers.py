@@ -266,12 +266,13 @@ def node(api: API) -> None:
     jobs = {"items": [{"name": "send", "spec": {"worker": {"handler": "send", "payload": {"to": "ada"}}}}]}
     for build in 2, 1:
         there("POST /v1/apply", jobs, worker, **{"from": "mail", "build": build})
-    api("POST /v1/jobs/{name}/runs", name="send")
+    started = there("POST /v1/work:start", {"job": "send"}, worker)
     offer = eventually(lambda: there("POST /v1/work:poll", me | {"handlers": ["send"], "wait_ms": 5000}, worker)["runs"])[0]
     for state in "started", "succeeded":
         told = {"run": offer["run"], "fence": offer["fence"], "state": state, "text": "sent\n"}
         there("POST /v1/work:report", me | {"runs": [told]}, worker)
     there("GET /v1/runs/{id}/log", id=api.ended(offer["run"]))
+    there("POST /v1/work:result", started, worker)
     there("GET /v1/runs/{id}/log:search", id=offer["run"], q="sent")
     for operation in there.operations:
         if operation.startswith("GET") and "{" not in operation:

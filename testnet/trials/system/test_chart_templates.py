@@ -74,3 +74,15 @@ def test_the_values_of_the_guide_give_what_its_commands_use() -> None:
         assert repr(name) in str(chart[f"/StatefulSet/{master}"])
     (service,) = written(r"service/(\S+)")
     assert {str(each["port"]) for each in chart[f"/Service/{service}"]["spec"]["ports"]} == written(r"service/\S+ (\d+)")
+
+
+def test_workers_reach_the_nodes_at_the_address_in_the_guide() -> None:
+    ((host, port),) = re.findall(r"ROTA_URL=https://([\w.-]+):(\d+)", Page(ROOT / "docs/operate/kubernetes.md").text)
+    chart = render("serviceType=LoadBalancer", "rota")
+    service = chart[f"/Service/{host.removesuffix('.rota.svc')}"]["spec"]
+    pod = chart["/StatefulSet/rota-node"]["spec"]["template"]
+    (container,) = pod["spec"]["containers"]
+    assert service["selector"] == pod["metadata"]["labels"]
+    assert service["ports"][0]["port"] == container["ports"][0]["containerPort"] == int(port)
+    assert f"--tls-name={host}" in container["args"], "their certificates have that name"
+    assert "type" not in service, "publishing the masters does not publish the nodes"

@@ -65,6 +65,17 @@ package struct LogProxy: Sendable {
         run.values.isMarkedOutcome ? nil : await locator.facts(of: run)
     }
 
+    /// The results of a finished run; `nil` while its log is incomplete or unavailable.
+    package func finalResults(of run: RunRecord) async -> [String: String]? {
+        guard !run.values.isMarkedOutcome else { return run.values.results }
+        let found = await ifSuccessful { try await locator.find(run, asksAbsentNode: false) }
+        guard let (log, first) = found, first.isComplete,
+            let facts = await ifSuccessful({ try await log.facts(of: run.id) })
+        else { return nil }
+        // For a dropped result, the log still has the value that was set before it.
+        return facts.results.filter { [nil, .total].contains(run.values.dropped[$0.key]) }
+    }
+
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
     /// closed.
     package func output(of run: RunRecord, limit: Int) async -> String {

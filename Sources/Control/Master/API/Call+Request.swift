@@ -4,12 +4,9 @@ internal import HTTPService
 internal import JobList
 internal import MemberAPI
 internal import Operations
-internal import Sealing
 internal import Vocabulary
 
 extension Call {
-    private static let keyLimit = 255
-
     /// Refuses a body whose tenant differs from the request's.
     func checkTenant(_ named: String?) throws(Problem) {
         guard let named, named != tenant else { return }
@@ -17,30 +14,6 @@ extension Call {
             "#/tenant",
             Problems.routes.requestTenant(tenant)
         )
-    }
-
-    /// The ID by which the store identifies this request.
-    ///
-    /// With an `Idempotency-Key`, it is derived from the caller, route, key and body, so that a
-    /// retry through any master has the same ID.
-    func requestID() throws(Problem) -> RequestID {
-        try idempotencyScope().map { RequestID(Hashing.digest($0 + request.body).description) }
-            ?? .random
-    }
-
-    var idempotencyKey: String? { request.header("idempotency-key") }
-
-    /// The bytes that identify a request across retries, apart from its body.
-    ///
-    /// They cover the caller, tenant, route and `Idempotency-Key`; `nil` without that header.
-    func idempotencyScope() throws(Problem) -> [UInt8]? {
-        guard let key = idempotencyKey else { return nil }
-        guard (1...Self.keyLimit).contains(key.utf8.count) else {
-            throw Problems.routes.idempotencyKeyInvalid(key.utf8.count, Self.keyLimit)
-        }
-        let text = [principal.name, tenant, request.method, request.path, key]
-            .joined(separator: "\u{0}")
-        return Array(text.utf8) + [0]
     }
 }
 

@@ -31,12 +31,6 @@ package final class RouteProblems: Catalogue {
         "request-says-tenant",
         "the request is for tenant {tenant}"
     )
-    package let idempotencyKeyInvalid = ProblemType<Int, Int>(
-        "idempotency-key-invalid",
-        .badRequest,
-        "Idempotency-Key is {bytes} bytes long; it must be 1 to {limit} bytes.",
-        hint: "Use a unique key for each request, such as a UUID"
-    )
     package let idempotencyKeyReused = PlainProblemType(
         "idempotency-key-reused",
         .fieldInvalid,

@@ -25,6 +25,10 @@ extension RunService {
                     let record = try await editor.current(caller.job(name)),
                     let spec = record.jobSpec
                 else { continue }
+                // A worker can give no approval, not even one that names no approvers.
+                if case .approval = spec.task, caller.role == .worker {
+                    throw Problems.starts.codeSkipsApproval(job.key.name)
+                }
                 if case .approval(let task) = spec.task, !task.admits(caller.name),
                     !askedAgain.contains(name), try await !hasSucceeded(record.uid, at: excused)
                 {

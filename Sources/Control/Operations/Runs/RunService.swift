@@ -34,6 +34,18 @@ package struct RunService: OperationService {
         try caller.require(.startJob)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
+        return try await enqueue(record, job, parameters, inputs: inputs, as: caller, id)
+    }
+
+    /// Checks and stores a manual start, for a caller who has access to the job.
+    func enqueue(
+        _ record: ObjectRecord,
+        _ job: Job,
+        _ parameters: Value?,
+        inputs: [String: String] = [:],
+        as caller: Caller,
+        _ id: RequestID
+    ) async throws(Problem) -> Trigger {
         let given = try job.spec.inputs(ofParameters: parameters)
         try await requireAccepted(given.under(InputName.parameterPrefix), downstreamOf: job, caller)
         guard PingTask(record.body) == nil else {
@@ -75,7 +87,8 @@ package struct RunService: OperationService {
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
-                guard TokenScope.app(caller.app, mayAccess: name) else {
+                let isOwn = caller.role == .worker && job.spec.task.app == caller.app
+                guard isOwn || TokenScope.app(caller.app, mayAccess: name) else {
                     throw Problems.apps.chainOutsideApp()
                 }
                 guard let advice = declared.advice(on: value) else { continue }

@@ -48,6 +48,17 @@ extension OpenAPI.Operation {
 }
 
 extension FieldDescription {
+    static let buildHeader = text(
+        AppBuilds.header,
+        "The caller's app and build, which keeps its timers from the workers of older builds.",
+        as: "billing=417"
+    )
+    static let workerHeader = text(
+        "Rota-Worker",
+        "The declaring worker's name. With it, a refused job does not hold back the others.",
+        as: "web3/2117/8f3c"
+    )
+
     /// Returns the description of the path parameter `name`.
     static func pathParameter(_ name: String) -> Self {
         let known: [Self] = [

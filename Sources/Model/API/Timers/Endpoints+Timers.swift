@@ -12,6 +12,7 @@ extension Endpoints {
         method: .post,
         "/v1/jobs/{name}/timers:batch",
         "Sets, cancels and retries many timers, with a result for each",
+        headers: [.buildHeader],
         [.keepsPayloads]
     )
     package static let timer = GetEndpoint<TimerPath, Nothing, TimerView>(
@@ -23,6 +24,7 @@ extension Endpoints {
         "/v1/jobs/{name}/timers/{key}",
         "Sets a timer",
         statuses: [201, 200],
+        headers: [.buildHeader],
         [.keepsPayloads]
     )
     package static let cancelTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(

@@ -7,7 +7,12 @@ package import Vocabulary
 extension Endpoints {
     package static let declareJobs = Endpoint<
         Nothing, DeclarationQuery, DeclarationRequest, DeclarationView
-    >(method: .post, "/v1/apply", "Applies the jobs that an app declares in its code")
+    >(
+        method: .post,
+        "/v1/apply",
+        "Applies the jobs that an app declares in its code",
+        headers: [.workerHeader]
+    )
 }
 
 /// The application and build that declare the jobs.

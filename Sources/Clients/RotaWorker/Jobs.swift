@@ -1,0 +1,85 @@
+// Starting a job from an application, and waiting for its result.
+
+/// A thread-safe client that starts the jobs of the token's app; it needs nodes of 0.4.0 or later.
+public struct Jobs: Sendable {
+    private let connection: Connection
+
+    /// Creates a client, by default for the nodes and the token in the environment.
+    public init(connection: Connection = Connection()) { self.connection = connection }
+
+    /// Starts `job` now, and returns without waiting for it.
+    ///
+    /// - Throws: ``WorkerError`` if the start is refused, as in a pause, or if no node responds.
+    @discardableResult
+    public func start(_ job: String, parameters: [String: String] = [:]) async throws -> StartedJob
+    {
+        let response = try await connection.change(
+            ["job": .text(job), "parameters": .object(parameters.mapValues(JSON.text))],
+            at: "/v1/work:start",
+            doubt: "\(job) may or may not have been started"
+        )
+        guard let instant = response["instant"]?.text else {
+            throw WorkerError("the node's response has no time for the start of \(job)")
+        }
+        return StartedJob(
+            job: response["job"]?.text ?? job,
+            instant: instant,
+            connection: connection
+        )
+    }
+}
+
+/// One start of a job, with all its attempts and shards.
+public struct StartedJob: Sendable {
+    /// How a start has ended.
+    public struct Outcome: Decodable, Equatable, Sendable {
+        /// The final state, such as `succeeded`, `skipped`, `failed`, `timed-out` or `killed`.
+        public let state: String
+        /// The id of the run that decided the state, if there is one.
+        public let run: String?
+        /// Why it has ended in this state, if that needs an explanation.
+        public let reason: String?
+        /// The results that the handler has set.
+        public let results: [String: String]
+    }
+
+    /// The job's name.
+    public let job: String
+    /// The scheduled time that identifies the start, in RFC 3339.
+    public let instant: String
+    let connection: Connection
+
+    /// Waits until no further attempt follows, and returns the outcome even if it is a failure.
+    ///
+    /// - Throws: ``WorkerError`` if the start was cancelled before it ran, or after `timeout`,
+    ///   which does not stop the job.
+    public func wait(timeout: Duration) async throws -> Outcome {
+        let deadline = ContinuousClock.now + .milliseconds(timeout.milliseconds)
+        var left: Duration { ContinuousClock.now.duration(to: deadline) }
+        var pause = Duration.milliseconds(50)
+        var node = 0
+        while true {
+            var status = ""
+            do {
+                let response = try await connection.post(
+                    ["job": .text(job), "instant": .text(instant)],
+                    to: connection.urls[node] + "/v1/work:result",
+                    within: min(.seconds(10), max(.seconds(1), left))
+                )
+                if response["finished"] == .bool(true) { return try response.decoded() }
+                status = "it is \(response["state"]?.text ?? "unfinished")"
+            } catch let error as Connection.ErrorResponse where !error.isTransient {
+                throw WorkerError(error.description)
+            } catch {
+                try Task.checkCancellation()
+                status = "\(connection.urls[node]): \(error)"
+                node = (node + 1) % connection.urls.count
+            }
+            guard left > .zero else {
+                throw WorkerError("\(job) at \(instant) has no result after \(timeout); \(status)")
+            }
+            try await Task.sleep(for: min(pause, left))
+            pause = min(pause * 2, .seconds(1))
+        }
+    }
+}

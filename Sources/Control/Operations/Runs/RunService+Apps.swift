@@ -1,0 +1,86 @@
+// Starts that an application's code requests, and their outcomes.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// How far one start has come, across all its attempts and shards.
+package enum StartProgress: Equatable, Sendable {
+    /// The first or a further attempt has yet to begin.
+    case waiting
+    case running(RunID)
+    /// No attempt follows this run, whose log has the results.
+    case ended(RunState, RunRecord)
+    /// The stored outcome of all shards, or of a start without run records.
+    case summarized(RunState, failed: RunRecord?, reason: String, results: [String: String])
+}
+
+extension RunService {
+    /// Starts a job of the caller's app like a manual start, except that a pause refuses it.
+    package func startFromCode(
+        _ name: String,
+        parameters: Value? = nil,
+        as caller: Caller,
+        _ id: RequestID = .random
+    ) async throws(Problem) -> Trigger {
+        let record = try await jobOfApp(name, caller)
+        let job = try Editor.decode(record)
+        guard !job.isPaused(at: clock.now) else { throw Problems.starts.codeStartsPausedJob(name) }
+        return try await enqueue(record, job, parameters, as: caller, id)
+    }
+
+    /// Returns the progress of the start at `time` of a job of the caller's app.
+    ///
+    /// - Throws: If there is no such start, which includes one that was cancelled before it ran.
+    /// - Complexity: Two reads of the store while it runs, and at most eight once it has ended.
+    package func progress(
+        of name: String,
+        at time: Instant,
+        as caller: Caller
+    ) async throws(Problem) -> StartProgress {
+        let key = RunKey(job: try await jobOfApp(name, caller).uid, scheduledTime: time)
+        guard let progress = try await withStore({ try await $0.progress(of: key) }) else {
+            throw Problems.starts.noStartAtTime(name, time)
+        }
+        return progress
+    }
+
+    /// Reads a job that the caller's app runs, without revealing which other jobs exist.
+    private func jobOfApp(_ name: String, _ caller: Caller) async throws(Problem) -> ObjectRecord {
+        guard ObjectKey.isValid(name: name) else {
+            throw .invalid(Problems.starts.startNameInvalid(), at: "#/job")
+        }
+        guard let app = caller.app else {
+            try caller.require(.startJob)
+            return try await editor.record(caller.job(name))
+        }
+        try caller.requireWorkerAccess(of: app)
+        guard let record = try await editor.current(caller.job(name)),
+            record.salvagedJob?.spec.task.app == app
+        else { throw Problems.timers.timersOutsideApp(app, name) }
+        return record
+    }
+}
+
+extension LeaseStore {
+    fileprivate func progress(of key: RunKey) async throws(StoreError) -> StartProgress? {
+        let time = key.scheduledTime
+        let filter = RunFilter.matching(job: key.job, from: time, through: time)
+        let before = try await runs(filter)
+        if let open = before.first(where: \.state.isOpen) { return .running(open.id) }
+        let pending = try await waitingTriggers(of: key.job)
+        if pending.contains(where: { $0.key.scheduledTime == time }) { return .waiting }
+        // An attempt that was claimed between the two reads is in neither of them.
+        let last = try await runs(filter).max { $0.fence < $1.fence }
+        if let last, !before.contains(where: { $0.id == last.id }) { return .running(last.id) }
+        if let last, !last.cause.isShard {
+            // A returned run has no next attempt only if somebody has cancelled that.
+            return .ended(last.state == .returned ? .killed : last.state, last)
+        }
+        guard let step = try await dividedStep(of: key), step.phase != .passed else { return nil }
+        guard step.isFinished else { return last.map { .running($0.id) } ?? .waiting }
+        let failed = try await failedPart(of: step, key)
+        let reason = failed?.reason ?? step.reason
+        return .summarized(step.state, failed: failed, reason: reason, results: step.results)
+    }
+}

@@ -1,0 +1,81 @@
+// The node endpoints with which an application starts its jobs and reads their results.
+
+internal import API
+internal import HTTPService
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// `POST /v1/work:start` and `POST /v1/work:result`.
+struct WorkStartRoutes: Sendable {
+    /// How long after its end a run counts as running while its log, with the results, is missing.
+    private static let logGrace = Duration.seconds(10)
+
+    let node: NodeContext
+
+    var routes: [Route] {
+        [Route(Endpoints.startWork, .worker, start), Route(Endpoints.workResult, .worker, result)]
+    }
+
+    private func start(
+        _ request: APIRequest<Nothing, Nothing, WorkStartRequest>
+    ) async throws(Problem) -> WorkStart {
+        let trigger = try await node.operations.runs.startFromCode(
+            request.body.job,
+            parameters: request.body.parameters,
+            as: caller(request.call),
+            try request.call.requestID()
+        )
+        // Gossip announces the start only to the other nodes.
+        node.triggerWatch.refresh()
+        return WorkStart {
+            $0.job = request.body.job
+            $0.scheduledTime = trigger.key.scheduledTime
+        }
+    }
+
+    private func result(
+        _ request: APIRequest<Nothing, Nothing, WorkStart>
+    ) async throws(Problem) -> WorkResultView {
+        let progress = try await node.operations.runs.progress(
+            of: request.body.job,
+            at: request.body.scheduledTime,
+            as: caller(request.call)
+        )
+        switch progress {
+        case .waiting: return WorkResultView()
+        case .running(let run): return view(.open, run)
+        case .summarized(let state, let failed, let reason, let results):
+            return view(state, failed?.id, reason: reason, results: results)
+        case .ended(let state, let run):
+            if let results = await node.logProxy.finalResults(of: run) {
+                return view(state, run.id, reason: run.reason, results: results)
+            }
+            if let end = run.finishedAt, SystemClock.wall < end + Self.logGrace {
+                return view(.open, run.id)
+            }
+            let ending = run.ending.adding(note: Problems.starts.resultsUnavailable(run.id))
+            return view(state, run.id, reason: ending.text, results: run.values.results)
+        }
+    }
+
+    private func view(
+        _ state: RunState,
+        _ run: RunID?,
+        reason: String = "",
+        results: [String: String] = [:]
+    ) -> WorkResultView {
+        WorkResultView {
+            $0.state = state.word
+            $0.isFinished = !state.isOpen
+            $0.run = run
+            $0.reason = reason
+            $0.results = results
+        }
+    }
+
+    private func caller(_ call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: node.name)
+    }
+}

@@ -1,0 +1,44 @@
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `A start from code` {
+    private let task: Value = ["app": "billing", "handler": "close"]
+    private let worker = modified(Caller(name: "w", tenant: "acme", role: .worker)) {
+        $0.app = "billing"
+    }
+
+    @Test(
+        arguments: [
+            ([], false, "waiting"), ([], true, "unknown"), ([.succeeded], false, "succeeded"),
+            ([.failed], false, "waiting"), ([.failed], true, "failed"),
+            ([.returned], false, "waiting"), ([.returned], true, "killed"),
+            ([.failed, .returned, .failed], false, "failed"),
+        ] as [([RunState], Bool, String)]
+    )
+    func `ends with its last attempt`(ends: [RunState], cancels: Bool, state: String) async throws {
+        let shop = try Workshop(storeFollowsClock: true)
+        let runs = shop.operations.runs
+        try await shop.make("a", ["worker": task, "retries": 1])
+        let time = try await runs.startFromCode("a", as: worker).key.scheduledTime
+        for end in ends {
+            try await shop.pass(end)
+            shop.clock.advance(by: .seconds(61))
+        }
+        if cancels { _ = try await runs.cancelStarts(of: "a", as: .editor) }
+        var found = "unknown"
+        do throws(Problem) {
+            let progress = try await runs.progress(of: "a", at: time, as: worker)
+            found = if case .ended(let end, _) = progress { end.rawValue } else { "\(progress)" }
+        } catch { #expect(error.kind == .notFound) }
+        #expect(found == state)
+    }
+
+    @Test func `skips no approval, even one that anybody may give`() async throws {
+        let shop = try Workshop()
+        try await shop.make("sign-off", ["approval": [:]])
+        try await shop.make("a", ["worker": task, "after": ["sign-off"]])
+        let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
+        #expect(why.contains("after an approval") && !why.contains("sign-off"))
+    }
+}

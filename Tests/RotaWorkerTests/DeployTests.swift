@@ -1,0 +1,54 @@
+import HTTPService
+import Synchronization
+import Testing
+
+@testable import RotaWorker
+
+@Suite struct `A worker in a deploy` {
+    @Test(
+        arguments: [
+            (4, nil, true, false), (6, nil, false, true), (11, 10, false, false),
+            (11, 10, true, true), (14, 10, false, true), (31, 31, false, true),
+        ] as [(Int, Int?, Bool, Bool)]
+    )
+    func `asks first after a stall`(now: Int, resumed: Int?, isUnanswered: Bool, isLost: Bool) {
+        let lease = Lease(start: .now, length: .seconds(5), isUnanswered: isUnanswered)
+        let resumedAt = resumed.map { lease.start + .seconds($0) }
+        #expect(lease.isLost(at: lease.start + .seconds(now), resumedAt: resumedAt) == isLost)
+    }
+
+    @Test func `declares a former name, and takes its runs`() async throws {
+        let handler = On("new") { run in run.set("by", "new") }
+            .formerly("old").due("@daily").due("@hourly", as: "other")
+        #expect(try handler.declarations().map { $0["formerly"] } == [.array([.text("old")]), nil])
+        let worker = Worker("billing") { handler }
+        #expect(worker.handlerNames == ["new", "old"])
+        #expect(try await worker.test("old").results == ["by": "new"])
+    }
+
+    @Test func `begins at any address`() {
+        #expect(
+            Set((0..<200).map { _ in Connection(url: "a,b").urls }) == [["a", "b"], ["b", "a"]]
+        )
+    }
+
+    @Test func `repeats a timer at one address, with its key and build`() async throws {
+        let seen = Mutex<[[String]]>([])
+        let server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            let headers = ["idempotency-key", "rota-build"].compactMap { request.header($0) }
+            let count = seen.withLock {
+                $0.append(headers)
+                return $0.count
+            }
+            let text = count < 3 ? #"{"detail": "No."}"# : #"{"items": [{"result": "created"}]}"#
+            return HTTPResponse(status: count < 3 ? 503 : 200, body: .bytes(Array(text.utf8)))
+        }
+        defer { server.stop() }
+        let connection = Connection(url: "http://127.0.0.1:\(server.port)", token: "any")
+        let timers = Timers(of: "later", connection: connection).from(app: "shop", build: 7)
+        #expect(try await timers.set("a", in: .zero))
+        let sent = seen.withLock { $0 }
+        #expect(sent.count == 3 && Set(sent).count == 1)
+        #expect(sent.first?.last?.contains("shop=7") == true)
+    }
+}
