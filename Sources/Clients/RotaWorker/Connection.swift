@@ -41,10 +41,13 @@ public struct Connection: Sendable {
     /// An error response from a node.
     struct ErrorResponse: Error, CustomStringConvertible {
         let status: Int
+        let code: String?
         let description: String
 
         /// Whether another node, or a later attempt, may accept the request.
-        var isTransient: Bool { status == 429 || status >= 500 }
+        ///
+        /// A node before 0.4.0 refuses starts with the code that a master uses.
+        var isTransient: Bool { status == 429 || status >= 500 || code == "workers-ask-nodes" }
     }
 
     /// The open connections, which all copies of a ``Connection`` share.
@@ -123,6 +126,10 @@ public struct Connection: Sendable {
         else { throw WorkerError("HTTP \(response.status), but not from a Rota node") }
         if isSuccess { return document }
         let texts = ["detail", "hint"].compactMap { document[$0]?.text }
-        throw ErrorResponse(status: response.status, description: texts.joined(separator: " "))
+        throw ErrorResponse(
+            status: response.status,
+            code: document["code"]?.text,
+            description: texts.joined(separator: " ")
+        )
     }
 }
