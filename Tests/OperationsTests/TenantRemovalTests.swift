@@ -83,7 +83,7 @@ private struct Furnisher {
             try await operations.tenants.update(["quotas": ["messages": 99]], as: admin)
         // These come with the others.
         case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolRate, .poolPace,
-            .poolUse, .workerSets,
+            .poolUse, .workerSets, .workerLog, .workerRenames,
             .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn:
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
@@ -109,14 +109,15 @@ private struct Furnisher {
     }
 
     private func declareJob() async throws {
-        let jobs: [Value] = [["name": "close", "spec": ["schedule": "@daily"]]]
-        _ = try await operations.apps.declare(
-            jobs,
-            of: "billing",
-            build: 1,
-            newestLiveBuild: 1,
-            as: admin
-        )
+        for job: Value in [["name": "shut"], ["name": "close", "formerly": ["shut"]]] {
+            _ = try await operations.apps.declare(
+                [job.with(["spec": ["schedule": "@daily"]])],
+                of: "billing",
+                build: 1,
+                newestLiveBuild: 1,
+                as: admin
+            )
+        }
     }
 
     func addEverything() async throws {

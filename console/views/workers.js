@@ -5,6 +5,7 @@ import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { may } from '../core/place.js';
+import { said } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { hostOf, memberURL } from '../logic/fleet.js';
 import { button, card, distance, empty, heading, input, loaded, namesText, table } from '../parts/elements.js';
@@ -147,10 +148,42 @@ const drainedCard = hosts =>
     ),
   );
 
+/** @param {API.AppDeclaration} declaration */
+function outcome({ state, seen }) {
+  const [shape, word] = {
+    applied: ['succeeded', t`Applied`],
+    superseded: ['paused', t`Superseded`],
+    contested: ['lost', t`Contested`],
+    refused: ['failed', t`Refused`],
+  }[state] ?? ['new', state];
+  return [h('.line', icon(shape), word), h('small', distance(seen))];
+}
+
+/** @param {API.AppDeclaration[]} all */
+const declarationsCard = all =>
+  all.length > 0 &&
+  card(
+    t`Declarations`,
+    table(all, [
+      [t`Application`, ({ app, workers }) => [h('b', app), h('small', namesText(workers))]],
+      [t`Build`, ({ build }) => String(build), '.wide'],
+      [
+        t`Jobs`,
+        ({ jobs }) => [
+          namesText(jobs.map(({ name }) => name)),
+          jobs.map(({ name, detail_coded }) => detail_coded && h('p.quiet', `${name}: ${said(detail_coded)}`)),
+        ],
+      ],
+      [t`State`, outcome, '.tight'],
+    ]),
+  );
+
 /** @type {View} */
 export function workers() {
   /** @type {Live<API.Worker[]>} */
   const list = new Live(() => getAll('workers'), ['node'], 3000);
+  /** @type {Live<API.AppDeclaration[]>} */
+  const declarations = new Live(() => getAll('declarations'), ['node'], 10000);
   return () => [
     heading(t`Workers`, may('admin') && button(t`New worker`, addWorker, '.primary')),
     loaded(list, all => [
@@ -158,5 +191,6 @@ export function workers() {
       [...new Set(all.map(({ app }) => app))].filter(Boolean).map(app => appCard(app, all)),
       drainedCard(all.filter(({ kind }) => kind === 'drain')),
     ]),
+    loaded(declarations, declarationsCard),
   ];
 }

@@ -284,9 +284,18 @@ package struct OfferMachine: Sendable {
     }
 
     /// The workers of `tenant`, as the API lists them.
-    package func view(of tenant: String, at now: MonotonicInstant, _ wall: Instant) -> [Value] {
+    ///
+    /// With `app`, these are all known workers of that app, including those that have left.
+    package func view(
+        of tenant: String,
+        app: String? = nil,
+        at now: MonotonicInstant,
+        _ wall: Instant
+    ) -> [Value] {
         let listed = workers.filter { id, worker in
-            id.app.tenant == tenant && (!worker.runs.isEmpty || !worker.isLeaving && isServed(id))
+            guard id.app.tenant == tenant else { return false }
+            if let app { return id.app.name == app }
+            return !worker.runs.isEmpty || !worker.isLeaving && isServed(id)
         }
         return listed.map { id, worker in
             let silence = worker.seen.duration(to: now)

@@ -39,7 +39,7 @@ package final class RenameProblems: Catalogue {
         {job} is declared by the code of {app}, which would recreate the job under its old name \
         after a rename.
         """,
-        hint: "Remove the job from the app's code first"
+        hint: "Rename it in the app's code, and list its old name under formerly"
     )
     package let ofOtherScheduler = ProblemType<String>(
         "rename-of-other-scheduler",

@@ -2,6 +2,7 @@
 
 internal import API
 internal import Documents
+internal import Fields
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService
@@ -9,6 +10,7 @@ internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Operations
+internal import Platform
 internal import Runner
 internal import Synchronization
 internal import Vocabulary
@@ -19,6 +21,7 @@ final class WorkRoutes: Sendable {
     private let node: NodeContext
     /// A cache of the owning node of each run whose report was recently forwarded.
     private let owners = Mutex<[RunID: NodeName]>([:])
+    private let started = SystemClock.monotonic
 
     init(node: NodeContext) { self.node = node }
 
@@ -36,8 +39,8 @@ final class WorkRoutes: Sendable {
                 let report = try WorkReport(forwarded: call.document())
                 return .json(await node.broker.handle(report, isDirect: false).response.value)
             },
-            Route("GET", "/v1/member/workers", .cluster) { [node] in
-                .page(await node.broker.view(of: $0.tenant))
+            Route("GET", "/v1/member/workers", .cluster) { [self] in
+                .json(await workers(of: $0.tenant, app: $0.request.parameter("app")))
             },
             Route("POST", "/v1/member/runs/{id}/end", .cluster, body: .bytes, end),
         ]
@@ -145,8 +148,40 @@ final class WorkRoutes: Sendable {
             build: request.query.build,
             newestLiveBuild: liveBuilds.max() ?? 0,
             isOnlyWorker: workersHere == 1 && !isElsewhere,
+            liveWorkers: { [tenant = call.tenant] in await self.liveWorkers(of: app, in: tenant) },
             timings: node.timings,
-            as: caller(call)
+            as: modified(caller(call)) {
+                $0.process = call.request.header(DeclarationRequest.workerHeader)
+            }
+        )
+    }
+
+    /// This node's workers, and whether those from before its start may still be reconnecting.
+    private func workers(of tenant: String, app: String?) async -> Value {
+        [
+            "items": .array(await node.broker.view(of: tenant, app: app)), "next": .null,
+            "starting": .bool(started.duration(to: SystemClock.monotonic) < .seconds(10)),
+        ]
+    }
+
+    /// Asks all nodes for the workers of `app`, since a worker may tell any one that it leaves.
+    private func liveWorkers(of app: String, in tenant: String) async -> LiveWorkers {
+        let others = node.members.filter {
+            $0.role == .node && $0.isPresent && $0.name != node.name
+        }
+        let query = "tenant=\(PercentCoding.encode(tenant))&app=\(PercentCoding.encode(app))"
+        let path = "/v1/member/workers?" + query
+        let replies = await node.client.fetchAll(others, path, within: .seconds(1))
+        let bodies = replies.values.compactMap { reply in
+            ifSuccessful { try JSON.parse(reply.get().body) }
+        }
+        let pages = bodies.filter { $0["items"] != nil } + [await workers(of: tenant, app: app)]
+        let reports = pages.flatMap { $0.items("items") }.map { WorkerView(lenient: $0) }
+        return LiveWorkers(
+            // Nodes of earlier releases answer with the workers of all apps.
+            reports.filter { $0.app == app },
+            isPartial: pages.count <= others.count,
+            isStarting: pages.contains { $0["starting"] == true }
         )
     }
 

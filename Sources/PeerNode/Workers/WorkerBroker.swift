@@ -125,9 +125,9 @@ actor WorkerBroker: EventLoopActor {
     }
 
     /// Refreshes the drains of `tenant`, and returns its workers.
-    func view(of tenant: String) async -> [Value] {
+    func view(of tenant: String, app: String? = nil) async -> [Value] {
         if machine.drained[tenant] != nil { await bestEffort({ try await readDrains(of: tenant) }) }
-        return machine.view(of: tenant, at: SystemClock.monotonic, SystemClock.wall)
+        return machine.view(of: tenant, app: app, at: SystemClock.monotonic, SystemClock.wall)
     }
 
     /// Answers the open polls with no offers, so that workers do not see a broken connection.

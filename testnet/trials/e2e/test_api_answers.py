@@ -235,6 +235,9 @@ def workers(api: API) -> None:
         return bool(api("GET /v1/workers")["items"])
 
     eventually(is_listed)
+    jobs = {"items": [{"name": "close", "spec": {}}]}
+    requests.post(api.cluster.url_of("n1") + "/v1/apply?from=billing", json=jobs, headers=headers, timeout=60)
+    assert api("GET /v1/declarations")["items"]
     for verb in "drain", "undrain":
         api("POST /v1/workers/{id}:" + verb, id="web1")
     for verb in "pause", "resume":

@@ -51,6 +51,31 @@ struct WorkerCommands: CommandHandler {
         session.print(found.value, as: "worker/\(name)", facts: facts)
     }
 
+    func declarations() async throws(Failure) {
+        let query = WorkersQuery { $0.app = given.argument("APP") }
+        let all = try await api.list(Endpoints.declarations(query: query))
+        let times = times
+        let columns: [ListColumn<AppDeclarationView>] = [
+            ListColumn(.fixed("APP")) { $0.app },
+            ListColumn(.fixed("BUILD")) { $0.build.description },
+            ListColumn(.fixed("STATE")) { $0.state.text },
+            ListColumn(.fixed("SEEN")) { times.absolute($0.lastSeen) },
+            ListColumn(.fixed("WORKER")) {
+                let hasMore = $0.workers.count > 1 || $0.hasOtherWorkers
+                return $0.workers.first.map { hasMore ? "\($0) and others" : $0 }
+            },
+            ListColumn(.elastic("JOBS")) { $0.jobs.map(\.name).joined(separator: ", ") },
+        ]
+        try session.list(all, in: columns, ifEmpty: "No worker has declared jobs.")
+        for declaration in all {
+            for job in declaration.jobs {
+                guard let detail = job.detail else { continue }
+                let subject = "\(declaration.app), build \(declaration.build), job \(job.name)"
+                session.printNote("\(subject): \(detail)".sanitized)
+            }
+        }
+    }
+
     /// Runs `worker pause` or `worker resume`.
     func setPause() async throws(Failure) {
         let name = given.argument("APP") ?? ""
@@ -83,4 +108,8 @@ struct WorkerCommands: CommandHandler {
 
 extension WorkerView: Titled {
     var title: String { "worker/\(name)" }
+}
+
+extension AppDeclarationView: Titled {
+    var title: String { "app/\(app)" }
 }

@@ -19,6 +19,12 @@ extension RotaTable {
             examples: [Example("rota worker show web3/2117/8f3c")]
         ).handled(by: WorkerCommands.show),
         Command(
+            "worker declarations",
+            "Show which workers have declared which jobs, and the outcomes",
+            arguments: [Noun.app.argument("Show only this app's declarations", count: .optional)],
+            examples: [Example("rota worker declarations billing")]
+        ).handled(by: WorkerCommands.declarations),
+        Command(
             "worker pause",
             "Pause all jobs of an app",
             arguments: [app],

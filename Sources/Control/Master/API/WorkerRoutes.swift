@@ -10,7 +10,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The routes under `/v1/workers` and `/v1/apps`.
+/// The routes under `/v1/workers`, `/v1/declarations` and `/v1/apps`.
 struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 
@@ -36,6 +36,11 @@ struct WorkerRoutes: RouteGroup {
                 )
             }
             return listed.listing(of: items)
+        }
+        Route(Endpoints.declarations, .role(.reader)) { request in
+            let found = try await operations.apps.declarations(request.query, in: request.tenant)
+            let listed = request.query.page.slice(of: found, by: \.cursor)
+            return listed.listing(of: listed.items)
         }
         Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
             try await setPaused(true, request)

@@ -72,6 +72,29 @@ package final class AppProblems: Catalogue {
         correct one.
         """
     )
+    package let workersDisagree = ProblemType<String, String?, String?>(
+        "workers-disagree",
+        .conflict,
+        """
+        The job {job} keeps the spec of [[{owner}||an unnamed worker]], although \
+        [[{other}||an unnamed worker]] of the same build declares another. Stop the wrong one, or \
+        raise the build number of the correct one (rota worker declarations).
+        """
+    )
+    package let jobRefused = ProblemType<String, String, Reason>(
+        "declared-job-refused",
+        .conflict,
+        "The job {job}, as {worker} declares it, is refused: {why}"
+    )
+    package let formerNamesInvalid = ProblemType<String, Int>(
+        "former-names-invalid",
+        .fieldInvalid,
+        "{item}: formerly must list at most {limit} job names that the code no longer declares."
+    )
+    package let formerJobStays = Sentence<String>(
+        "former-job-stays",
+        "this job exists already, so the job {old} is not renamed and keeps its timers and history"
+    )
     package let appContested = Sentence<String, Instant, Reason>(
         "app-contested",
         "the app {app} has sent conflicting job definitions, the last at {at}: {why}"

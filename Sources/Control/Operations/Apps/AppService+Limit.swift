@@ -41,14 +41,15 @@ extension AppService {
     private func evictIfAbandoned(_ app: String, in tenant: String) async throws(Problem) -> Bool {
         let codeKey = LedgerKind.workerCode.key(app, in: tenant)
         let setsKey = LedgerKind.workerSets.key(app, in: tenant)
-        let found = try await ledger.values([codeKey, setsKey])
+        let keys = AppState.kinds.map { $0.key(app, in: tenant) }
+        let found = try await ledger.values(keys)
         guard isIdle(found[setsKey]) else { return false }
         for name in (found[codeKey]?["jobs"]?.object ?? [:]).keys {
             let job = ObjectKey(tenant: tenant, kind: .job, name: name)
             if try await editor.current(job) != nil { return false }
         }
         try await ledger.post(
-            [codeKey, setsKey].flatMap { LedgerWrite.replace($0, found[$0], by: nil) }
+            keys.flatMap { LedgerWrite.replace($0, found[$0], by: nil) }
         )
         return true
     }

@@ -12,7 +12,8 @@ struct CodePlan {
 
     static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
 
-    let app: String
+    /// The declaration, to which planning adds the jobs that it refuses.
+    var code: Declaration
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
     var jobs: [String: Value]
     /// The time at which the edits take effect.
@@ -21,6 +22,8 @@ struct CodePlan {
     let caller: Caller
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
+
+    private var app: String { code.app }
 
     /// Returns `results`, with the declared fields that were not applied added to each `kept` list.
     ///
@@ -46,35 +49,52 @@ struct CodePlan {
     ) async throws(Problem) {
         let names = Set(specs.keys).union(jobs.keys).sorted()
         var present: [String: StoredJob] = [:]
+        var unreadable: [String: Problem] = [:]
         for name in names {
-            if let record = try await editor.current(caller.job(name)) {
-                present[name] = (record, try Editor.decode(record))
+            guard let record = try await editor.current(caller.job(name)) else { continue }
+            do { present[name] = (record, try Editor.decode(record)) } catch {
+                unreadable[name] = error
             }
         }
-        let appPause = Pause.Part.ofApp(app)
+        let isAppPaused = present.values.contains { $0.job.isHeld(by: Pause.Part.ofApp(app).owner) }
         for name in names where specs[name] != nil || !named.contains(name) {
-            if let stored = present[name] {
-                try await planChange(of: stored, to: specs[name])
-            } else if let spec = specs[name] {
-                guard jobs.updateValue(["spec": spec], forKey: name) != ["spec": spec]
-                else {
-                    results.append(Outcome(name, .unchanged, kept: ["deleted"]))
-                    continue
+            let former = jobs[name].map(DeclaredSpec.init(entry:))
+            let spec = specs[name].map { DeclaredSpec($0, of: code.build, replacing: former) }
+            do throws(Problem) {
+                if let problem = unreadable[name] { throw problem }
+                if let stored = present[name] {
+                    try await planChange(of: stored, to: spec)
+                } else if let spec {
+                    try await planCreation(of: name, spec, isPaused: isAppPaused)
+                } else {
+                    jobs[name] = nil
                 }
-                var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
-                if present.values.contains(where: { $0.job.isHeld(by: appPause.owner) }) {
-                    job.pause = Pause([appPause], since: moment)
-                }
-                edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
-                results.append(Outcome(name, .create))
-            } else {
-                jobs[name] = nil
-            }
+            } catch { try code.refuse(name, error) }
         }
     }
 
+    /// Plans to create a job, unless a user has deleted it and its declaration has not changed.
+    private mutating func planCreation(
+        of name: String,
+        _ declared: DeclaredSpec,
+        isPaused: Bool
+    ) async throws(Problem) {
+        if let former = jobs.updateValue(declared.entry, forKey: name), former["dropped"] == nil,
+            DeclaredSpec(entry: former).spec == declared.spec
+        {
+            return results.append(Outcome(name, .unchanged, kept: ["deleted"]))
+        }
+        var job = Job(spec: try await editor.spec(declared.effective, tenant: caller.tenant))
+        if isPaused { job.pause = Pause([.ofApp(app)], since: moment) }
+        edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
+        results.append(Outcome(name, .create))
+    }
+
     /// Plans to merge `spec` into an existing job, keeping users' changes, or to pause it if `nil`.
-    private mutating func planChange(of stored: StoredJob, to spec: Value?) async throws(Problem) {
+    private mutating func planChange(
+        of stored: StoredJob,
+        to spec: DeclaredSpec?
+    ) async throws(Problem) {
         let (record, job) = stored
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
@@ -100,7 +120,7 @@ struct CodePlan {
             }
             var merge = SpecMerge(
                 former: jobs[name]?["spec"] ?? [:],
-                next: spec,
+                next: spec.effective,
                 present: JobDocument.encodeSpec(present),
                 granted: foreign
             )
@@ -112,7 +132,7 @@ struct CodePlan {
             let merged = try await editor.spec(merge.spec, replacing: record, tenant: caller.tenant)
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.setting(.undeclared(by: app), to: false, at: moment)
-            jobs[name] = ["spec": spec]
+            jobs[name] = spec.entry
             results.append(
                 Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
             )

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// The sets of job names that an app's processes have declared, one for each kind of process.
 ///
-/// A declaration does not identify its process, so a kind is recognized by its set of names. A job
+/// A process has a new name after each start, so a kind is recognized by its set of names. A job
 /// is dropped when no set contains it any more.
 struct DeclaredSets: Equatable {
     private struct Entry: Document, Equatable {
@@ -106,6 +106,12 @@ struct DeclaredSets: Equatable {
             conflicts[name] = conflict
         }
         return kept
+    }
+
+    mutating func rename(_ renames: JobRenames) {
+        for index in entries.indices {
+            entries[index].names = Set(entries[index].names.map { renames[$0] })
+        }
     }
 
     /// The jobs whose processes have declared conflicting specs since `time` or earlier.

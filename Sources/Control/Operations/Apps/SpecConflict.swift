@@ -6,8 +6,8 @@ internal import Vocabulary
 
 /// Tracks the differing specs that workers of one app build have sent (declared) for one job.
 ///
-/// A declaration does not identify its process, so a new spec applies at once: the worker may have
-/// restarted with new code. If the earlier spec is sent again, it wins until it stops arriving.
+/// This is only for libraries that send no process name. A new spec applies at once: the worker may
+/// have restarted with new code. If the earlier spec is sent again, it wins until it stops coming.
 struct SpecConflict: Equatable {
     /// The silence after which a spec's process counts as gone; workers declare every minute.
     private static let silenceTimeout = Duration.seconds(100)

@@ -49,7 +49,7 @@ struct SpecMerge: Equatable {
     }
 
     /// Parses any stored form of `after` into the required outcome for each job name.
-    private static func outcomes(in after: Value?) -> [String: Value] {
+    static func outcomes(in after: Value?) -> [String: Value] {
         guard let after else { return [:] }
         if let outcomes = after.object { return outcomes }
         let succeeded = Value.string(RequiredOutcome.succeeded.rawValue)

@@ -15,6 +15,8 @@ package struct Caller: Equatable, Sendable {
     package let clusterRole: Role?
     /// The app to whose jobs the caller's token is restricted.
     package var app: String?
+    /// The name of the worker process that makes the request, if it has given one.
+    package var process: String?
     /// When the caller's token expires.
     package var expires: Instant?
     /// The user to whom new tokens are attributed: the caller, or whoever created its token.
@@ -37,6 +39,9 @@ package struct Caller: Equatable, Sendable {
     /// The name recorded as the author of the caller's changes.
     package var name: String { source.name }
 
+    /// The author in an object's history, which includes the process.
+    var author: String { process.map { "\(name) (\($0.truncated(to: 100)))" } ?? name }
+
     package func may(_ permission: Permission) -> Bool {
         (permission.isClusterWide ? clusterRole : role).map { $0 >= permission.role } ?? false
     }
@@ -56,6 +61,7 @@ package struct Caller: Equatable, Sendable {
         var worker = Self(name: name, tenant: tenant, role: .worker)
         worker.source = source
         worker.app = app
+        worker.process = process
         return worker
     }
 

@@ -80,7 +80,7 @@ package struct Editor: Sendable {
         guard case .change(let id) = intent else {
             try await tenancy.announce(edits.growingTenants)
             _ = try await admit(edits)
-            return try await plan(edits, author: caller.name)
+            return try await plan(edits, author: caller.author)
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
         let writes = steps.flatMap(trail.writes)
@@ -141,7 +141,7 @@ package struct Editor: Sendable {
         }
         if createsJob { try clock.requireAccurateClock() }
         let batch = try await retryingUnknownOutcome {
-            try await store.commit(edits, id: id, author: caller.name, posting: writes)
+            try await store.commit(edits, id: id, author: caller.author, posting: writes)
         }
         // A failure here costs speed only: the nodes also read all changes from the store's log.
         await bestEffort { try await replica.apply([batch]) }

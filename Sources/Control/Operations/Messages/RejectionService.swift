@@ -147,7 +147,10 @@ extension RefusedRequests {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
         case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
         case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
-        case .declaration where reason.code == Problems.apps.jobContested.code:
+        case .declaration
+        where [Problems.apps.jobContested.code, Problems.apps.workersDisagree.code].contains(
+            reason.code
+        ):
             Problems.apps.appContested(subject, at, reason)
         case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
         }

@@ -68,7 +68,7 @@ package struct RenameService: OperationService {
         for index in steps.indices {
             guard let old = steps[index].edit?.formerKey else { continue }
             let (record, job) = try await editor.job(old.name, tenant: old.tenant)
-            try await requireNoOtherSource(of: record)
+            try await requireNoOtherSource(of: record, than: caller)
             let new = renames[old.name]
             steps[index].warnings += try users.warnings(renaming: old.name, job.spec, to: new)
             followers.formUnion(job.links.followers.keys)
@@ -77,16 +77,20 @@ package struct RenameService: OperationService {
         followers.subtract(steps.filter { $0.subject == .object(.job) }.map(\.name))
         for name in followers.sorted() {
             let record = try await editor.record(caller.job(name))
-            try await requireNoOtherSource(of: record)
+            try await requireNoOtherSource(of: record, than: caller)
             steps.append(try editor.step(adapting: record, to: renames))
         }
     }
 
     /// Throws if an app's code or another scheduler's client defines `job`, and would undo the
     /// edit.
-    private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
+    private func requireNoOtherSource(
+        of job: ObjectRecord,
+        than caller: Caller
+    ) async throws(Problem) {
         let name = job.key.name
-        if let app = job.jobSpec?.task.app {
+        // After a rename by code, declarations with the old name still reach the job.
+        if caller.role != .worker, let app = job.jobSpec?.task.app {
             let code = try await ledger.value(LedgerKind.workerCode.key(app, in: job.key.tenant))
             if code?["jobs"]?[name] != nil { throw Problems.renames.declaredByCode(name, app) }
         }

@@ -54,6 +54,10 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case workerCode = "worker-code/"
     /// The sets of job names that an app's workers have recently declared.
     case workerSets = "worker-sets/"
+    /// Which of an app's processes have declared what, and what came of it.
+    case workerLog = "local/worker-log/"
+    /// The present names of the jobs that an app's code has renamed, by their former names.
+    case workerRenames = "worker-renames/"
     case workerDrain = "worker-drain/"
     /// An application server that has registered to receive runs.
     case executor = "local/executor/"
@@ -145,7 +149,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolEdit, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
             .quotaReceipt, .backfill, .backfilled, .window, .savedGroup, .refusedRequests,
-            .unverifiedRequests, .droppedWork:
+            .unverifiedRequests, .droppedWork, .workerLog, .workerRenames:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

@@ -160,7 +160,7 @@ package struct TimerService: OperationService {
         fromReplica: Bool = false
     ) async throws(Problem) -> ObjectRecord {
         func read() async throws(Problem) -> ObjectRecord {
-            guard fromReplica else { return try await editor.record(key) }
+            guard fromReplica else { return try await editor.record(key, orRenamedBy: caller?.app) }
             if let record = try await editor.replica.object(key), !record.isDeleted {
                 return record
             }

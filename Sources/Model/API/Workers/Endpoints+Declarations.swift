@@ -13,6 +13,9 @@ extension Endpoints {
         "Applies the jobs that an app declares in its code",
         headers: [.workerHeader]
     )
+    package static let declarations = GetEndpoint<
+        Nothing, WorkersQuery, Listing<AppDeclarationView, Nothing>
+    >("/v1/declarations", "Lists which workers have declared which jobs, and the outcomes")
 }
 
 /// The application and build that declare the jobs.
@@ -35,6 +38,9 @@ package struct DeclarationQuery: PayloadStruct {
 
 /// All jobs that one application process declares.
 package struct DeclarationRequest: PayloadStruct {
+    /// The header in which a process gives its name as a worker.
+    package static let workerHeader = "Rota-Worker"
+
     /// The undecoded manifests, which are checked against what code is allowed to declare.
     package var manifests: [Value]?
 
@@ -57,6 +63,11 @@ package struct DeclarationRequest: PayloadStruct {
             help: "The job's name, unique in the tenant."
         ),
         FieldDescription(
+            "formerly",
+            [String].wireFormat.shape,
+            help: "Up to 8 former names; a job with such a name is renamed to this one."
+        ),
+        FieldDescription(
             "spec",
             JobSpec.subject.specInAPI,
             help: "The job's spec, limited to the fields that code may set."
@@ -67,13 +78,15 @@ package struct DeclarationRequest: PayloadStruct {
 /// The result of a declaration.
 package struct DeclarationView: PayloadStruct {
     /// What was done to a job.
-    package enum Action: String, WireEnum { case create, update, pause, unchanged }
+    package enum Action: String, WireEnum { case create, update, pause, unchanged, refused }
 
     /// The result for one job.
     package struct Outcome: PayloadStruct {
         package var name = ""
         package var action = OpenEnum(Action.unchanged)
         package var kept: [String] = []
+        package var detail: String?
+        package var codedDetail: Reason?
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
 
@@ -99,6 +112,8 @@ package struct DeclarationView: PayloadStruct {
                     + "process has set them differently.",
                 as: ["schedule"]
             ),
+            .optional("detail", \.detail, "Why the job is refused.", as: "a is declared twice"),
+            .coded("detail", \.codedDetail),
             .warnings(\.warnings),
             .coded("warnings", \.codedWarnings),
         ])
@@ -106,12 +121,12 @@ package struct DeclarationView: PayloadStruct {
 
     package var results: [Outcome] = []
     package var supersededBy: Int?
+    package var repeatMilliseconds: Int?
 
     package init() {}
 
-    package init(_ results: [Outcome], supersededBy: Int? = nil) {
+    package init(_ results: [Outcome]) {
         self.results = results
-        self.supersededBy = supersededBy
     }
 
     package static let table = FieldTable<Self>([
@@ -122,5 +137,77 @@ package struct DeclarationView: PayloadStruct {
             "The number of a newer build of the app, whose declared jobs apply instead of these.",
             as: 418
         ),
+        .optional(
+            "repeat_ms",
+            \.repeatMilliseconds,
+            "The milliseconds after which to declare again, if sooner than in a minute.",
+            as: 5_000
+        ),
+    ])
+}
+
+/// A list of jobs that one or more processes of an app have declared, and what came of it.
+package struct AppDeclarationView: PayloadStruct {
+    /// What came of a declared job.
+    package enum State: String, WireEnum { case applied, superseded, contested, refused }
+
+    package var app = ""
+    package var id = ""
+    package var build = 0
+    package var state = OpenEnum(State.applied)
+    package var workers: [String] = []
+    package var hasOtherWorkers = false
+    package var since = Instant.epoch
+    package var lastSeen = Instant.epoch
+    package var jobs: [DeclaredJobView] = []
+
+    /// The position in the list of declarations.
+    package var cursor: String { "\(app) \(since) \(id)" }
+
+    package static let table = FieldTable<Self>([
+        .always("app", \.app, "The application.", as: "billing"),
+        .always("id", \.id, "A hash of the build and the declared jobs.", as: "1x9k2m4q7c0fz"),
+        .always("build", \.build, "The build of the workers' code.", as: 417),
+        .always("state", \.state, "The most serious state among the jobs."),
+        .always(
+            "workers",
+            \.workers,
+            "Up to 16 workers that have sent this declaration, the most recent first.",
+            as: ["web3/2117/8f3c"]
+        ),
+        .defaulted(
+            "other_workers",
+            \.hasOtherWorkers,
+            "Whether further workers, or workers that gave no name, have sent it too.",
+            as: true
+        ),
+        .always("since", \.since, "When the declaration was first sent."),
+        .always("seen", \.lastSeen, "When it was last sent, to within 30 seconds."),
+        .always("jobs", \.jobs, "The declared jobs."),
+    ])
+}
+
+/// What came of one declared job.
+package struct DeclaredJobView: PayloadStruct {
+    package var name = ""
+    package var state = OpenEnum(AppDeclarationView.State.applied)
+    package var detail: String?
+    package var codedDetail: Reason?
+
+    package static let table = FieldTable<Self>([
+        .always("name", \.name, "The job's name.", as: "close-month"),
+        .always(
+            "state",
+            \.state,
+            "Whether this definition applies, was replaced by another, waits for a worker that "
+                + "disagrees to stop, or is refused."
+        ),
+        .optional(
+            "detail",
+            \.detail,
+            "Why the job is contested or refused; given for the first ten such jobs.",
+            as: "a is declared twice"
+        ),
+        .coded("detail", \.codedDetail),
     ])
 }

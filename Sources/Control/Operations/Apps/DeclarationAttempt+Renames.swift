@@ -1,0 +1,123 @@
+// Renames the jobs that code declares with `formerly`, and keeps their former names working.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension DeclarationAttempt {
+    /// Renames each job that exists only under a former name, in a commit of its own.
+    ///
+    /// The job keeps its spec, so it is valid even if the rest of the declaration never applies.
+    mutating func renameJobs() async throws(Problem) {
+        // Two processes that each list the other's name must not rename the job back and forth.
+        let mayRenameBack = code.build != state.build || state.log.records[code.id] == nil
+        for (name, formerNames) in code.formerNames.sorted(by: { $0.key < $1.key })
+        where code.specs[name] != nil && (mayRenameBack || state.newNames[name] == nil) {
+            for former in formerNames {
+                guard let record = try await editor.current(caller.job(former)) else { continue }
+                if try await editor.current(caller.job(name)) != nil {
+                    code.warnings[name]?.append(Problems.apps.formerJobStays(former))
+                    break
+                }
+                do throws(Problem) { try await rename(record, to: name) } catch {
+                    try code.refuse(name, error)
+                    break
+                }
+            }
+        }
+    }
+
+    private mutating func rename(_ record: ObjectRecord, to name: String) async throws(Problem) {
+        let old = record.key.name
+        guard case .worker(let task)? = record.jobSpec?.task, task.app == code.app else {
+            throw Problems.apps.jobNotOwnedByApp(old, code.app)
+        }
+        try AppScope(app: code.app).requireOwn(caller.job(name), present: nil, isNew: true)
+        // The jobs that run after this one get the new name even if they are not the app's.
+        let author = modified(caller) { $0.app = nil }
+        var steps = [ManifestStep(.job, name, .update)]
+        try steps[0].rename(record, to: caller.job(name))
+        try await RenameService(editor: editor).completeRenames(in: &steps, as: author)
+        let renames = JobRenames([old: name])
+        var next = state
+        next.jobs = renames.rekeyed(state.jobs)
+        for (job, entry) in next.jobs {
+            next.jobs[job] = entry.with(["spec": try adapt(entry["spec"] ?? [:], to: renames)])
+        }
+        next.sets.rename(renames)
+        next.log.rename(renames)
+        next.newNames = state.newNames.mapValues { renames[$0] }.filter {
+            $0 != name && next.jobs[$1] != nil
+        }
+        let listed = code.formerNames[name] ?? []
+        let unlisted = next.newNames.filter { $1 == name && !listed.contains($0) }.keys.sorted()
+        for former in unlisted.dropFirst(AppService.formerNameLimit) { next.newNames[former] = nil }
+        next.newNames[old] = name
+        let edits = steps.compactMap(\.edit)
+        _ = try await editor.change(edits, as: author, .once, posting: next.writes)
+        let stored = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
+        guard stored.build == state.build else { throw .concurrentChange }
+        state = stored
+    }
+
+    /// Replaces former job names in the declaration, as code from before a rename sends them.
+    ///
+    /// A name is left alone if a job has it again, or if the code declares both names.
+    mutating func usePresentNames() async throws(Problem) {
+        var names = Set(code.specs.keys).union(code.refused.keys)
+        let followed = Set(code.specs.values.flatMap { SpecMerge.outcomes(in: $0["after"]).keys })
+        var newNames: [String: String] = [:]
+        for (old, new) in state.newNames.sorted(by: { $0.key < $1.key })
+        where names.contains(old) ? !names.contains(new) : followed.contains(old) {
+            guard try await editor.current(caller.job(old)) == nil else { continue }
+            newNames[old] = new
+            guard names.contains(old) else { continue }
+            names.insert(new)
+            code.sentNames[new] = old
+            code.warnings[old]?.append(Problems.renames.doneAlready(old, new))
+        }
+        guard !newNames.isEmpty else { return }
+        let renames = JobRenames(newNames)
+        code.specs = renames.rekeyed(code.specs)
+        code.refused = renames.rekeyed(code.refused)
+        code.warnings = renames.rekeyed(code.warnings)
+        for (name, spec) in code.specs { code.specs[name] = try adapt(spec, to: renames) }
+    }
+
+    /// Puts the new names into `after` and the templates of a spec in its stored form.
+    private func adapt(_ stored: Value, to renames: JobRenames) throws(Problem) -> Value {
+        guard SpecMerge.outcomes(in: stored["after"]).keys.contains(where: { renames[$0] != $0 })
+        else { return stored }
+        let old: JobSpec
+        do { old = try JobDocument.decodeSpec(stored, zones: editor.zones) } catch {
+            throw Problem(error)
+        }
+        let new = modified(old) { $0.flow.after = renames.rekeyed(old.flow.after) }
+        return renames.rewritingTemplates(in: JobDocument.encodeSpec(new), of: old)
+    }
+}
+
+extension Editor {
+    /// Reads the job `key`, or else the job that had this name until its app's code renamed it.
+    ///
+    /// Only the renames of `app` count; if that is `nil`, those of all apps of the tenant do.
+    package func record(
+        _ key: ObjectKey,
+        orRenamedBy app: String?
+    ) async throws(Problem) -> ObjectRecord {
+        if let record = try await current(key) { return record }
+        let prefix = LedgerKind.workerRenames.key(in: key.tenant)
+        let renames: [(name: String, value: Value)]
+        if let app {
+            renames = [(app, try await ledger.value(prefix + app) ?? .null)]
+        } else {
+            renames = try await ledger.values(under: prefix)
+        }
+        for (app, newNames) in renames {
+            guard let name = newNames[key.name]?.string else { continue }
+            let job = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
+            if let job, job.jobSpec?.task.app == app { return job }
+        }
+        return try await record(key)
+    }
+}

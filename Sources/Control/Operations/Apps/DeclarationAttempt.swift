@@ -1,0 +1,197 @@
+// Applies one declaration to an app's jobs, and stores what came of it.
+
+internal import API
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// One attempt to apply a declaration; it is repeated from the start after a concurrent change.
+struct DeclarationAttempt {
+    /// The most dry runs that one attempt spends on finding the jobs that a commit refuses.
+    private static let dryRunLimit = 100
+
+    let service: AppService
+    let caller: Caller
+    let isOnlyWorker: Bool
+    let liveWorkers: @Sendable () async -> LiveWorkers
+    /// How long processes may disagree before that is reported.
+    let grace: Duration
+    var code: Declaration
+    var state: AppState
+    var dryRuns = 0
+
+    var editor: Editor { service.editor }
+
+    /// Applies the declaration, unless a newer build of the app is active.
+    mutating func run(beside newestLiveBuild: Int) async throws(Problem) -> DeclarationView {
+        if state.isNew { try await service.ensureAppCapacity(in: caller.tenant) }
+        let now = editor.clock.now
+        let isRecent = state.changedAt.duration(to: now) < .seconds(15)
+        let greatest = max(newestLiveBuild, isRecent ? state.build : 0)
+        if code.build >= greatest { try await renameJobs() }
+        try await usePresentNames()
+        state.sets.adopt(Set(state.specs.keys), of: state.build, at: now)
+        // Each round returns, throws, or refuses at least one more job.
+        while true {
+            if let problem = code.totalRefusal {
+                try await record(as: .refused, at: now)
+                throw problem
+            }
+            guard code.build >= greatest else {
+                try await record(as: .superseded, at: now)
+                let results = code.specs.keys.map { DeclarationView.Outcome($0, .unchanged) }
+                return modified(view(of: results, at: now)) { $0.supersededBy = greatest }
+            }
+            if let results = try await apply(at: now) { return view(of: results, at: now) }
+        }
+    }
+
+    private func view(of results: [DeclarationView.Outcome], at now: Instant) -> DeclarationView {
+        var view = DeclarationView(code.completing(results))
+        view.repeatMilliseconds = state.log.repeatDelay(of: code, at: now).map {
+            Int($0.milliseconds)
+        }
+        return view
+    }
+
+    /// Records a declaration that changes no job.
+    private mutating func record(
+        as outcome: AppDeclarationView.State,
+        at now: Instant
+    ) async throws(Problem) {
+        guard !state.isNew else { return }
+        let hadReports = state.log.hasReports
+        state.sets.recordSuperseded(code.names, at: now)
+        state.log.enter(code, at: now)
+        _ = state.log.settle(code, as: outcome, at: now)
+        try await commit([], state, endsIncident: hadReports && !state.log.hasReports)
+    }
+
+    /// Commits the jobs that are not refused; returns `nil` if it has found more to refuse instead.
+    private mutating func apply(at now: Instant) async throws(Problem) -> [CodePlan.Outcome]? {
+        var next = state
+        next.build = code.build
+        next.sets.declare(code.names, of: code.build, at: now)
+        next.log.enter(code, at: now)
+        let present = state.specs
+        let contested = await contestedJobs(among: present, in: &next, at: now)
+        let kept = present.filter { contested[$0.key] != nil }
+        var plan = CodePlan(
+            code: code,
+            jobs: state.jobs,
+            moment: await editor.clock.timestamp(),
+            editor: editor,
+            caller: caller
+        )
+        try await plan.planEdits(code.specs.merging(kept) { $1 }, sparing: next.sets.names)
+        guard plan.code.refused.count == code.refused.count else {
+            code = plan.code
+            return nil
+        }
+        next.jobs = plan.jobs
+        let specs = next.specs
+        next.log.supersede(Set(present.keys.filter { present[$0] != specs[$0] }))
+        let problem = next.log.settle(
+            code,
+            as: .applied,
+            contested: contested,
+            grace: grace,
+            at: now
+        )
+        func hasReports(_ state: AppState) -> Bool {
+            state.log.hasReports || !state.sets.contested(since: now - grace).isEmpty
+        }
+        let isChanged =
+            state.isNew || !plan.edits.isEmpty || next.jobs != state.jobs
+            || next.build != state.build || hasReports(state) && !hasReports(next)
+        if isChanged { next.changedAt = editor.clock.now }
+        do throws(Problem) {
+            try await commit(plan.edits, next, endsIncident: isChanged && !next.log.hasReports)
+        } catch {
+            guard code.process != nil, !error.isTransient, try await refuseSome(of: plan.edits)
+            else { throw error }
+            return nil
+        }
+        state = next
+        if let problem {
+            let rejections = service.rejections
+            rejections.recordRefusal(problem, from: .declaration, for: code.app, in: caller.tenant)
+        }
+        return plan.results(keeping: kept, against: code.specs)
+    }
+
+    /// The jobs that must keep their `present` specs for another process, each with the reason.
+    private func contestedJobs(
+        among present: [String: Value],
+        in next: inout AppState,
+        at now: Instant
+    ) async -> [String: Problem] {
+        let present = code.build == state.build ? present : [:]
+        let differing = Set(code.specs.filter { present[$0] ?? $1 != $1 }.keys)
+        let matters =
+            !next.log.owners(of: differing, against: code, among: .unknown, at: now).isEmpty
+            || next.log.records.contains { $0 != code.id && $1.isReported }
+        // Of many equal processes, only a few ask the nodes.
+        let asks = matters && (next.log.lists(code) || next.log != state.log)
+        let live = asks ? await liveWorkers() : .unknown
+        next.log.endReports(besides: code, among: live, at: now)
+        var contested: [String: Problem] = [:]
+        if code.process == nil {
+            let kept = next.sets.specsToKeep(present, against: code.specs, at: now)
+            for job in kept.keys where !isOnlyWorker {
+                contested[job] = Problems.apps.jobContested(job)
+            }
+        }
+        for (job, owner) in next.log.owners(of: differing, against: code, among: live, at: now) {
+            contested[job] = Problems.apps.workersDisagree(job, owner, code.process)
+        }
+        return contested
+    }
+
+    private func commit(
+        _ edits: [ObjectEdit],
+        _ next: AppState,
+        endsIncident: Bool
+    ) async throws(Problem) {
+        let refusals = RefusedRequests.Source.declaration.key(of: code.app, in: caller.tenant)
+        let writes = next.writes + (endsIncident ? [.remove(refusals)] : [])
+        if !edits.isEmpty {
+            _ = try await editor.change(edits, as: caller, .once, posting: writes)
+        } else if !writes.isEmpty {
+            try await editor.ledger.post(writes)
+        }
+    }
+
+    /// Refuses the jobs whose `edits` fail in dry runs; returns whether it has found any.
+    ///
+    /// A group that fails is halved. Failed edits are tried again for as long as others pass, since
+    /// a job may need the one that it runs after.
+    private mutating func refuseSome(of edits: [ObjectEdit]) async throws(Problem) -> Bool {
+        var accepted: [ObjectEdit] = []
+        var failures: [String: Problem] = [:]
+        var pending = edits
+        while !pending.isEmpty {
+            var groups = [pending[...]]
+            while let group = groups.popLast() {
+                dryRuns += 1
+                do throws(Problem) {
+                    _ = try await editor.change(accepted + group, as: caller, .dryRun)
+                    accepted += group
+                    for edit in group { failures[edit.key.name] = nil }
+                } catch {
+                    if error.isTransient { throw error }
+                    for edit in group { failures[edit.key.name] = error }
+                    guard group.count > 1, dryRuns < Self.dryRunLimit else { continue }
+                    groups += [group.dropFirst(group.count / 2), group.prefix(group.count / 2)]
+                }
+            }
+            guard failures.count < pending.count, dryRuns < Self.dryRunLimit else { break }
+            pending.removeAll { failures[$0.key.name] == nil }
+        }
+        let count = code.refused.count
+        for (name, problem) in failures where code.specs[name] != nil {
+            try code.refuse(name, problem)
+        }
+        return code.refused.count > count
+    }
+}

@@ -1,0 +1,54 @@
+// A job's spec as the code has declared it, and the oldest build that can run it; pure.
+
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// A declared spec, with the build that last changed what the handler receives.
+///
+/// That build becomes the job's `worker.build`, unless the code sets that field itself.
+struct DeclaredSpec: Equatable {
+    private static let task = TaskKind.worker.rawValue
+    private static let buildField = WorkerTask.name(of: \.build)
+
+    let spec: Value
+    /// The build that Rota has chosen, or 0.
+    let minimumBuild: Int
+
+    /// The `spec` that `build` declares in place of `former`.
+    init(_ spec: Value, of build: Int, replacing former: Self?) {
+        self.spec = spec
+        let isSame = Self.inputs(of: spec) == Self.inputs(of: former?.spec ?? [:])
+        let needed = isSame ? min(former?.minimumBuild ?? 0, build) : build
+        minimumBuild = spec[Self.task]?[Self.buildField] == nil ? needed : 0
+    }
+
+    /// Decodes what ``entry`` has encoded.
+    init(entry: Value) {
+        minimumBuild = entry.count("minimum_build") ?? 0
+        let stored = entry["spec"] ?? [:]
+        spec = minimumBuild == 0 ? stored : Self.setting(build: nil, in: stored)
+    }
+
+    /// The spec for the job.
+    var effective: Value { minimumBuild == 0 ? spec : Self.setting(build: minimumBuild, in: spec) }
+
+    /// The stored form; `spec` includes the build, so that no release takes it for a user's change.
+    var entry: Value {
+        minimumBuild == 0
+            ? ["spec": spec] : ["spec": effective, "minimum_build": .of(minimumBuild)]
+    }
+
+    private static func setting(build: Int?, in spec: Value) -> Value {
+        guard var fields = spec[task]?.object else { return spec }
+        fields[buildField] = build.map { .of($0) }
+        return spec.with([task: .object(fields)])
+    }
+
+    /// The payload, the parameters, and the values that schedules give to the parameters.
+    private static func inputs(of spec: Value) -> [Value?] {
+        let parameters = FlowSpec.name(of: \.parameters)
+        let scheduled = spec.items("schedule").map { $0[parameters] }.filter { $0 != nil }
+        return [spec[task]?[WorkerTask.name(of: \.payload)], spec[parameters]] + scheduled
+    }
+}

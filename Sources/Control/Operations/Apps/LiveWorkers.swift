@@ -1,0 +1,39 @@
+// Which processes of an app are alive, according to the nodes; pure.
+
+package import API
+internal import Vocabulary
+
+/// The combined reports of all nodes about the workers of one app.
+package struct LiveWorkers: Sendable {
+    /// The state in which no process is known to be gone, except one that is leaving.
+    package static let unknown = Self([], isStarting: true)
+
+    /// The build of each worker that is in contact with a node, and has told none that it leaves.
+    let builds: [String: Int]
+    private let leaving: Set<String>
+    private let isPartial: Bool
+    private let isStarting: Bool
+
+    /// Combines `reports`, in which a worker appears once for each node that knows it.
+    ///
+    /// `isPartial` means that a node did not answer, and `isStarting` that a node has started so
+    /// recently that its workers may not be back yet.
+    package init(_ reports: [WorkerView], isPartial: Bool = false, isStarting: Bool = false) {
+        let leaving = Set(reports.filter { $0.state.known == .leaving }.map(\.name))
+        let active = reports.filter { $0.state.known != .silent && !leaving.contains($0.name) }
+        builds = Dictionary(active.map { ($0.name, $0.build ?? 0) }, uniquingKeysWith: max)
+        self.leaving = leaving
+        self.isPartial = isPartial
+        self.isStarting = isStarting
+    }
+
+    /// Whether the worker `name`, which last declared its jobs `silence` ago, may be alive.
+    func mayInclude(_ name: String, after silence: Duration) -> Bool {
+        builds[name] != nil || !leaving.contains(name) && mayOmitWorker(after: silence)
+    }
+
+    /// Whether the reports may lack a live worker that last declared its jobs `silence` ago.
+    func mayOmitWorker(after silence: Duration) -> Bool {
+        isStarting || isPartial && silence < DeclaredSets.timeout
+    }
+}

@@ -1,0 +1,205 @@
+import API
+import Fields
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `Processes that declare jobs under their names` {
+    private let shop: Workshop
+    private let worker = Caller.editor.asWorker(of: "billing")
+
+    init() throws { shop = try Workshop() }
+
+    private static func report(_ name: String, _ state: WorkerView.State = .idle) -> WorkerView {
+        WorkerView { ($0.name, $0.state) = (name, OpenEnum(state)) }
+    }
+
+    @discardableResult
+    private func declare(
+        _ specs: [String: Value],
+        by process: String = "a",
+        build: Int = 0,
+        formerly: [String: Value] = [:],
+        beside live: [String] = []
+    ) async throws -> DeclarationView {
+        let items = specs.map { name, spec in
+            let item: Value = ["name": .string(name), "spec": spec]
+            return item.with(formerly[name].map { ["formerly": $0] } ?? [:])
+        }
+        return try await shop.operations.apps.declare(
+            items,
+            of: "billing",
+            build: build,
+            newestLiveBuild: build,
+            liveWorkers: { LiveWorkers(live.map { Self.report($0) }) },
+            as: modified(worker) { $0.process = process }
+        )
+    }
+
+    private func job(_ name: String) async throws -> StoredJob {
+        try await shop.operations.editor.job(name, tenant: "acme")
+    }
+
+    private func listed() async throws -> [Reason] {
+        try await shop.operations.rejections.saveRefusals()
+        return try await shop.operations.rejections.listedRefusals().map(\.reason)
+    }
+
+    private func setTimer(of job: String) async throws {
+        let request = modified(TimerRequest()) { $0.delay = .seconds(3_600) }
+        let items = [TimerItem(.set, "k", request)]
+        _ = try await shop.operations.timers.changeTimers(of: job, items, as: worker)
+    }
+
+    @Test(arguments: 0..<5 as Range<UInt64>)
+    func `change a job exactly when no live process owns it`(seed: UInt64) async throws {
+        var dice = SeededGenerator(seed: seed)
+        var hours: [String: Int] = [:]
+        var owners: Set<String> = []
+        var expected = 0
+        for step in 0..<60 {
+            if hours.count < 4 { hours["p\(step)"] = Int.random(in: 1...3, using: &dice) }
+            let process = try #require(hours.keys.sorted().randomElement(using: &dice))
+            let hour = try #require(hours[process])
+            let spec: Value = ["schedule": .string("0 \(hour) * * *")]
+            try await declare(["j": spec], by: process, beside: Array(hours.keys))
+            if !owners.contains(where: { hours[$0] == expected }) { expected = hour }
+            owners.insert(process)
+            #expect(try await job("j").job.spec.schedule == "0 \(expected) * * *")
+            if Int.random(in: 0..<5, using: &dice) == 0 { hours[process] = nil }
+            shop.clock.advance(by: .seconds(2))
+        }
+    }
+
+    @Test(arguments: ["a", "b"])
+    func `are both named after ten minutes of conflict, until one is left`(
+        left: String
+    ) async throws {
+        let specs: [String: [String: Value]] = ["a": ["j": [:]], "b": ["j": ["timeout": "1m"]]]
+        for _ in 0...10 {
+            #expect(try await listed() == [])
+            for name in ["a", "b"] {
+                let view = try await declare(specs[name] ?? [:], by: name, beside: ["a", "b"])
+                #expect((view.repeatMilliseconds != nil) == (name == "b"))
+            }
+            shop.clock.advance(by: .seconds(60))
+        }
+        #expect(
+            try await listed().map(\.text) == [
+                Problems.apps.workersDisagree("j", "a", "b").reason.text
+            ]
+        )
+        try await declare(specs[left] ?? [:], by: left, beside: [left])
+        #expect(try await listed() == [])
+        #expect(try await job("j").record.author.hasSuffix("(\(left))"))
+    }
+
+    @Test func `count as gone only if the nodes can tell`() {
+        let cases: [(states: [WorkerView.State], isPartial: Bool, isAlive: Bool)] = [
+            ([.silent, .idle], false, true), ([.idle, .leaving], true, false),
+            ([.silent], false, false), ([], false, false), ([], true, true),
+        ]
+        for (states, isPartial, isAlive) in cases {
+            let live = LiveWorkers(states.map { Self.report("a", $0) }, isPartial: isPartial)
+            #expect(live.mayInclude("a", after: .seconds(60)) == isAlive)
+        }
+    }
+
+    @Test func `cause few writes if a thousand are equal, and all own the job`() {
+        var log = DeclarationLog()
+        var writes = 0
+        var now = Workshop.start
+        for step in 0..<2_000 {
+            let name = "p\(step % 1_000)"
+            let code = Declaration(app: "x", build: 0, process: name, id: "1", specs: ["j": [:]])
+            let before = log
+            now = now.advanced(by: .milliseconds(60))
+            log.enter(code, at: now)
+            _ = log.settle(code, as: .applied, at: now)
+            if log != before { writes += 1 }
+        }
+        #expect(writes <= 2 * (DeclarationLog.senderLimit + 2))
+        #expect(DeclarationLog(lenient: log.encoded) == log)
+        let rival = Declaration(app: "x", build: 0, process: "laptop", id: "2")
+        let live = LiveWorkers([Self.report("p999")])
+        #expect(log.owners(of: ["j"], against: rival, among: live, at: now).count == 1)
+    }
+
+    @Test(
+        arguments: [
+            ["schedule": "no"], ["shell": "id"], ["timers": [:], "pool": "theirs"], [:],
+        ] as [Value]
+    )
+    func `have their other jobs applied if one is refused`(wrong: Value) async throws {
+        try await declare(["m": ["timers": [:]]], build: 1)
+        try await setTimer(of: "m")
+        var specs: [String: Value] = ["a": ["after": "z"], "m": wrong, "z": [:]]
+        let view = try await declare(specs, by: "b", build: 2)
+        #expect(view.results.map(\.action.known) == [.create, .refused, .create])
+        #expect(try await job("m").job.pause == nil)
+        #expect(try await listed().map(\.code) == ["declared-job-refused"])
+        try await declare(["other": [:]], by: "web", build: 2, beside: ["b"])
+        #expect(try await listed().count == 1)
+        specs["m"] = ["timers": [:]]
+        try await declare(specs, by: "c", build: 2)
+        #expect(try await listed() == [])
+    }
+
+    @Test func `get as many jobs as the quota allows`() async throws {
+        let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+        try await shop.operations.tenants.update(["quotas": ["jobs": 2]], as: admin)
+        let view = try await declare(["a": [:], "b": [:], "c": [:]])
+        #expect(view.results.map(\.action.known) == [.create, .create, .refused])
+    }
+
+    @Test func `rename jobs with their timers and followers, and can be rolled back`() async throws
+    {
+        let old: [String: Value] = ["t": ["timers": [:]], "e": [:], "load": ["after": "e"]]
+        let new: [String: Value] = ["t2": ["timers": [:]], "e2": [:], "load": ["after": "e2"]]
+        try await declare(old, build: 1)
+        let uid = try await job("t").record.uid
+        for build in [2, 1, 2] {
+            shop.clock.advance(by: .seconds(20))
+            let specs = build == 1 ? old : new
+            let view = try await declare(specs, build: build, formerly: ["t2": ["t"], "e2": ["e"]])
+            #expect(Set(view.results.map(\.name)) == Set(specs.keys))
+            #expect(view.results.allSatisfy { $0.kept.isEmpty && $0.detail == nil })
+            try await setTimer(of: "t")
+            #expect(try await shop.operations.timers.jobOfTimers("t", as: .editor) == uid)
+            let all = try await shop.operations.apps.jobs(in: "acme") { _ in true }
+            #expect(all.map(\.record.key.name) == ["e2", "load", "t2"])
+            #expect(all.allSatisfy { $0.job.pause == nil })
+            #expect(try await job("load").job.spec.flow.after.keys.sorted() == ["e2"])
+            let task = WorkerTask(app: "billing", handler: build == 1 ? "t" : "t2")
+            #expect(try await job("t2").job.spec.task == .worker(task))
+        }
+    }
+
+    @Test(arguments: [("mine", "theirs"), ("shop/mine", "own")])
+    func `rename nothing into or out of their app`(name: String, former: String) async throws {
+        try await shop.make("theirs")
+        try await declare(["own": [:]])
+        let problem = await #expect(throws: Problem.self) {
+            try await declare([name: [:]], formerly: [name: [.string(former)]])
+        }
+        #expect(problem?.kind == .notAllowed)
+        #expect(try await job(former).job.pause == nil)
+    }
+
+    @Test func `keep a new payload from older builds, until a rollback`() async throws {
+        let steps: [(build: Int, payload: Value, needed: Int, action: DeclarationView.Action)] = [
+            (1, .null, 0, .create), (2, .null, 0, .unchanged), (4, "x", 4, .update),
+            (5, "x", 4, .unchanged), (3, "x", 3, .update), (2, .null, 2, .update),
+        ]
+        for (build, payload, needed, action) in steps {
+            shop.clock.advance(by: .seconds(20))
+            let view = try await declare(["j": ["worker": ["payload": payload]]], build: build)
+            #expect(view.results.map(\.action.known) == [action])
+            let task = try await job("j").job.spec.task
+            #expect(WorkerRequirement(of: task, in: "acme")?.build == needed)
+        }
+    }
+}
