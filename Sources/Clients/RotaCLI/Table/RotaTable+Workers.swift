@@ -21,7 +21,9 @@ extension RotaTable {
         Command(
             "worker declarations",
             "Show which workers have declared which jobs, and the outcomes",
+            details: RowFilter.help,
             arguments: [Noun.app.argument("Show only this app's declarations", count: .optional)],
+            options: [RowFilter.option, RotaTable.limit],
             examples: [Example("rota worker declarations billing")]
         ).handled(by: WorkerCommands.declarations),
         Command(
