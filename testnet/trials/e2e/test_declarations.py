@@ -45,7 +45,7 @@ def status(cluster: Cluster) -> str:
 
 def test_job_changes_only_once_its_owner_has_left(fleet: Cluster) -> None:
     app = App(fleet, "billing")
-    old, new = ({"name": "nightly", "spec": {"schedule": f"0 {hour} 29 2 *"}} for hour in (2, 3))
+    old, new = ({"name": "nightly", "spec": {"schedule": f"0 {hour} 1 1 *"}} for hour in (2, 3))
     poll = {"app": "billing", "worker": "web/1/a", "handlers": ["nightly"], "free": 1, "wait_ms": 60000}
     with eventually(lambda: app.send("POST", "work:poll", poll, "n2", stream=True), what="n2 accepts a poll"):
         app.declare("web/1/a", 0, old)
