@@ -52,13 +52,14 @@ extension RunService {
         }
         guard let app = caller.app else {
             try caller.require(.startJob)
-            return try await editor.record(caller.job(name))
+            return try await editor.record(caller.job(name), orRenamedBy: nil)
         }
         try caller.requireWorkerAccess(of: app)
-        guard let record = try await editor.current(caller.job(name)),
-            record.salvagedJob?.spec.task.app == app
-        else { throw Problems.timers.timersOutsideApp(app, name) }
-        return record
+        do throws(Problem) {
+            let record = try await editor.record(caller.job(name), orRenamedBy: app)
+            if record.salvagedJob?.spec.task.app == app { return record }
+        } catch  where error.kind == .notFound {}
+        throw Problems.timers.timersOutsideApp(app, name)
     }
 }
 

@@ -54,7 +54,7 @@ extension FieldDescription {
         as: "billing=417"
     )
     static let workerHeader = text(
-        "Rota-Worker",
+        DeclarationRequest.workerHeader,
         "The declaring worker's name. With it, a refused job does not hold back the others.",
         as: "web3/2117/8f3c"
     )
