@@ -18,13 +18,15 @@ import Vocabulary
         let cases: [(free: [Int], newest: Int, seconds: Int, lowest: [Int?])] = [
             ([2, 3], 3, 0, [2, 2]), ([1, 2], 2, 0, [2, nil]), ([1], 1, 44, [nil]),
             ([1], 1, 45, [0, nil]),
-            ([1], 2, 299, [nil]), ([1, 2], 2, 300, [2, 0]),
+            ([1], 2, 299, [nil]), ([1], 2, 300, [0]), ([1, 2], 2, 300, [2, nil]),
         ]
         for (free, newest, seconds, lowest) in cases {
             var builds = workers(free, newest: newest)
             let found = lowest.map { _ in builds.reserve(for: 2, dueFor: .seconds(seconds)) }
             #expect(found == lowest, "\(free), \(newest), \(seconds)")
         }
+        var old = workers([1], newest: 2)
+        #expect(old.reserve(for: 2, dueFor: .seconds(5), deadline: .seconds(10)) == 0)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -34,7 +36,7 @@ import Vocabulary
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }), "new")
         let old = workers([1, 1], newest: 2)
         #expect(try await timers.claim { $0.builds = old }.grants.keys == ["old"])
-        #expect(try await timers.claim { $0.builds = old }.blocker == .build)
+        #expect(try await timers.claim { $0.builds = old }.blocker == .build(through: Bench.at(0)))
         let grants = try await timers.claim { $0.builds = workers([3], newest: 3) }.grants
         #expect(grants.map(\.lowestBuild) == [2])
         #expect(try await timers.timer("new").plan.build == 2)

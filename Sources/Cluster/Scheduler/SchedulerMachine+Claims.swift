@@ -238,7 +238,10 @@ extension SchedulerMachine {
             let isPassed =
                 mayHavePassed && passedShards.hasPassed(jobs[record: slot].shard, at: due)
             let isOld = due.duration(to: now.wall) > stagger(for: slot)
-            guard hasCompetitors(slot), isPassed || isOld else { return ready.insert(item) }
+            // During a read, a backlog of timers would take the worker's free slot every time.
+            guard hasCompetitors(slot), worker(of: slot) == nil, isPassed || isOld else {
+                return ready.insert(item)
+            }
             rereadAndClaim(slot)
         }
     }

@@ -5,8 +5,6 @@ internal import Vocabulary
 extension StoreModel {
     /// The limit on timer data in one claim, so that its commit fits every store.
     private static let claimBytes = 512 << 10
-    /// How soon a node asks again if all that it found is for newer builds at other nodes.
-    private static let pauseForBuild = Duration.milliseconds(100)
 
     /// Starts due timers of `job` on `node` as limits allow, and reports when to claim again.
     mutating func claim(
@@ -20,7 +18,7 @@ extension StoreModel {
             max(0, claim.limit)
         )
         let startable = selectStartable(due, by: claim.deadline, &call)
-        let candidates = match(startable, with: claim.builds)
+        let candidates = match(startable, with: claim)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
         let fence = FencingToken(first + (timerFacts.number ?? counters.writes) + 1)
@@ -44,9 +42,9 @@ extension StoreModel {
             grant.lowestBuild = lowestBuild
             call.outcome.grants.append(grant)
         }
-        if candidates.isEmpty, !startable.isEmpty {
-            call.outcome.blocker = .build
-            call.outcome.next = now + Self.pauseForBuild
+        if candidates.isEmpty, let last = startable.last {
+            call.outcome.blocker = .build(through: last.at)
+            call.outcome.next = now
             return
         }
         call.outcome.blocker = admission.blocker
@@ -59,16 +57,13 @@ extension StoreModel {
             ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
     }
 
-    /// Returns the `timers` for which `builds` has a slot, each with the lowest build to run it.
-    private func match(
-        _ timers: [TimerRecord],
-        with builds: AvailableBuilds?
-    ) -> [(TimerRecord, Int)] {
-        guard var builds else { return timers.map { ($0, 0) } }
+    /// Returns the `timers` that the claim's workers can run, each with the lowest build to do so.
+    private func match(_ timers: [TimerRecord], with claim: TimerClaim) -> [(TimerRecord, Int)] {
+        guard var builds = claim.builds else { return timers.map { ($0, 0) } }
         return timers.compactMap { timer in
-            builds.reserve(for: timer.plan.build, dueFor: timer.at.duration(to: now)).map {
-                (timer, $0)
-            }
+            let wait = timer.at.duration(to: now)
+            return builds.reserve(for: timer.plan.build, dueFor: wait, deadline: claim.deadline).map
+            { (timer, $0) }
         }
     }
 

@@ -216,7 +216,7 @@ package struct TimerOutcome: Equatable, Sendable {
         /// The job is paused, its pool is full or at its rate limit, or its tenant is at a quota.
         case paused, pool, rate, quota
         /// The due timers wait for a newer build than the node's free workers have.
-        case build
+        case build(through: Instant)
     }
 
     package var blocker: Blocker?

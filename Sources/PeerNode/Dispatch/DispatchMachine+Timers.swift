@@ -58,6 +58,15 @@ struct TimerDispatch: Sendable {
     /// lost.
     var firstResponseTime = Instant.endOfTime
     var endedSessions = EndedSessions()
+    /// This node's tags, which include the apps that have workers here.
+    var ownTags: [String: String]?
+
+    /// Has the summary read at once if the tags have changed, as when an app's first worker comes.
+    ///
+    /// Until then this node has ignored all hints of that app's timers.
+    mutating func record(ownTags tags: [String: String]?) {
+        if exchange(&ownTags, with: tags) != tags { nextSummary = nil }
+    }
 }
 
 extension DispatchMachine {

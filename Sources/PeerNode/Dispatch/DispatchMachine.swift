@@ -162,6 +162,9 @@ package struct DispatchMachine: Sendable {
         case .triggers(let due, _): return schedule(.triggers(due), at: now)
         case .scheduler(let event):
             let actions = schedule(event, at: now)
+            if case .members(let nodes) = event {
+                timers.record(ownTags: nodes.first { $0.name == me }?.tags)
+            }
             let uids = sticky.jobs(in: event)
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
         case .trusted(let session, let until): return updateTrust(session, until: until, at: now)

@@ -20,6 +20,10 @@ struct TimerQueues: Sendable {
         var next: Instant?
         /// A time before which no timer is waiting, so that the store need not scan there.
         var lowerBound: Instant?
+        /// The time up to which all waiting timers need a build above `build`.
+        ///
+        /// Claims for such old workers begin after it, so that these timers hold up no others.
+        var skipped: (through: Instant, build: Int)?
         /// What limited the last claim, such as a full pool, and until when not to claim again.
         var hold: (blocker: TimerOutcome.Blocker?, until: Instant)?
         /// The claim size, reduced under a pool or quota, where most of a full claim would be read
@@ -95,6 +99,9 @@ struct TimerQueues: Sendable {
         planClaim(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
         queues[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
+        // Skipped timers may have stopped waiting for their build. Finish the current pass first.
+        if case .build? = queues[job]?.hold?.blocker { return }
+        queues[job]?.skipped = nil
     }
 
     /// Plans a claim for timers that another member has announced, slightly later if they are
@@ -141,6 +148,11 @@ struct TimerQueues: Sendable {
         claim.limit = min(claim.limit, queue.limit)
         claim.takeoverDelay = claim.lanes.isEmpty ? Self.lanelessStealDelay : Self.stealDelay
         claim.earliest = queue.lowerBound ?? clock(at: now) - Self.summaryInterval * 2
+        if let skipped = queue.skipped, claim.builds?.newestHere ?? .max <= skipped.build {
+            claim.earliest = max(claim.earliest, skipped.through + .milliseconds(1))
+        } else {
+            queue.skipped = nil
+        }
         queue.next = nil
         queue.worker = worker
         queue.sent = (claim, now.monotonic)
@@ -161,11 +173,16 @@ struct TimerQueues: Sendable {
         queue.limit = Self.batchLimit
         var next = outcome.next
         if outcome.blocker == .stale { next = outcome.clock + Self.pauseAfterFailure }
-        if outcome.blocker != nil, let next {
+        if case .build(let through)? = outcome.blocker {
+            queue.skipped = (through, sent.claim.builds?.newestHere ?? 0)
+            queue.hold = (outcome.blocker, outcome.clock)
+        } else if outcome.blocker != nil, let next {
             queue.hold = (outcome.blocker, next)
             queue.limit = min(Self.batchLimit, 4 * outcome.grants.count + 16)
         }
-        queue.next = [queue.next, next].compactMap(\.self).min()
+        // A worker of a newer build may arrive at any time.
+        let revisit = queue.skipped.map { _ in outcome.clock + Self.stealDelay }
+        queue.next = [queue.next, next, revisit].compactMap(\.self).min()
         queues[job] = queue.next == nil ? nil : queue
     }
 

@@ -61,4 +61,21 @@ import Vocabulary
         queues.release(UID("a"))
         #expect(queues.due(at: now.wall).map(\.text) == ["same-pool", "same-quota", "a"])
     }
+
+    @Test mutating func `look past timers of a newer build, until such a worker comes`() {
+        let job = UID("a")
+        claim(job, heldBy: .build(through: now.wall))
+        var draft = TimerClaim(by: SessionID(1), revision: .zero, nonce: ClaimNonce(2), limit: 1)
+        for build in [0, 1] {
+            let slots = WorkerSlots(
+                app: AppName("shop", in: "shop"),
+                build: build,
+                handlers: [],
+                free: 1
+            )
+            draft.builds = AvailableBuilds([slots], newest: 1)
+            let isSkipping = queues.send(draft, of: job, at: now).earliest > now.wall
+            #expect(isSkipping == (build == 0))
+        }
+    }
 }

@@ -20,16 +20,24 @@ package struct AvailableBuilds: Equatable, Sendable {
         self.newest = newest
     }
 
+    /// The highest build that had a free slot at this node when the list was made.
+    package var newestHere: Int { free.keys.max() ?? 0 }
+
     /// Reserves a slot for a timer that `build` has set, and that has been due for `wait`.
     ///
+    /// A timer that expires after `deadline` waits for at most half of that.
+    ///
     /// - Returns: The lowest build that may run the timer, or `nil` if it must keep waiting.
-    package mutating func reserve(for build: Int, dueFor wait: Duration) -> Int? {
-        let isOverdue = wait >= (newest >= build ? Self.waitForPresent : Self.waitForAbsent)
-        for lowest in isOverdue ? [build, 0] : [build] {
-            guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { continue }
-            free[chosen]? -= 1
-            return lowest
-        }
-        return nil
+    package mutating func reserve(
+        for build: Int,
+        dueFor wait: Duration,
+        deadline: Duration? = nil
+    ) -> Int? {
+        let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
+        let hasGivenUp = newestHere < build && wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
+        let lowest = hasGivenUp ? 0 : build
+        guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { return nil }
+        free[chosen]? -= 1
+        return lowest
     }
 }
