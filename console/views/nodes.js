@@ -68,8 +68,9 @@ const memberTable = members =>
       t`Runs`,
       ({ name, load, open_runs }) =>
         load && [
-          link(t`${open_runs} of ${load.slots}`, 'runs', '', { node: name, state: 'running' }),
-          h('progress', { max: load.slots, value: open_runs, 'aria-label': t`Runs` }),
+          // Runs in workers take no slot, so there can be more runs than slots.
+          link(open_runs > load.slots ? String(open_runs) : t`${open_runs} of ${load.slots}`, 'runs', '', { node: name, state: 'running' }),
+          h('progress', { max: load.slots, value: load.running, 'aria-label': t`Runs` }),
         ],
       '.wide',
     ],

@@ -63,7 +63,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} keeps no output of runs."}
       - alert: RotaSlotsFull
-        expr: sum(rota_runs_active) / sum(rota_slots) > 0.9
+        expr: sum(rota_slots_used) / sum(rota_slots) > 0.9
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "Nearly all slots are taken. Add nodes or slots."}

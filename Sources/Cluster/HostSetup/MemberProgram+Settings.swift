@@ -8,7 +8,12 @@ internal import Vocabulary
 extension MemberProgram {
     private static let nodeOptions: [Option] = [
         .repeated("tag", "KEY=VALUE", "A tag that jobs can use to select this node"),
-        .number("slots", "N", "The maximum number of concurrent runs (64)", in: 1...100_000),
+        .number(
+            "slots",
+            "N",
+            "The maximum number of concurrent runs, besides those in workers (64)",
+            in: 1...100_000
+        ),
         .number(
             "catch-up-rate",
             "N",

@@ -80,7 +80,7 @@ package struct RunTotals: Equatable, Sendable, StoreEncodable {
             guard !run.node.text.isEmpty else { return }
             let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
             // A run given back before it started is counted through its next attempt.
-            if run.state != .returned { duration.add(length) }
+            if run.state != .returned || run.ending.isInterruption { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.failures.contains(run.state) { failures &+= 1 }
             if run.cause.isOfSchedule {

@@ -19,6 +19,7 @@ enum NodeMetrics {
         var page = MetricsPage()
         page.add(.buildInfo, 1, "node", rotaVersion)
         page.add(.slots, count: status.slots)
+        page.add(.usedSlots, count: await node.dispatcher.takenSlots)
         page.add(.activeRuns, count: status.openRuns)
         page.add(.jobs, count: status.jobs)
         page.add(.draining, while: status.isDraining)

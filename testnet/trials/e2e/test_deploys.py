@@ -56,6 +56,7 @@ def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
             start, build = time.time(), 1
             while build <= deploys or not {f"{app}/long" for app in APPS} <= {event.job for event in site.events("abort")}:
                 build += 1
+                assert build < deploys + 20, "no deploy has interrupted a long run"
                 list(threads.map(deploy, APPS, [build] * 2))
         end = time.time()
         await_each_timer(site)
@@ -87,7 +88,7 @@ def make_unfit(site: Deployment, fault: str, monkeypatch: pytest.MonkeyPatch) ->
             patch.setenv("LD_PRELOAD", str(site.folder / "clock.so"))
             patch.setenv("OLD_CLOCK_OFFSET", "-600")
             cluster.restart("n1")
-        eventually(lambda: "clock.out-of-race" in (site.folder / "n1/log").read_text())
+        eventually(lambda: "level=error event=clock." in (site.folder / "n1/log").read_text())
 
 
 @pytest.mark.parametrize("fault", ["full", "drained", "clock"])
@@ -114,8 +115,9 @@ def test_an_unfit_node_delays_no_job_of_a_worker(fault: str, is_full: bool, monk
         def delay(event: Event) -> float:
             return event.time - (event.scheduled_time if event.job.endswith("tick") else due.get((event.job, event.subject), event.time))
 
-        delays = [delay(event) for event in site.events("begin") if event.time > start]
-        print(f"{fault}: the latest of {len(delays)} runs began after {max(delays):.2f} s")
+        starts = [event for event in site.events("begin") if event.time > start]
+        latest = max(starts, key=delay)
+        print(f"{fault}: the latest of {len(starts)} runs, of {latest.job}, began after {delay(latest):.2f} s")
 
 
 def test_a_jvm_that_is_stopped_for_ten_seconds_finishes_its_runs() -> None:

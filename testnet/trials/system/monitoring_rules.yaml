@@ -148,7 +148,7 @@ tests:
   - name: slots are taken
     interval: 1m
     input_series:
-      - {series: 'rota_runs_active{instance="n1"}', values: 9x4 10x30}
+      - {series: 'rota_slots_used{instance="n1"}', values: 9x4 10x30}
       - {series: 'rota_slots{instance="n1"}', values: 10x35}
     alert_rule_test:
       - {alertname: RotaSlotsFull, eval_time: 19m}

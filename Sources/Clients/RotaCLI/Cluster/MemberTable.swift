@@ -44,9 +44,13 @@ enum MemberTable {
     }
 
     /// Returns a node's open runs and its capacity, as in `3/64`.
+    ///
+    /// Runs in workers take no slot, so a node that only looks full is shown as `3/64+200`.
     private static func runs(_ member: MemberView) -> String {
         guard member.role != .master else { return "-" }
-        return "\(member.openRuns)" + (member.load.map { "/\($0.slots)" } ?? "")
+        guard let load = member.load else { return "\(member.openRuns)" }
+        guard member.openRuns > load.slots else { return "\(member.openRuns)/\(load.slots)" }
+        return "\(load.running)/\(load.slots)+\(max(0, member.openRuns - load.running))"
     }
 
     /// Returns how many revisions the member's copy of the job list lags.

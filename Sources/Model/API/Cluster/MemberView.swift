@@ -88,7 +88,7 @@ package struct MemberView: PayloadStruct {
         package var slots = 0
 
         package static let table = FieldTable<Self>([
-            .always("running", \.running, "The number of runs in progress."),
+            .always("running", \.running, "The number of runs that take a slot."),
             .always("slots", \.slots, "The maximum number of concurrent runs.", as: 64),
         ])
     }

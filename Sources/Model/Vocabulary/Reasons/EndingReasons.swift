@@ -124,7 +124,7 @@ package final class EndingReasons: Catalogue {
     )
     package let workerStopped = Sentence<String>(
         "worker-stopped",
-        "its worker {worker} was told to stop, and handed it back for another attempt"
+        "its worker {worker} was told to stop, and handed it back"
     )
     /// The run was waiting for approval, and another node takes over the wait.
     package let approvalMoved = Sentence<NodeName>(
