@@ -19,6 +19,7 @@ from typing import Any, TypeVar
 Object = dict[str, Any]
 Answer = TypeVar("Answer")
 REPORT_LIMIT = 1 << 20
+STARTED_INSTANT = "2026-12-01T01:00:00.123Z"
 
 
 def eventually(condition: Callable[[], Answer | None], what: str, seconds: float = 60) -> Answer:
@@ -76,6 +77,9 @@ class Request:
     path: str
     headers: dict[str, str]
     body: Object
+    data: bytes
+    node: FakeNode
+    arrived_at: float = field(default_factory=time.monotonic)
 
 
 @dataclass
@@ -84,6 +88,8 @@ class Book:
 
     lock: threading.Lock = field(default_factory=threading.Lock)
     runs: dict[str, FakeRun] = field(default_factory=dict)
+    requests: list[Request] = field(default_factory=list)
+    token: str = "right"
     # What no worker may do, whatever the test is about.
     violations: list[str] = field(default_factory=list)
 
@@ -103,6 +109,7 @@ class FakeNode(ThreadingHTTPServer):
         # While this is clear, reports are read and get no answer, and polls no offer.
         self.is_answering = threading.Event()
         self.is_answering.set()
+        self.held_reports = 0
         # Called at a report that comes after the lease of the one before has ended, before it is answered.
         self.on_late_report: Callable[[], None] = lambda: None
         # A status and a body in place of the node's work.
@@ -112,6 +119,8 @@ class FakeNode(ThreadingHTTPServer):
         self._reported_at = math.inf
         self.workers: set[str] = set()
         self.leavers: set[str] = set()
+        # Behind a balancer, the node with a worker's poll may not be the one that gets its reports.
+        self.ends_polls_of_leavers = True
         self.requests: list[Request] = []
         self.open_polls: list[Connection] = []
         self._sockets: list[socket.socket] = []
@@ -148,16 +157,22 @@ class FakeNode(ThreadingHTTPServer):
 
     def answer(self, request: Request, connection: Connection) -> tuple[int, object]:
         self.requests.append(request)
-        if request.headers["authorization"] != "Bearer right":
+        self.book.requests.append(request)
+        if request.headers["authorization"] != f"Bearer {self.book.token}":
             return 403, {"detail": "this token is another app's"}
         if refusal := self.refuses(request):
             return refusal
         if request.path == "/v1/work:poll":
+            connection.begin_response(200)
             return 200, {"runs": self.poll(request, connection)}
         if request.path == "/v1/work:report":
             return 200, self.report(request.body)
         if request.path.endswith("/timers:batch"):
             return 200, {"items": [{"result": "started" if item.get("op") == "cancel" else "created"} for item in request.body["items"]]}
+        if request.path == "/v1/work:start":
+            return 202, {"job": request.body["job"], "instant": STARTED_INSTANT}
+        if request.path == "/v1/work:result":
+            return 200, {"state": "succeeded", "finished": True, "results": {"rows": "12"}}
         return 200, {"results": []}
 
     def poll(self, request: Request, connection: Connection) -> list[Object]:
@@ -168,7 +183,7 @@ class FakeNode(ThreadingHTTPServer):
         try:
             while not select.select([connection.request], [], [], 0.01)[0]:
                 with self.book.lock:
-                    if wish["worker"] in self.leavers or self.refuses(request):
+                    if (self.ends_polls_of_leavers and wish["worker"] in self.leavers) or self.refuses(request):
                         break
                     runs = [run for run in self.book.runs.values() if not run.worker and run.offer["handler"] in wish["handlers"]]
                     runs = [run for run in runs if run.least_build <= wish.get("build", 0)][: wish["free"]]
@@ -185,13 +200,26 @@ class FakeNode(ThreadingHTTPServer):
         self._reported_at = time.monotonic()
         if is_late:
             self.on_late_report()
-        self.is_answering.wait()
+        if not self.is_answering.is_set():
+            self.held_reports += 1
+            self.is_answering.wait()
         with self.book.lock:
             self.workers.add(body["worker"])
             if body.get("leaving"):
                 self.leavers.add(body["worker"])
             words = {item["run"]: self.book.runs[item["run"]].hear(item, body["worker"]) for item in body["runs"]}
             return {"beat_ms": 50, "lease_ms": self.lease_ms, "runs": {run: word for run, word in words.items() if word}}
+
+
+class Balancer(FakeNode):
+    """One address that passes each new connection to the node that `choose` returns."""
+
+    def __init__(self, choose: Callable[[], FakeNode]) -> None:
+        self.choose = choose
+        super().__init__()
+
+    def process_request(self, request: Any, client_address: Any) -> None:
+        self.choose().process_request(request, client_address)
 
 
 class Connection(BaseHTTPRequestHandler):
@@ -205,16 +233,23 @@ class Connection(BaseHTTPRequestHandler):
         if len(body := self.rfile.read(size)) < size:
             raise ConnectionResetError
         headers = {name.lower(): value for name, value in self.headers.items()}
-        request = Request(self.path, headers, json.loads(body.decode(), parse_float=Decimal))
+        request = Request(self.path, headers, json.loads(body.decode(), parse_float=Decimal), body, self.server)
+        self.has_sent_headers = False
         status, answer = self.server.answer(request, self)
         if self.server.loses(request):
             raise ConnectionResetError
         time.sleep(self.server.delay_seconds)
         data = answer if isinstance(answer, bytes) else json.dumps(answer).encode()
+        if not self.has_sent_headers:
+            self.begin_response(status)
+        self.wfile.write(b"%x\r\n%s\r\n0\r\n\r\n" % (len(data), data))
+
+    def begin_response(self, status: int) -> None:
+        """Sends the headers, which for an accepted poll come long before the body."""
         self.send_response(status)
-        self.send_header("Content-Length", str(len(data)))
+        self.send_header("Transfer-Encoding", "chunked")
         self.end_headers()
-        self.wfile.write(data)
+        self.has_sent_headers = True
 
     def log_message(self, format: str, *args: Any) -> None:
         pass

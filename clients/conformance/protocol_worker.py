@@ -6,7 +6,7 @@ import time
 from datetime import timedelta
 from decimal import Decimal
 
-from rota_worker import Cancelled, Failed, Run, Skip, Timers, Worker
+from rota_worker import Cancelled, Failed, Jobs, Run, Skip, Timers, Worker
 
 build = int(os.environ.get("BUILD", 0))
 worker = Worker("shop", build=build)
@@ -73,10 +73,19 @@ def relay(run: Run) -> None:
     Timers("shop/later").set("relayed", run.payload["seconds"], {"amount": exact["amount"]})
 
 
+@worker.on("start")
+def start(run: Run) -> None:
+    outcome = Jobs().start(run.payload, {"month": "12"}).wait(120)
+    run.set("state", outcome.state)
+    run.set("rows", outcome.results.get("rows", ""))
+
+
 worker.on("wait")(lambda run: wait(run, is_deaf=False))
 worker.on("deaf")(lambda run: wait(run, is_deaf=True))
 if own := os.environ.get("OWN"):
     worker.on(own, due="0 0 29 2 *", zone="Asia/Tokyo")(lambda run: run.set("build", build))
+if former := os.environ.get("FORMERLY"):
+    worker.on("renamed", due="0 0 29 2 *", formerly=former)(lambda run: note("began", run))
 if "FOLLOWER" in os.environ:
     worker.on("load", after=["extract"], retries=3, timeout=timedelta(minutes=5))(lambda run: None)
 worker.run(grace=int(os.environ.get("GRACE_MS", 20_000)) / 1000)
