@@ -19,6 +19,7 @@ def work():
     """The worker: it notes every start and end by itself, and every end that a node has taken."""
     sys.path.insert(0, str(ROOT / "clients/python"))
     from rota_worker import Failed, Worker
+    from rota_worker._work_loop import WorkLoop
 
     folder = os.environ["FOLDER"]
     journal = os.open(f"{folder}/journal", os.O_WRONLY | os.O_APPEND | os.O_CREAT)
@@ -26,13 +27,15 @@ def work():
     def note(word, run):
         os.write(journal, f"{word} {run.id} {run.fence} {run.key}\n".encode())
 
-    class NotingWorker(Worker):
-        def _obey(self, run, word, lease_end):
-            if word.get("taken") and run._end["state"] == "succeeded":
-                note("taken", run)
-            super()._obey(run, word, lease_end)
+    obey = WorkLoop._obey
 
-    worker = NotingWorker("soak", slots=40)
+    def note_and_obey(self, run, word, lease_end):
+        if word.get("taken") and run._end["state"] == "succeeded":
+            note("taken", run)
+        obey(self, run, word, lease_end)
+
+    WorkLoop._obey = note_and_obey
+    worker = Worker("soak", slots=40)
 
     @worker.on("nap")
     def nap(run):

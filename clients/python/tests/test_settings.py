@@ -15,13 +15,15 @@ from unittest import mock
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
 from fake_node import FakeNode  # noqa: E402
-from rota_worker import Timers, Worker, _Token  # noqa: E402
+from rota_worker import Timers, Worker  # noqa: E402
+from rota_worker._nodes import Token  # noqa: E402
+from rota_worker._work_loop import WorkLoop  # noqa: E402
 
 
 class TokenFile(unittest.TestCase):
     def test_is_read_again_and_may_be_away_for_a_moment(self) -> None:
         with tempfile.TemporaryDirectory() as folder, mock.patch.dict("os.environ", ROTA_TOKEN="", ROTA_TOKEN_FILE=f"{folder}/token"):
-            token = _Token(None)
+            token = Token(None)
             self.assertRaises(OSError, token.current)
             for saved, expected in [("one\n", "one"), ("two", "two"), ("", "two")]:
                 Path(folder, "token").write_text(saved, encoding="utf-8")
@@ -77,5 +79,5 @@ class Settings(unittest.TestCase):
         self.assertEqual(run.payload_text, r'{"z":100.00,"1":["é\ud83d",10000000000000000000000]}')
 
     def test_an_unexpected_error_ends_the_worker(self) -> None:
-        with mock.patch.object(Worker, "_declare", side_effect=TypeError("odd")), ThreadPoolExecutor() as pool:
+        with mock.patch.object(WorkLoop, "_declare", side_effect=TypeError("odd")), ThreadPoolExecutor() as pool:
             self.assertRaisesRegex(TypeError, "odd", pool.submit(Worker("shop").run, self.node.url, "right").result)

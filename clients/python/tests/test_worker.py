@@ -12,6 +12,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
@@ -211,6 +212,22 @@ class HeldInterpreter(WorkerCase):
         self.node.on_late_report = self.node.is_answering.set
         self.node.is_answering.set()
         self.assert_ends(run, "cancelled", log="no node has renewed its lease")
+
+    def test_a_report_that_fails_during_the_stall_is_repeated(self) -> None:
+        run = self.waiting("sleep")
+        pid = int(run.worker.split("/")[1])
+
+        def stall_and_lose(request: object) -> bool:
+            os.kill(pid, signal.SIGSTOP)
+            time.sleep(SHORT_LEASE_MS / 1000)
+            self.node.lease_ms = 600_000
+            self.node.loses = lambda request: False
+            os.kill(pid, signal.SIGCONT)
+            return True
+
+        self.node.loses = lambda request: "report" in request.path and stall_and_lose(request)
+        run.wait_for_reports()
+        self.assertEqual((run.end, run.log), (None, "waiting\n"))
 
     def test_standing_still_again_and_again_keeps_no_run_that_no_node_renews(self) -> None:
         run = self.waiting("stutter")

@@ -59,7 +59,7 @@ def cancellations(cluster: Cluster, worker: subprocess.Popen[bytes]) -> None:
     run = start(cluster, "sleep")
     wait_for_log(cluster, run, "waiting")
     worker.terminate()
-    assert end_of(cluster, run)["state"] == "lost" and wait_for_log(cluster, run, "to stop"), "a stop is named in the run that it loses"
+    assert end_of(cluster, run)["state"] == "returned" and wait_for_log(cluster, run, "to stop"), "a stop gives its run back, and says so"
     assert worker.wait(60) == 0 and eventually(lambda: not list(cluster.all("workers"))), "the worker has left"
 
 

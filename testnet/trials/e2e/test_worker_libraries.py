@@ -45,11 +45,11 @@ def test_swift(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_python(tmp_path: Path) -> None:
-    for source in ROOT / "clients/python/rota_worker.py", SUITE / "protocol_worker.py":
-        shutil.copy(source, tmp_path)
+    shutil.copytree(ROOT / "clients/python/rota_worker", tmp_path / "rota_worker")
+    shutil.copy(SUITE / "protocol_worker.py", tmp_path)
     command = [sys.executable, "-B", str(tmp_path / "protocol_worker.py")]
     conforms("Python", command)
-    plant(tmp_path / "rota_worker.py", "if run._end and is_all else", "if run._end else")
+    plant(tmp_path / "rota_worker/_work_loop.py", "if run._end and is_all else", "if run._end else")
     is_caught("reports an end before the last output", "large and odd", "found '😀", command)
 
 

@@ -35,7 +35,11 @@ def python(folder: Path) -> list[str]:
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", folder / "fresh"], check=True)
     address = f"git+file://{folder}/rota#subdirectory=clients/python"
     subprocess.run([sys.executable, "-m", "pip", "--python", interpreter, "install", "--quiet", address], check=True)
-    assert [path.name for path in (folder / "fresh").rglob("*.py")] == ["rota_worker.py"], "pip has installed one file"
+    assert {path.parent.name for path in (folder / "fresh").rglob("*.py")} == {"rota_worker"}, "pip has installed one package"
+    mistake = "from rota_worker import Worker; Worker('shop', build='417')"
+    mypy = ["/usr/bin/mypy", "--strict", "--no-error-summary", "--python-executable", interpreter, "-c", mistake]
+    findings = subprocess.run(mypy, cwd=folder, stdout=subprocess.PIPE, text=True).stdout.splitlines()
+    assert len(findings) == 1 and findings[0].endswith("[arg-type]"), f"mypy sees the installed library's types: {findings}"
     assert tomllib.loads((package / "pyproject.toml").read_text())["project"]["version"] == RELEASE, "it has the programs' release"
     (folder / "billing.py").write_text(SAMPLES["python"])
     return [interpreter, "billing.py"]

@@ -1,0 +1,32 @@
+"""The exceptions that handlers and the library raise."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from ._values import milliseconds
+
+
+class Skip(Exception):
+    """Raised by a handler that has nothing to do; it is no failure."""
+
+
+class Failed(Exception):
+    """Raised by a handler that chooses its next attempt: `retry` seconds from now, or False for never."""
+
+    def __init__(self, reason: object, retry: float | Literal[False] | None = None) -> None:
+        super().__init__(reason)
+        self.retry_ms = None if retry is None else -1 if retry is False else milliseconds(retry)
+
+
+class Cancelled(BaseException):
+    """Raised by `Run.check` and `Run.sleep`; like KeyboardInterrupt, `except Exception` lets it pass."""
+
+
+class Refused(Exception):
+    """A node has refused the token or a request; the message says what to do."""
+
+    def __init__(self, message: str, status: int = 0, code: str | None = None) -> None:
+        super().__init__(message)
+        self.status = status
+        self.code = code

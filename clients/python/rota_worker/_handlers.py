@@ -1,0 +1,121 @@
+"""Calling a handler inside its hooks, in a thread or on an event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import inspect
+import os
+import sys
+import threading
+import traceback
+from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import wait
+from typing import NoReturn
+
+from ._errors import Cancelled
+from ._run import Run, RunExecutor, current_run
+
+
+@contextlib.contextmanager
+def ending_forked_child(run: Run) -> Iterator[None]:
+    """Ends a child of `os.fork` that comes out of the handler, as the end of a script would, before it can act as the worker."""
+    try:
+        yield
+    except BaseException as error:
+        if not run._is_copy:
+            raise
+        if isinstance(error, SystemExit) and (error.code is None or isinstance(error.code, int)):
+            _exit(error.code or 0)
+        traceback.print_exc()
+        _exit(1)
+    if run._is_copy:
+        _exit(0)
+
+
+def _exit(status: int) -> NoReturn:
+    try:
+        sys.stdout.flush()
+        sys.stderr.flush()
+    finally:
+        os._exit(status)
+
+
+class LoopThread(threading.Thread):
+    """The one event loop of a worker's async handlers, so that they can share clients, pools and locks."""
+
+    def __init__(self) -> None:
+        super().__init__(name="rota-async", daemon=True)
+        self.loop = asyncio.new_event_loop()
+        self.loop.set_default_executor(RunExecutor())
+        self.start()
+
+    def run(self) -> None:
+        asyncio.set_event_loop(self.loop)
+        while not self.loop.is_closed():
+            # A task that raises one of these stops the loop, and whoever awaits that task gets the exception too.
+            with contextlib.suppress(SystemExit, KeyboardInterrupt):
+                self.loop.run_forever()
+
+
+class Handlers:
+    """A worker's handlers by name, and the hooks around them."""
+
+    def __init__(self) -> None:
+        self.by_name: dict[str, Callable[[Run], object]] = {}
+        self.hooks: list[Callable[[Run], contextlib.AbstractContextManager[object]]] = []
+        self.async_hooks: list[Callable[[Run], contextlib.AbstractAsyncContextManager[object]]] = []
+        self.forget_threads()
+
+    def forget_threads(self) -> None:
+        """Resets what a forked child cannot inherit."""
+        self._lock = threading.Lock()
+        self._loop_thread: LoopThread | None = None
+
+    def call(self, name: str, run: Run, loop: asyncio.AbstractEventLoop | None = None) -> None:
+        """Returns only when the handler's work is done. An awaitable runs on `loop`, or else on the library's own."""
+        with contextlib.ExitStack() as stack:
+            stack.callback(current_run.reset, current_run.set(run))
+            for hook in self.hooks:
+                stack.enter_context(hook(run))
+            # Inside the hooks, so that a forked child does not commit or close what belongs to its parent.
+            with ending_forked_child(run):
+                outcome = self.by_name[name](run)
+            if inspect.isawaitable(outcome):
+                outcome = self._wait_for(outcome, run, loop or self._own_loop())
+            if inspect.isgenerator(outcome) or inspect.isasyncgen(outcome):
+                raise TypeError(f"the handler {name} hands back a generator, which nobody runs; remove its yield, or loop over it")
+
+    def _own_loop(self) -> asyncio.AbstractEventLoop:
+        with self._lock:
+            self._loop_thread = self._loop_thread or LoopThread()
+            return self._loop_thread.loop
+
+    def _wait_for(self, awaitable: Awaitable[object], run: Run, loop: asyncio.AbstractEventLoop) -> object:
+        """Awaits in a task that the run's cancellation cancels; returns or raises once that task and its threads have ended."""
+        run._loop = loop
+        outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run), loop).result()
+        wait(run._thread_calls.copy())
+        if isinstance(error, asyncio.CancelledError) and run.cancelled.is_set():
+            raise Cancelled
+        if error is not None:
+            raise error
+        return outcome
+
+    async def _await(self, outcome: object, run: Run) -> tuple[object, BaseException | None]:
+        with run._lock:
+            run._task = asyncio.current_task()
+            if run._task and run.cancelled.is_set():
+                run._task.get_loop().call_soon(run._task.cancel)
+        try:
+            async with contextlib.AsyncExitStack() as stack:
+                if inspect.iscoroutine(outcome):
+                    stack.callback(outcome.close)  # If a hook raises, it is never awaited.
+                for hook in self.async_hooks:
+                    await stack.enter_async_context(hook(run))
+                with ending_forked_child(run):
+                    while inspect.isawaitable(outcome):
+                        outcome = await outcome
+            return outcome, None
+        except BaseException as error:
+            return None, error

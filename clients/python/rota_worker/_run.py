@@ -1,0 +1,196 @@
+"""A run as its handler sees it, with its unsent output and its lease."""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import datetime
+import json
+import math
+import os
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any, TypeVar
+
+from ._errors import Cancelled
+from ._values import Object, clock, one_line, payload_of
+
+BACKLOG_BYTES = 4 << 20
+
+_Result = TypeVar("_Result")
+current_run: contextvars.ContextVar[Run | None] = contextvars.ContextVar("rota_run", default=None)
+
+
+def active_run() -> Run | None:
+    """The run whose handler is calling. A task that a handler has created may outlive its run."""
+    run = current_run.get()
+    return run if run and not run._end else None
+
+
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    """The event loop that a blocking call would hold up."""
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
+class RunExecutor(ThreadPoolExecutor):
+    """Notes each call for the run that made it, since cancelling an await does not stop the thread."""
+
+    def submit(self, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
+        future = super().submit(call, *args, **kwargs)
+        if run := active_run():
+            run._thread_calls.add(future)
+            future.add_done_callback(run._thread_calls.discard)
+        return future
+
+
+class Run:
+    """One attempt at one instant of a job; any thread may use it.
+
+    `fence` grows with each attempt: store it with an effect, and refuse lower ones. `key` is the same for all attempts.
+    `timer` is the key of its timer, if it has one. `traceparent` is its W3C trace context.
+    `local_time` is when it was due in the job's `time_zone`, without jitter. `payload_text` is the payload before it was parsed.
+    Nodes before 0.4.0 send none of these three.
+    `shard` is (index from 1, count). `cancelled` is an Event that a kill, a timeout or a lost lease sets.
+    In a forked child it is only a copy: it hears of no cancellation, and what it is told goes to stderr.
+    """
+
+    def __init__(self, offer: Object) -> None:
+        self.id: str = offer["run"]
+        self.job: str = offer["job"]
+        self.instant: str = offer["instant"]
+        self.attempt: int = offer["attempt"]
+        self.fence: int = offer["fence"]
+        self.key: str = offer["key"]
+        self.payload: Any = payload_of(offer)
+        self.payload_text: str | None = offer.get("payload_text")
+        self.local_time = datetime.datetime.fromisoformat(offer["local_time"]) if "local_time" in offer else None
+        self.time_zone: str | None = offer.get("time_zone")
+        self.timer: str | None = offer.get("timer")
+        self.traceparent: str | None = offer.get("traceparent")
+        self.shard = tuple(map(int, offer["shard"].split("/")))
+        self.cancelled = threading.Event()
+        self.results: dict[str, str] = {}
+        self._offer = offer
+        # Reentrant, because a finalizer may log at any moment.
+        self._lock = threading.RLock()
+        self._unsent = bytearray()
+        self._offset = 0
+        self._is_dropping = False
+        self._has_begun = False
+        self._is_disowned = False
+        # Whether the worker's stop has cancelled the handler, rather than a node or the end of the lease.
+        self._is_stopped = False
+        self._is_copy = False
+        # Whether the latest report has failed, or its answer has left this run out.
+        self._is_unanswered = False
+        self._end: Object | None = None
+        self._lease_end = math.inf
+        self._grace_end = math.inf
+        self._task: asyncio.Task[Any] | None = None
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._thread_calls: set[Future[Any]] = set()
+
+    @property
+    def output(self) -> str:
+        """What was logged and not sent yet; after `Worker.test` that is everything."""
+        return self._unsent.decode()
+
+    def log(self, line: object) -> None:
+        """Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent.
+
+        A line that begins with `::` gets a blank before it, so that logged data sets no result.
+        """
+        self._log("\n".join(f" {part}" if part.startswith("::") else part for part in str(line).split("\n")))
+
+    def _log(self, line: str) -> None:
+        data = f"{line}\n".encode(errors="replace")
+        with self._lock:
+            is_full = len(self._unsent) + len(data) > BACKLOG_BYTES
+            if not is_full:
+                self._append(data)
+            elif not self._is_dropping:
+                self._append("… lines were dropped here\n".encode())
+            self._is_dropping = is_full
+
+    def progress(self, percent: float, text: object = "") -> None:
+        """Tells how far it is, from 0 to 100."""
+        self._log(f"::progress {min(100, max(0, int(percent)))} {one_line(text)}")
+
+    def set(self, name: str, value: object) -> None:
+        """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each. A dict or a list is written as JSON."""
+        if isinstance(value, (dict, list)):
+            value = json.dumps(value, separators=(",", ":"), default=str)
+        with self._lock:
+            self.results[name] = one_line(value)
+            self._append(f"::set {one_line(name)}={one_line(value)}\n".encode(errors="replace"))
+
+    def check(self) -> None:
+        """Raises Cancelled if the run is to stop. A thread cannot be killed, so call this now and then.
+
+        If the process has stood still beyond the run's lease, this waits until a node has said whether the run is still ours.
+        """
+        self._wait_for_lease()
+        if self.cancelled.is_set():
+            raise Cancelled
+
+    def sleep(self, seconds: float) -> None:
+        """Waits, and raises Cancelled as soon as the run is to stop. An async handler awaits `asyncio.sleep` instead."""
+        if seconds > 0 and self._loop and self._loop is running_loop() and not self._is_copy:
+            raise RuntimeError("run.sleep would hold up every async handler; write: await asyncio.sleep(seconds)")
+        self.cancelled.wait(seconds)
+        self.check()
+
+    async def to_thread(self, function: Callable[..., _Result], /, *args: Any, **kwargs: Any) -> _Result:
+        """Like `asyncio.to_thread`, but on any event loop a cancelled run stays open until the function has returned."""
+        context = contextvars.copy_context()
+        executor = RunExecutor(1)
+        try:
+            return await asyncio.get_running_loop().run_in_executor(executor, lambda: context.run(function, *args, **kwargs))
+        finally:
+            executor.shutdown(wait=False)
+
+    def _call_on_loop(self, callback: Callable[[], object]) -> None:
+        if self._loop and not self._loop.is_closed():
+            self._loop.call_soon_threadsafe(callback)
+
+    def _append(self, data: bytes) -> None:
+        if self._is_copy:
+            os.write(2, data)
+        else:
+            self._unsent += data
+
+    def _wait_for_lease(self) -> None:
+        while self._is_in_doubt():
+            time.sleep(0.01)
+
+    def _is_in_doubt(self) -> bool:
+        # Under the lock, a cancellation is seen only once it is also on its way to the task.
+        with self._lock:
+            return self._lease_end < clock() and not self._end and not self.cancelled.is_set()
+
+    def _cancel(self, grace: float = 5) -> None:
+        if self._grace_end < math.inf:
+            return  # A second cancellation would interrupt an async handler's cleanup.
+        self._grace_end = clock() + grace
+        with self._lock:
+            self.cancelled.set()
+            if self._task:
+                self._call_on_loop(self._task.cancel)
+
+    def _give_up(self, cause: str) -> None:
+        """Cancels for a cause that the node cannot know, and so writes it into the log."""
+        if not self.cancelled.is_set():
+            self.log(f"rota worker: giving this run up: {cause}")
+        self._cancel()
+
+    def _become_copy(self) -> None:
+        # A thread that held one of these locks at the fork is not here to release it.
+        self._lock = threading.RLock()
+        self.cancelled = threading.Event()
+        self._lease_end = math.inf
+        self._is_copy = True

@@ -1,0 +1,350 @@
+"""Polls, reports, declarations and leases of one worker, from its start to its end."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import logging
+import math
+import os
+import socket
+import threading
+import time
+import traceback
+import uuid
+from collections.abc import Callable
+
+from ._errors import Cancelled, Failed, Refused, Skip
+from ._handlers import Handlers
+from ._logs import log
+from ._nodes import REQUEST_ERRORS, Channel, Nodes
+from ._run import Run
+from ._values import Object, clock, json_text
+
+# JSON may take six bytes for one, and a report has at most 1 MiB.
+REPORT_BYTES = 120_000
+REPORT_SECONDS = 3
+# The watch looks every 50 ms. If it comes this late, the other threads have not run either.
+STALL_SECONDS = 0.25
+HEALTHY_SECONDS = 60
+# The end of a run that a stop gives back, so that another worker repeats it.
+STOPPED: Object = {"state": "cancelled", "why": "stop"}
+
+
+def retry_seconds(refused_polls: int) -> float:
+    """The pause after a failed poll or report, by the number of polls in a row that were refused with 503."""
+    return 0.05 if 1 <= refused_polls <= 8 else 0.3
+
+
+def end_after(error: BaseException | None, is_stopped: bool) -> Object:
+    """The report fields of a run whose handler has raised `error`, or has returned."""
+
+    def end(state: str, why: str = "") -> Object:
+        return {"state": state, "why": why.encode(errors="replace")[:1000].decode(errors="ignore")}
+
+    if error is None:
+        return end("succeeded")
+    if isinstance(error, Skip):
+        return end("skipped", str(error))
+    if is_stopped:
+        return STOPPED
+    if isinstance(error, Cancelled):
+        return end("cancelled")
+    if isinstance(error, Failed):
+        return end("failed", str(error)) | {"retry_ms": error.retry_ms}
+    return end("failed", f"{type(error).__name__}: {error}")
+
+
+class WorkLoop:
+    """Implements docs/reference/worker-protocol.md, with a thread for each kind of request and one for each run."""
+
+    def __init__(
+        self, app: str, build: int, slots: int, handlers: Handlers, jobs: list[Object], nodes: Nodes, loop: asyncio.AbstractEventLoop | None
+    ) -> None:
+        self.loop = loop
+        self.over = threading.Event()
+        self.failure: Exception | None = None
+        self._identity: Object = {"app": app, "build": build, "worker": f"{socket.gethostname()}/{os.getpid()}/{uuid.uuid4().hex[:8]}"}
+        self._slots = slots
+        self._handlers = handlers
+        self._jobs = jobs
+        self._nodes = nodes
+        self._open: dict[str, Run] = {}
+        self._changed = threading.Condition()
+        self._news = threading.Event()
+        self._is_known = threading.Event()
+        self._left_at: float | None = None
+        self._complaint = ""
+        self._warnings: set[str] = set()
+        # Apart, so that refused polls never take reports from a node that renews their leases.
+        self._poll_node = self._report_node = nodes.preferred
+        self._polls = Channel(nodes, 35, self._on_accepted_poll)
+        self._reports = Channel(nodes, REPORT_SECONDS)
+        self._declarations = Channel(nodes, 30)
+        # The channels on which a request has been accepted at least once.
+        self._accepted: set[Channel] = set()
+        self._refused_polls = 0
+        self._has_report_failed = False
+        self._healthy_until = -math.inf
+        self._began = self._looked_at = clock()
+        self._woke_at = -math.inf
+
+    @property
+    def is_healthy(self) -> bool:
+        """See `Worker.is_healthy`."""
+        return not self._left_at and clock() < self._healthy_until
+
+    def leave(self) -> None:
+        """Begins the stop. It takes no lock, since signal handlers call it."""
+        self._left_at = self._left_at or clock()
+
+    def run(self, grace: float) -> None:
+        """Works until it has left; `failure` then holds the cause, unless that was `leave`."""
+        try:
+            for step, channel in (self._poll, self._polls), (self._report, self._reports), (self._declare, self._declarations):
+                threading.Thread(target=self._guard, args=[self._repeat, step, channel], daemon=True).start()
+            self._guard(self._watch, grace)
+        finally:
+            self.leave()
+            self._polls.interrupt()
+            with self._changed:
+                for run in self._open.values():
+                    run._cancel()
+                self.over.set()
+                self._changed.notify_all()
+            self._is_known.set()
+            self._news.set()
+
+    def detach(self) -> None:
+        """In a forked child, lets go of the parent's runs and connections."""
+        for run in self._open.values():
+            run._become_copy()
+        # A poll that stayed open here would draw offers after the worker's death.
+        for channel in self._polls, self._reports, self._declarations:
+            channel.detach()
+
+    def _watch(self, grace: float) -> None:
+        """Cancels handlers whose time is up, whatever the requests are waiting for."""
+        while not self._left_at or clock() < self._left_at + grace + 5:
+            time.sleep(0.05)
+            with self._changed:
+                now = self._detect_stall()
+                for run in self._open.values():
+                    if self._left_at and not run._has_begun:
+                        run._end = run._end or STOPPED
+                    if not run._has_begun or run._end:
+                        continue
+                    if run._lease_end < now:
+                        self._on_lapsed_lease(run, awake_seconds=now - self._woke_at)
+                    if self._left_at and self._left_at + grace < now and not run.cancelled.is_set():
+                        run._is_stopped = True
+                        run._give_up(f"the worker was told to stop, and has waited {grace:g} s for the handler")
+                    if run._offer.get("deaf") == "exit" and run._grace_end < now:
+                        self._say(f"run {run.id} ignores its cancellation; the process ends")
+                        os._exit(70)
+                if self._left_at:
+                    self._news.set()
+                    self._polls.interrupt()  # Its node may not be the one that gets the reports.
+                    # Half a second lets a node hear of the leave.
+                    if not self._open and self._left_at + 0.5 < now:
+                        return
+
+    def _detect_stall(self) -> float:
+        """Notes whether the process has just stood still, and returns the time."""
+        with self._changed:
+            now = clock()
+            if self._looked_at + STALL_SECONDS < now:
+                self._woke_at = now
+            if self._looked_at + REPORT_SECONDS < now and self._open:
+                self._say(f"no report for {now - self._looked_at:.0f} s: the process was stopped, or a call kept the interpreter's lock")
+            self._looked_at = now
+            return now
+
+    def _on_lapsed_lease(self, run: Run, awake_seconds: float) -> None:
+        """Gives the run up, unless this process has stood still and could not ask: then the node may well have kept the run."""
+        if run._is_unanswered or awake_seconds > REPORT_SECONDS:
+            run._give_up("no node has renewed its lease in time")
+        elif not run.cancelled.is_set():
+            self._news.set()
+            run._call_on_loop(run._wait_for_lease)
+
+    def _guard(self, work: Callable[..., None], *arguments: object) -> None:
+        """Ends the worker with a thread that fails: without that thread it would only seem to work."""
+        try:
+            work(*arguments)
+        except Exception as error:
+            is_first, self.failure = self.failure is None, self.failure or error
+            self.leave()
+            if is_first:
+                log(logging.ERROR, f"the worker stops: {type(error).__name__}: {error}")
+
+    def _repeat(self, step: Callable[[int], None], channel: Channel) -> None:
+        with contextlib.closing(channel):
+            while self._wait_for_turn(channel):
+                node = self._report_node if channel is self._reports else self._poll_node
+                try:
+                    step(node)
+                except REQUEST_ERRORS as error:
+                    self._recover(error, channel, node)
+                except KeyError as error:
+                    channel.close()
+                    self._recover(ValueError(f"an answer lacks {error}, so it is not from a Rota node"), channel, node)
+
+    def _wait_for_turn(self, channel: Channel) -> bool:
+        """Returns whether the channel has another request to send. A leaving worker only reports."""
+        if channel is self._reports:
+            return not self.over.is_set()
+        if channel is self._declarations:
+            self._is_known.wait()
+        else:
+            with self._changed:
+                self._changed.wait_for(lambda: len(self._open) < self._slots or self._left_at)
+        return not self._left_at
+
+    def _recover(self, error: Exception, channel: Channel, node: int) -> None:
+        """Prepares the next attempt after a failed request, or raises if the worker was wrong from its start."""
+        if self._left_at and channel is self._polls:
+            return  # The stop has closed it.
+        status = error.status if isinstance(error, Refused) else 0
+        if status in (401, 403):
+            self._healthy_until = -math.inf
+        # A new token takes a moment to reach every node.
+        if channel not in self._accepted and (status in (400, 403, 404, 413, 422) or status == 401 and self._began + 3 < clock()):
+            raise error
+        self._say(f"{error}; trying again")
+        if channel is self._declarations:
+            self.over.wait(5)
+            return
+        following = (node + 1) % len(self._nodes.urls)
+        if channel is self._polls:
+            self._refused_polls = self._refused_polls + 1 if status == 503 else 0
+        elif self._report_node == node:
+            self._report_node = following
+        if self._poll_node == node:
+            self._poll_node = following
+            # A poll at a node that has gone silent would wait for half a minute, also behind a single address.
+            if channel is self._reports and (following != node or isinstance(error, socket.timeout)):
+                self._polls.interrupt()
+        self.over.wait(retry_seconds(self._refused_polls if channel is self._polls else 0))
+        self._news.set()
+
+    def _declare(self, node: int) -> None:
+        path = f"apply?from={self._identity['app']}&build={self._identity['build']}"
+        answer = self._declarations.post(node, path, json_text({"items": self._jobs}), {"Rota-Worker": self._identity["worker"]})
+        self._accepted.add(self._declarations)
+        levels: dict[str, int] = {}
+        for result in answer.get("results", []):
+            levels |= {f"job {result['name']}: {text}": logging.WARNING for text in result.get("warnings", [])}
+            if result.get("action") == "refused":
+                levels[f"job {result['name']} is refused: {result.get('detail')}"] = logging.ERROR
+        for line, level in levels.items():
+            if line not in self._warnings:
+                log(level, line)
+        self._warnings = set(levels)
+        # Again and again: after a rollback this build is the greatest once more.
+        self.over.wait(max(100, answer.get("repeat_ms") or 60_000) / 1000)
+
+    def _on_accepted_poll(self) -> None:
+        self._accepted.add(self._polls)
+        self._refused_polls = 0
+        self._healthy_until = clock() + HEALTHY_SECONDS
+
+    def _poll(self, node: int) -> None:
+        with self._changed:
+            free = self._slots - len(self._open)
+        wish = {"handlers": list(self._handlers.by_name), "free": free, "slots": self._slots, "wait_ms": 25_000}
+        sent_at = clock()
+        offers = self._polls.post(node, "work:poll", json.dumps(self._identity | wish), {})["runs"]
+        with self._changed:
+            for offer in offers:
+                self._open.setdefault(offer["run"], Run(offer))
+        if offers:
+            self._report_node = node
+            self._news.set()
+        elif clock() < sent_at + 1:
+            time.sleep(0.3)  # A node that stops answers at once.
+
+    def _report(self, node: int) -> None:
+        self._news.clear()
+        items = []
+        sent = []
+        room = REPORT_BYTES
+        with self._changed:
+            # Who has least to say comes first, so that no talker holds up the others.
+            for run in sorted((run for run in self._open.values() if not run._is_disowned), key=lambda run: len(run._unsent)):
+                text = run._unsent[: max(0, room)].decode(errors="ignore")
+                size = len(text.encode())
+                is_all = size == len(run._unsent) and room > 0
+                state = run._end if run._end and is_all else {"state": "running" if run._has_begun else "started"}
+                items.append({"run": run.id, "fence": run.fence, "at": run._offset, "text": text} | state)
+                sent.append((run, size, is_all))
+                room -= size + len(state.get("why", "").encode())
+        sent_at = clock()
+        body = json.dumps(self._identity | {"leaving": bool(self._left_at), "runs": items})
+        try:
+            answer = self._reports.post(node, "work:report", body, {})
+            words = answer["runs"]
+        except Exception:
+            self._detect_stall()
+            # A report that a stall has interrupted says nothing about the nodes, so one more is sent.
+            for run, _, _ in sent:
+                run._is_unanswered |= self._has_report_failed or self._woke_at < sent_at
+            self._has_report_failed = True
+            raise
+        self._has_report_failed = False
+        self._accepted.add(self._reports)
+        self._is_known.set()
+        pause = answer["beat_ms"] / 1000
+        with self._changed:
+            if len(self._open) >= self._slots:
+                self._healthy_until = clock() + HEALTHY_SECONDS
+            for run, size, is_all in sent:
+                run._is_unanswered = run.id not in words
+                if word := words.get(run.id):
+                    with run._lock:
+                        del run._unsent[:size]
+                        run._offset += size
+                    self._obey(run, word, sent_at + word.get("lease_ms", answer["lease_ms"]) / 1000)
+                pause = min(pause, 0.3 if not word else pause if is_all else 0)
+            self._changed.notify_all()
+        self._news.wait(pause)
+
+    def _obey(self, run: Run, word: Object, lease_end: float) -> None:
+        if not word["go"]:
+            run._is_disowned = True
+            if run._end or not run._has_begun:
+                self._open.pop(run.id, None)
+            else:
+                self._say(f"run {run.id} is no longer ours, and is cancelled; `rota run show {run.id}` says why")
+                run._cancel()
+        elif "cancel" in word:
+            run._cancel(word.get("grace_ms", 5000) / 1000)
+            if not run._has_begun:
+                run._end = {"state": "cancelled"}
+                self._news.set()
+        # Only after the cancellation: a handler that waits for its lease goes on from here.
+        run._lease_end = lease_end
+        if word["go"] and not run._has_begun and not run._end and not self._left_at and clock() < lease_end:
+            run._has_begun = True
+            threading.Thread(target=self._guard, args=[self._perform, run], daemon=True).start()
+
+    def _perform(self, run: Run) -> None:
+        try:
+            self._handlers.call(run._offer["handler"], run, self.loop)
+            end = end_after(None, run._is_stopped)
+        except BaseException as error:
+            if not isinstance(error, (Cancelled, Skip, Failed)):
+                run.log(traceback.format_exc().rstrip())
+            end = end_after(error, run._is_stopped)
+        with self._changed:
+            run._end = end
+            if run._is_disowned:
+                self._open.pop(run.id, None)
+                self._changed.notify_all()
+        self._news.set()
+
+    def _say(self, text: str) -> None:
+        if text != self._complaint:
+            self._complaint = text
+            log(logging.WARNING, text)

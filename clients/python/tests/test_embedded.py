@@ -1,0 +1,204 @@
+"""A worker inside another program: its life cycle, health, hooks and logs, and the calls that the program makes."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import io
+import logging
+import sys
+import threading
+import unittest
+from collections.abc import AsyncIterator, Iterator
+from pathlib import Path
+from unittest import mock
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
+from fake_node import FakeNode, FakeRun, eventually  # noqa: E402
+from rota_worker import Cancelled, Failed, Jobs, Outcome, Refused, Run, RunLogHandler, Skip, Timers, Worker  # noqa: E402
+from rota_worker._logs import log  # noqa: E402
+from rota_worker._work_loop import STOPPED, end_after, retry_seconds  # noqa: E402
+
+KILL = {"go": True, "cancel": "killed by li", "grace_ms": 600_000}
+
+
+class EmbeddedCase(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = FakeNode()
+        self.addCleanup(self.node.close)
+        self.worker = Worker("shop", slots=1, url=self.node.url, token="right", grace=0)
+
+        @self.worker.on("wrap")
+        def wrap_the_cancellation(run: Run) -> None:
+            run.log("waiting")
+            run.cancelled.wait()
+            raise OSError("the query was interrupted")
+
+    def waiting(self, handler: str) -> FakeRun:
+        run = self.node.offer(handler)
+        run.wait_for_log("waiting")
+        return run
+
+
+class LifeCycle(EmbeddedCase):
+    def test_close_gives_runs_back_and_leaves_no_thread_and_it_can_start_again(self) -> None:
+        before = set(threading.enumerate())
+        self.worker.close()
+        for _ in range(2):
+            with self.worker:
+                self.assertRaisesRegex(RuntimeError, "running already", self.worker.start)
+                run = self.waiting("wrap")
+            self.assertLessEqual(STOPPED.items(), (run.end or {}).items())
+            self.assertIn("the query was interrupted", run.log)
+            self.assertFalse(self.worker.is_running or self.worker.is_healthy)
+        eventually(lambda: set(threading.enumerate()) <= before, "the threads' end")
+
+    def test_a_refusal_is_logged_at_once_and_raised_by_close(self) -> None:
+        self.node.book.token = "another"
+        with self.assertLogs("rota_worker", "ERROR"):
+            self.worker.start()
+            eventually(lambda: not self.worker.is_running, "its end")
+        self.assertRaisesRegex(Refused, "another app's", self.worker.close)
+
+    def test_health_follows_polls_and_while_no_slot_is_free_reports(self) -> None:
+        self.node.refuses = lambda request: (503, {"detail": "it is drained"}) if "poll" in request.path else None
+        with self.worker:
+            eventually(lambda: self.node.sent("apply") and len(self.node.sent("report")) > 3, "accepted reports")
+            self.assertFalse(self.worker.is_healthy)
+            self.node.refuses = lambda request: None
+            eventually(lambda: self.worker.is_healthy, "health while the first poll is open")
+            self.waiting("wrap")
+            self.node.book.token = "another"
+            eventually(lambda: not self.worker.is_healthy, "the refusal counts at once", 30)
+            self.node.book.token = "right"
+            eventually(lambda: self.worker.is_healthy, "health without a poll")
+
+    def test_async_handlers_use_the_callers_loop_and_a_run_waits_for_its_thread(self) -> None:
+        gate = threading.Event()
+        self.addCleanup(gate.set)
+        loops = []
+
+        def block(run: Run) -> None:
+            run.log("waiting")
+            gate.wait()
+
+        @self.worker.on("thread")
+        async def use_a_thread(run: Run) -> None:
+            loops.append(asyncio.get_running_loop())
+            try:
+                await run.to_thread(block, run)
+            finally:
+                run.log("no longer awaited")
+
+        def kill() -> None:
+            run = self.waiting("thread")
+            run.word = KILL
+            run.wait_for_log("no longer awaited")
+            run.wait_for_reports()
+            self.assertIsNone(run.end)
+            gate.set()
+            self.assertEqual(run.wait_for_end()["state"], "cancelled")
+
+        async def serve() -> None:
+            async with self.worker:
+                self.assertRaisesRegex(RuntimeError, "call stop", self.worker.close)
+                await asyncio.to_thread(kill)
+            self.assertEqual(loops, [asyncio.get_running_loop()])
+
+        asyncio.run(serve())
+
+
+class Decisions(unittest.TestCase):
+    def test_any_error_after_a_stop_gives_the_run_back(self) -> None:
+        rows: list[tuple[BaseException | None, str, bool]] = [
+            (None, "succeeded", False),
+            (Skip(), "skipped", False),
+            (Cancelled(), "cancelled", True),
+            (Failed("no", retry=False), "failed", True),
+            (OSError(), "failed", True),
+        ]
+        for error, state, is_given_back in rows:
+            usual = end_after(error, is_stopped=False)
+            self.assertEqual((usual["state"], end_after(error, is_stopped=True)), (state, STOPPED if is_given_back else usual))
+
+    def test_eight_refused_polls_are_repeated_quickly(self) -> None:
+        self.assertEqual([retry_seconds(count) for count in (0, 1, 8, 9)], [0.3, 0.05, 0.05, 0.3])
+
+
+class HooksAndLogs(EmbeddedCase):
+    def test_hooks_see_errors_and_pass_their_context_on(self) -> None:
+        path = contextvars.ContextVar("path", default="")
+
+        @self.worker.around
+        def outer(run: Run) -> Iterator[None]:
+            path.set("outer")
+            try:
+                yield
+            except KeyError as error:
+                raise Skip(error.args[0])
+
+        @self.worker.around_async
+        async def inner(run: Run) -> AsyncIterator[None]:
+            path.set(f"{path.get()} inner")
+            yield
+
+        @self.worker.on("plain")
+        def fail(run: Run) -> None:
+            raise KeyError(path.get())
+
+        @self.worker.on("async")
+        async def fail_later(run: Run) -> None:
+            fail(run)
+
+        self.assertRaisesRegex(Skip, "^outer$", self.worker.test, "plain")
+        self.assertRaisesRegex(Skip, "^outer inner$", self.worker.test, "async")
+        self.assertRaisesRegex(TypeError, "with around_async", self.worker.around, inner)
+        self.assertRaisesRegex(TypeError, "with around$", self.worker.around_async, outer)
+
+    def test_a_run_gets_only_its_own_records(self) -> None:
+        logger = logging.Logger("shop")
+        logger.addHandler(RunLogHandler())
+        self.worker.on("plain")(lambda run: logger.info("::set a=%d", 1))
+        self.worker.on("async")(lambda run: asyncio.to_thread(logger.info, "from a thread"))
+        runs = self.worker.test("plain"), self.worker.test("async")
+        logger.info("a request")
+        self.assertEqual([run.output for run in runs], [" ::set a=1\n", "from a thread\n"])
+
+    def test_the_librarys_messages_reach_stderr_if_logging_would_drop_them(self) -> None:
+        with mock.patch.object(logging.root, "handlers", [RunLogHandler()]), contextlib.redirect_stderr(io.StringIO()) as stderr:
+            log(logging.ERROR, "no timer")
+        self.assertEqual(stderr.getvalue(), "rota worker: no timer\n")
+
+
+class Calls(EmbeddedCase):
+    def test_waiting_ends_at_a_result_a_timeout_or_a_kill(self) -> None:
+        started = asyncio.run(Jobs(self.node.url, "right").start_async("load"))
+        self.assertEqual(asyncio.run(started.wait_async(60)), Outcome("succeeded", {"rows": "12"}))
+        self.node.refuses = lambda request: (200, {"state": "running", "finished": False}) if "result" in request.path else None
+        self.assertRaisesRegex(TimeoutError, "load at .* has no result", started.wait, 0)
+        self.worker.on("wait")(lambda run: started.wait(600))
+        with self.worker:
+            run = self.node.offer("wait")
+            eventually(lambda: len(self.node.sent("result")) > 2, "the handler waits")
+            run.word = KILL
+            self.assertEqual(run.wait_for_end()["state"], "cancelled")
+
+    def test_a_refusal_after_a_lost_answer_says_that_the_job_may_have_started(self) -> None:
+        self.node.loses = lambda request: len(self.node.requests) == 1
+        self.node.refuses = lambda request: (409, {"detail": "it is paused"}) if len(self.node.requests) > 1 else None
+        jobs = Jobs(self.node.url, "right")
+        self.assertRaisesRegex(Refused, "paused .*may have taken effect", jobs.start, "load")
+        self.assertRaisesRegex(Refused, "paused$", jobs.start, "load")
+
+    def test_a_timer_has_the_builds_of_all_workers_and_its_own(self) -> None:
+        with mock.patch.dict("rota_worker._timers.worker_builds", clear=True):
+            timers = Timers("later", self.node.url, "right", app="shop", build=7)
+            Worker("billing", build=417)
+            timers.set(1, 5)
+        self.assertEqual(self.node.requests[0].headers["rota-build"], "billing=417,shop=7")
+
+    def test_former_names_are_few_and_no_other_handlers(self) -> None:
+        self.assertRaisesRegex(ValueError, "9 former names", self.worker.on, "new", formerly=list("abcdefghi"))
+        self.assertRaisesRegex(ValueError, "two handlers are called wrap", self.worker.on("new", formerly="wrap"), print)
