@@ -1,9 +1,13 @@
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import rota.Failed;
+import rota.Jobs;
 import rota.RotaJob;
 import rota.Run;
 import rota.Skip;
@@ -35,7 +39,25 @@ final class ProtocolWorker {
         }
     }
 
-    public static void main(String[] words) {
+    record Renamed() {
+        @RotaJob(value = "renamed", due = "0 0 29 2 *")
+        void renamed(Run run) {
+            note("began", run);
+        }
+
+        /** An annotation holds only constants, so a proxy supplies the former name. */
+        void register(Worker worker, String former) throws NoSuchMethodException {
+            Method method = Renamed.class.getDeclaredMethod("renamed", Run.class);
+            InvocationHandler elements = (proxy, element, none) ->
+                    element.getName().equals("formerly")
+                            ? new String[] {former}
+                            : element.invoke(method.getAnnotation(RotaJob.class));
+            worker.register(this, method, method, (RotaJob) Proxy.newProxyInstance(
+                    RotaJob.class.getClassLoader(), new Class<?>[] {RotaJob.class}, elements));
+        }
+    }
+
+    public static void main(String[] words) throws NoSuchMethodException {
         Map<String, String> variables = System.getenv();
         int build = Integer.parseInt(variables.getOrDefault("BUILD", "0"));
         long grace = Long.parseLong(variables.getOrDefault("GRACE_MS", "20000"));
@@ -46,6 +68,9 @@ final class ProtocolWorker {
         }
         if (variables.containsKey("FOLLOWER")) {
             worker.register(new Load());
+        }
+        if (variables.containsKey("FORMERLY")) {
+            new Renamed().register(worker, variables.get("FORMERLY"));
         }
         worker.on("wait", run -> await(run, false)).on("deaf", run -> await(run, true));
         worker.register(new ProtocolWorker()).run();
@@ -96,6 +121,14 @@ final class ProtocolWorker {
         Timers timers = new Timers("shop/later");
         run.set("set", timers.set(key, Duration.ofSeconds(90), Map.of("order", 7)));
         run.set("cancelled", timers.cancel(key));
+    }
+
+    @RotaJob("start")
+    void start(Run run, String job) throws Exception {
+        Jobs.Started started = new Jobs().start(job, Map.of("month", "12"));
+        Jobs.Result result = started.await(Duration.ofMinutes(2));
+        run.set("state", result.state());
+        run.set("rows", result.results().getOrDefault("rows", ""));
     }
 
     private static void await(Run run, boolean isDeaf) throws InterruptedException {

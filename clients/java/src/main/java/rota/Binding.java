@@ -105,8 +105,8 @@ final class Binding {
     }
 
     static IllegalArgumentException unsupported(Type type) {
-        return new IllegalArgumentException(
-                type.getTypeName() + " cannot be in a payload; use a record, a Map or a List");
+        return new IllegalArgumentException(type.getTypeName() + " cannot be in a payload; "
+                + "use a record, a Map or a List, or first set your JSON mapper with mapper(...)");
     }
 
     private static void check(Type type, Set<Type> seen) {
@@ -141,6 +141,7 @@ final class Binding {
 
     private static Object record(Map<?, ?> members, Class<?> type, String path) {
         RecordType record = RecordType.of(type);
+        record.checkNames(members.keySet(), path);
         List<Object> components = new ArrayList<>();
         for (Method accessor : record.accessors()) {
             String name = accessor.getName();

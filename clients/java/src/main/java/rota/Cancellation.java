@@ -7,13 +7,20 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Cancellation {
     private final Set<Runnable> actions = ConcurrentHashMap.newKeySet();
     private volatile boolean isOrdered;
+    private volatile boolean isByStop;
     private Thread handler;
 
     boolean isOrdered() {
         return isOrdered;
     }
 
-    void order() {
+    /** Whether the worker's stop was the cause, so that another worker repeats the run. */
+    boolean isByStop() {
+        return isByStop;
+    }
+
+    void order(boolean isByStop) {
+        this.isByStop = isByStop;
         isOrdered = true;
         // An interrupt closes the channel that its thread is in, and waits for that.
         WorkLoop.daemon("cancel", this::interrupt).start();

@@ -2,12 +2,13 @@ package rota;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +18,19 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
@@ -40,6 +45,8 @@ public final class Connection {
     private final Path tokenFile;
     private volatile String token;
     private final HttpClient client;
+    /** Where the next {@link #change} or {@link #ask} goes first. */
+    private final AtomicInteger preferred = new AtomicInteger();
 
     /**
      * Connects only when it is used.
@@ -56,17 +63,30 @@ public final class Connection {
     private Connection(String urls, String token, Path tokenFile, Path authorityFile) {
         this.tokenFile = tokenFile;
         this.urls = Arrays.stream(urls.split(",", -1)).map(Connection::checked).toList();
+        preferred.set(randomNode());
         if (!adopt(Objects.toString(token, ""))) {
             throw new IllegalArgumentException(
                     "set ROTA_TOKEN to a token: rota token create --role worker --app APP");
         }
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2));
+        HttpClient.Builder builder = clientBuilder();
         if (authorityFile != null) {
             builder.sslContext(trusting(authorityFile));
         }
         client = builder.build();
+    }
+
+    /** A copy that shares no socket with the original. */
+    Connection(Connection original) {
+        urls = original.urls;
+        tokenFile = original.tokenFile;
+        token = original.token;
+        client = clientBuilder().sslContext(original.client.sslContext()).build();
+    }
+
+    private static HttpClient.Builder clientBuilder() {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(2));
     }
 
     /**
@@ -82,7 +102,12 @@ public final class Connection {
         return ofEnvironment;
     }
 
-    static Connection from(Map<String, String> variables) {
+    /**
+     * {@return one whose settings come from elsewhere than the environment}
+     *
+     * @param variables named as for {@link #fromEnvironment}
+     */
+    public static Connection from(Map<String, String> variables) {
         String token = variables.getOrDefault("ROTA_TOKEN", "");
         String tokenFile = variables.getOrDefault("ROTA_TOKEN_FILE", "");
         String authorityFile = variables.getOrDefault("ROTA_AUTHORITY_FILE", "");
@@ -127,6 +152,66 @@ public final class Connection {
         return urls.size();
     }
 
+    int randomNode() {
+        return ThreadLocalRandom.current().nextInt(urls.size());
+    }
+
+    /**
+     * Repeats a request with the same key and bytes until a node decides on it. One address may be
+     * a balancer, so there are more attempts than addresses.
+     */
+    <T> T change(
+            String path, Object body, Map<String, String> headers, Class<T> type, String doubt) {
+        Verbatim json = new Verbatim(JsonWriter.write(body));
+        Map<String, String> keyed = new HashMap<>(headers);
+        keyed.put("Idempotency-Key", UUID.randomUUID().toString());
+        Deadline patience = Deadline.in(20_000);
+        IOException trouble = null;
+        Refused refusal = null;
+        int first = preferred.get();
+        for (int attempt = 0; attempt < urls.size()
+                || attempt < urls.size() + 5 && !patience.hasPassed(); attempt++) {
+            try {
+                Thread.sleep(attempt < urls.size() ? 0 : 100);
+                return ask((first + attempt) % urls.size(), path, json, keyed, 10_000, type);
+            } catch (Refused refused) {
+                if (!refused.isAboutNode()) {
+                    throw refused;
+                } else if (refused.status() >= 500) {
+                    trouble = new IOException(refused.getMessage(), refused);
+                }
+                refusal = refused;
+            } catch (IOException error) {
+                trouble = error;
+            } catch (InterruptedException interrupt) {
+                Thread.currentThread().interrupt();
+                trouble = new InterruptedIOException("The thread was interrupted");
+                break;
+            }
+        }
+        throw trouble == null
+                ? refusal
+                : new UncheckedIOException(doubt + " " + trouble.getMessage(), trouble);
+    }
+
+    /** Makes one attempt; after a failure, the next call goes to the next address. */
+    <T> T ask(String path, Object body, long timeoutMillis, Class<T> type)
+            throws IOException, InterruptedException {
+        return ask(preferred.get(), path, body, Map.of(), timeoutMillis, type);
+    }
+
+    private <T> T ask(int node, String path, Object body, Map<String, String> headers,
+            long timeoutMillis, Class<T> type) throws IOException, InterruptedException {
+        HttpRequest.Builder request = post(node, path, body);
+        headers.forEach(request::header);
+        try {
+            return send(request, timeoutMillis, type, () -> {});
+        } catch (IOException | Refused error) {
+            preferred.compareAndSet(node, (node + 1) % urls.size());
+            throw error;
+        }
+    }
+
     HttpRequest.Builder post(int node, String path, Object body) {
         return HttpRequest.newBuilder(URI.create(urls.get(node) + "/v1/" + path))
                 .header("Authorization", "Bearer " + currentToken())
@@ -135,30 +220,31 @@ public final class Connection {
     }
 
     /** Throws {@link Refused} only for a node's own answer, and not for a proxy's. */
-    <T> T send(HttpRequest.Builder builder, long timeoutMillis, Class<T> type)
+    <T> T send(HttpRequest.Builder builder, long timeoutMillis, Class<T> type, Runnable onAccepted)
             throws IOException, InterruptedException {
         HttpRequest request = builder.build();
-        HttpResponse<String> response = exchange(request, timeoutMillis);
-        int status = response.statusCode();
-        String complaint;
+        Exchange.Response response = exchange(request, timeoutMillis, onAccepted);
+        int status = response.status();
+        Refused refusal;
         try {
             Object answer = Objects.requireNonNull(JsonReader.read(response.body()));
-            if (status == 200) {
+            if (status == 200 || status == 202) {
                 return type.cast(Binding.bind(answer, type, "answer"));
             }
-            complaint = ((Wire.Problem) Binding.bind(answer, Wire.Problem.class, "answer")).text();
+            var problem = (Wire.Problem) Binding.bind(answer, Wire.Problem.class, "answer");
+            refusal = new Refused(status, problem.code(), problem.text());
         } catch (RuntimeException error) {
             throw failure(request, "HTTP " + status + ", but not from a Rota node", error);
         }
-        throw new Refused(status, complaint);
+        throw refusal;
     }
 
-    private HttpResponse<String> exchange(HttpRequest request, long timeoutMillis)
+    private Exchange.Response exchange(HttpRequest request, long timeoutMillis, Runnable onAccepted)
             throws IOException, InterruptedException {
         // The request's own timeout would end with the headers. And sendAsync hands its answer to
         // the common pool, which handlers may keep busy.
-        FutureTask<HttpResponse<String>> exchange =
-                new FutureTask<>(() -> client.send(request, HttpResponse.BodyHandlers.ofString()));
+        FutureTask<Exchange.Response> exchange =
+                new FutureTask<>(() -> Exchange.send(client, request, onAccepted));
         SENDERS.execute(exchange);
         try {
             return exchange.get(timeoutMillis, TimeUnit.MILLISECONDS);

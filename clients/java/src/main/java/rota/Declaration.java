@@ -13,7 +13,7 @@ final class Declaration {
     static Optional<Wire.Job> of(RotaJob job) {
         if (job.due().isEmpty() && !job.timers() && job.spec().isEmpty()) {
             String others = job.zone() + job.job() + job.payload() + job.timeout();
-            if (!others.isEmpty() || job.retries() != 0) {
+            if (!others.isEmpty() || job.retries() != 0 || job.formerly().length > 0) {
                 throw new IllegalArgumentException("it has settings of a job, but declares none; "
                         + "add due, timers = true, or spec = \"{}\"");
             }
@@ -26,7 +26,7 @@ final class Declaration {
             putOnce(task, "payload", read("payload", job.payload()));
         }
         spec.put("worker", task);
-        putGiven(spec, "schedule", job.due());
+        putGiven(spec, "schedule", job.due().equals("-") ? "" : job.due());
         putGiven(spec, "time_zone", job.zone());
         putGiven(spec, "timeout", job.timeout());
         if (job.retries() != 0) {
@@ -35,7 +35,11 @@ final class Declaration {
         if (job.timers()) {
             spec.putIfAbsent("timers", Map.of());
         }
-        return Optional.of(new Wire.Job(job.job().isEmpty() ? job.value() : job.job(), spec));
+        if (job.formerly().length > 8) {
+            throw new IllegalArgumentException("formerly has more than 8 names; remove the oldest");
+        }
+        return Optional.of(new Wire.Job(job.job().isEmpty() ? job.value() : job.job(), spec,
+                job.formerly().length == 0 ? null : List.of(job.formerly())));
     }
 
     /** With the job's name in place of its number in the request. */

@@ -1,6 +1,8 @@
 package rota;
 
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Deque;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -16,22 +18,40 @@ record End(Wire.State state, String why, Throwable error) {
     }
 
     /** Calls the handler in this thread, and logs what has made it fail. */
-    static End of(Handler handler, Run run) {
+    static End of(Handler handler, List<Listener> listeners, Run run) {
+        Deque<AutoCloseable> scopes = new LinkedList<>();
         Run.CURRENT.set(run);
         try {
+            for (Listener listener : listeners) {
+                scopes.push(listener.around(run));
+            }
             run.check();
             handler.handle(run);
             // Also after a cancellation: it may have done all its work, which must not be repeated.
             return new End(Wire.State.succeeded, "", null);
         } catch (Throwable error) {
-            return by(unwrapped(error), run);
+            End end = by(unwrapped(error), run);
+            if (end.state == Wire.State.failed) {
+                WorkLoop.LOG.log(System.Logger.Level.ERROR,
+                        "run " + run.id() + " of job " + run.job() + " has failed", end.error);
+            }
+            return end;
         } finally {
+            run.cancellation.leave();
+            scopes.stream().filter(Objects::nonNull).forEach(End::close);
             Run.CURRENT.remove();
         }
     }
 
+    /** The end of a run that a stopping worker hands back. */
+    static End byStop(Throwable error) {
+        return new End(Wire.State.cancelled, "stop", error);
+    }
+
     Long retryMillis() {
-        return error instanceof Failed failed ? failed.retryMillis() : null;
+        return state == Wire.State.failed && error instanceof Failed failed
+                ? failed.retryMillis()
+                : null;
     }
 
     void tell(List<Listener> listeners, Run run) {
@@ -39,7 +59,7 @@ record End(Wire.State state, String why, Throwable error) {
             try {
                 if (error == null) {
                     listener.succeeded(run);
-                } else if (error instanceof Skip) {
+                } else if (state == Wire.State.skipped) {
                     listener.skipped(run, why);
                 } else {
                     listener.failed(run, error);
@@ -50,10 +70,19 @@ record End(Wire.State state, String why, Throwable error) {
         }
     }
 
+    private static void close(AutoCloseable scope) {
+        try {
+            scope.close();
+        } catch (Throwable fault) {
+            WorkLoop.LOG.log(System.Logger.Level.WARNING, "a listener has failed", fault);
+        }
+    }
+
     private static End by(Throwable error, Run run) {
-        if (error instanceof Skip) {
+        boolean isByStop = run.cancellation.isByStop();
+        if (error instanceof Skip && !isByStop) {
             return new End(Wire.State.skipped, error.getMessage(), error);
-        } else if (error instanceof Failed) {
+        } else if (error instanceof Failed && !isByStop) {
             if (error.getCause() != null) {
                 run.log(error.getCause());
             }
@@ -65,7 +94,7 @@ record End(Wire.State state, String why, Throwable error) {
                 || error instanceof CancellationException)) {
             run.log(error);
         }
-        return new End(Wire.State.cancelled, "", error);
+        return isByStop ? byStop(error) : new End(Wire.State.cancelled, "", error);
     }
 
     private static Throwable unwrapped(Throwable error) {

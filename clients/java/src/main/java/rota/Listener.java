@@ -1,12 +1,23 @@
 package rota;
 
 /**
- * Hears how each handler has ended, in that handler's thread.
+ * Is called around each handler and after its end, in that handler's thread.
  *
  * <p>The end is already on its way to the node, so a listener cannot change it or add to the run's
  * log. The run keeps its slot in the worker until the listeners have returned.
  */
 public interface Listener {
+    /**
+     * Prepares the thread for a handler, for example with a logging context or a span.
+     *
+     * @param run its run
+     * @return what is closed when the handler has ended and its exception is logged
+     * @throws Exception to end the run as if the handler had thrown it, without calling that
+     */
+    default AutoCloseable around(Run run) throws Exception {
+        return () -> {};
+    }
+
     /**
      * The handler has returned.
      *

@@ -16,14 +16,20 @@ import java.util.concurrent.Future;
 
 /** Calls a method of the application, and waits for the work that it hands back. */
 record MethodHandler(Object target, Method called, Method declared) implements Handler {
-    MethodHandler {
+    /** Throws {@code IllegalArgumentException} for a method that cannot be a handler. */
+    static Handler checked(Object target, Method called, Method declared, PayloadMapper mapper) {
+        if (Arrays.stream(declared.getParameterTypes())
+                .anyMatch(type -> type.getName().equals("kotlin.coroutines.Continuation"))) {
+            throw new IllegalArgumentException("a suspend fun cannot be a handler; "
+                    + "remove suspend, and call runBlocking { ... } in its body");
+        }
         List<Type> payloads = Arrays.stream(declared.getGenericParameterTypes())
                 .filter(type -> type != Run.class)
                 .toList();
         if (payloads.size() > 1) {
             throw new IllegalArgumentException("it may take only a Run and one payload");
         }
-        payloads.forEach(Binding::check);
+        payloads.forEach(type -> Payloads.check(type, mapper));
         // A false, or a publisher that nobody subscribes to, would count as a success.
         Class<?> result = declared.getReturnType();
         if (result != void.class && !CompletionStage.class.isAssignableFrom(result)
@@ -32,6 +38,7 @@ record MethodHandler(Object target, Method called, Method declared) implements H
                     + "; return void or a CompletionStage, and throw to fail");
         }
         called.setAccessible(true);
+        return new MethodHandler(target, called, declared);
     }
 
     /** Those of a class and of all that it inherits from; the lowest annotation of each counts. */

@@ -10,13 +10,18 @@ final class OpenRun {
     record Told(OpenRun run, Wire.Item item, Output.Piece piece, boolean isAll) {}
 
     static final long GRACE_MILLIS = 5_000;
+    /** How long a node keeps a run without a report. */
+    private static final long KEPT_MILLIS = 30_000;
 
     final Run run;
     private final Handler handler;
     private final List<Listener> listeners;
     /** Must not wait for anything. */
     private final Runnable onNews;
+    private final StallClock clock;
     private Deadline leaseEnd;
+    /** Until when, by {@link #clock}, a lease that has ended may still be renewed; or null. */
+    private Long askingEnd;
     /** Null until it is cancelled. */
     private Deadline graceEnd;
     /** Null until a node has said go. */
@@ -27,10 +32,11 @@ final class OpenRun {
     private volatile String overruling;
     private boolean isOurs = true;
 
-    OpenRun(Wire.Offer offer, Handler handler, List<Listener> listeners, Runnable onNews) {
-        this.run = new Run(offer, this::checkLease);
-        this.handler = handler;
-        this.listeners = listeners;
+    OpenRun(Wire.Offer offer, WorkLoop.Settings settings, StallClock clock, Runnable onNews) {
+        this.run = new Run(offer, settings.mapper(), this::awaitLease);
+        this.handler = settings.handlers().get(offer.handler());
+        this.listeners = settings.listeners();
+        this.clock = clock;
         this.onNews = onNews;
     }
 
@@ -54,27 +60,30 @@ final class OpenRun {
 
     /** With at most {@code room} bytes of output; an end goes only with the last of that. */
     synchronized Told tell(int room, boolean isLeaving) {
+        if (isLeaving) {
+            returnUnlessBegun();
+        }
         Output.Piece piece = run.output.unsent(room);
         boolean isAll = piece.isAll() && room > 0;
         Wire.State going = thread == null ? Wire.State.started : Wire.State.running;
         End told = end != null && isAll ? end : new End(going, "", null);
-        String why = told.state() == Wire.State.cancelled && isLeaving ? "stop" : told.why();
         Wire.Item item = new Wire.Item(run.id(), run.fence(), told.state(), piece.offset(),
-                piece.text(), why, told.retryMillis());
+                piece.text(), told.why(), told.retryMillis());
         return new Told(this, item, piece, isAll);
     }
 
     synchronized void obey(Wire.Entry entry, Deadline newLeaseEnd) {
         leaseEnd = newLeaseEnd;
+        askingEnd = leaseEnd.hasPassed() ? askingEnd : null;
         if (isRunning()) {
             overruling = entry.go() ? entry.cancel() : "the run is no longer this worker's";
         }
         if (!entry.go()) {
             isOurs = false;
-            cancel(GRACE_MILLIS);
+            cancel(GRACE_MILLIS, false);
         } else if (thread != null || end != null) {
             if (entry.cancel() != null) {
-                cancel(Objects.requireNonNullElse(entry.grace_ms(), GRACE_MILLIS));
+                cancel(Objects.requireNonNullElse(entry.grace_ms(), GRACE_MILLIS), false);
             }
         } else if (entry.cancel() != null) {
             finish(new End(Wire.State.cancelled, "", null));
@@ -83,17 +92,53 @@ final class OpenRun {
         }
     }
 
-    synchronized void checkLease() {
-        if (isRunning() && leaseEnd.hasPassed()) {
-            giveUp("no node has renewed its lease in time");
+    synchronized void returnUnlessBegun() {
+        if (thread == null && end == null) {
+            finish(End.byStop(null));
         }
     }
 
+    synchronized void cancelForStop() {
+        giveUp("the worker was told to stop, and its grace is over", true);
+    }
+
+    /** Cancels the run if its lease has ended, unless the process was stalled and can still ask. */
+    synchronized void checkLease() {
+        if (!lacksLease()) {
+            return;
+        }
+        askingEnd = Objects.requireNonNullElseGet(askingEnd, clock::recoveryEnd);
+        if (clock.awakeMillis() < askingEnd && !leaseEnd.plus(KEPT_MILLIS).hasPassed()) {
+            onNews.run();
+        } else {
+            giveUp("no node has renewed its lease in time", false);
+        }
+    }
+
+    /** Holds the caller back until the run has a lease or is cancelled. */
+    private synchronized void awaitLease() {
+        boolean wasInterrupted = false;
+        for (checkLease(); lacksLease(); checkLease()) {
+            try {
+                wait(50);
+            } catch (InterruptedException interrupt) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean lacksLease() {
+        return isRunning() && graceEnd == null && leaseEnd.hasPassed();
+    }
+
     /** Cancels for a cause that the node cannot know, and so writes it into the log. */
-    synchronized void giveUp(String cause) {
+    private void giveUp(String cause, boolean isByStop) {
         if (isRunning() && graceEnd == null) {
             run.log("rota worker: giving this run up: " + cause);
-            cancel(GRACE_MILLIS);
+            cancel(GRACE_MILLIS, isByStop);
         }
     }
 
@@ -112,10 +157,10 @@ final class OpenRun {
     }
 
     /** Only once, since a second interrupt would hit the handler's cleanup. */
-    private void cancel(long graceMillis) {
+    private void cancel(long graceMillis, boolean isByStop) {
         if (isRunning() && graceEnd == null) {
             graceEnd = Deadline.in(graceMillis);
-            run.cancellation.order();
+            run.cancellation.order(isByStop);
         }
     }
 
@@ -124,9 +169,8 @@ final class OpenRun {
         End reached = new End(Wire.State.failed, "the handler's error cannot be described", null);
         try {
             run.cancellation.enter();
-            reached = End.of(handler, run);
+            reached = End.of(handler, listeners, run);
             finish(reached);
-            run.cancellation.leave();
             End heard = overruling == null || reached.state() != Wire.State.succeeded
                     ? reached
                     : new End(Wire.State.cancelled, "", new CancellationException(overruling));

@@ -21,7 +21,7 @@ public @interface RotaJob {
     /** {@return the handler's name, which jobs write as {@code worker.handler}} */
     String value();
 
-    /** {@return the schedule: cron text, {@code @every 5m}, or {@code @at TIME}} */
+    /** {@return the schedule: cron text, {@code @every 5m}, {@code @at TIME}, or "-" for none} */
     String due() default "";
 
     /** {@return the IANA name of the schedule's time zone; UTC by default} */
@@ -32,6 +32,9 @@ public @interface RotaJob {
 
     /** {@return the job's name, if that is not the handler's} */
     String job() default "";
+
+    /** {@return up to eight earlier names of the job, whose timers and history it takes over} */
+    String[] formerly() default {};
 
     /** {@return the payload of the job's runs, as JSON of at most 64 KiB} */
     String payload() default "";

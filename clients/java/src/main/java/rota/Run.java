@@ -33,13 +33,16 @@ public final class Run {
     final Wire.Offer offer;
     final Output output = new Output();
     final Cancellation cancellation = new Cancellation();
-    /** Cancels the run if its lease has ended. */
-    private final Runnable checkLease;
+    /** Null for the built-in binding. */
+    private final PayloadMapper mapper;
+    /** Returns when the run has a lease or is cancelled. */
+    private final Runnable awaitLease;
     private final Map<String, String> results = new ConcurrentHashMap<>();
 
-    Run(Wire.Offer offer, Runnable checkLease) {
+    Run(Wire.Offer offer, PayloadMapper mapper, Runnable awaitLease) {
         this.offer = offer;
-        this.checkLease = checkLease;
+        this.mapper = mapper;
+        this.awaitLease = awaitLease;
     }
 
     /** {@return the run whose handler this thread is in} */
@@ -116,12 +119,13 @@ public final class Run {
      */
     @SuppressWarnings("unchecked") // The keys of JSON are strings.
     public Map<String, Object> payload() {
-        return payload(Map.class);
+        return (Map<String, Object>) bindPayload(Map.class, null);
     }
 
     /**
      * {@return the payload as a record or another type} Unknown fields are ignored. A missing field
-     * is null or an empty {@code Optional}, and must not be a primitive.
+     * is null or an empty {@code Optional}, and must not be a primitive. With a {@link
+     * Worker#mapper}, the types and rules are those of the mapper.
      *
      * @param <T> made of records, {@code Map}, {@code List}, {@code Set}, {@code Optional}, enums,
      *     strings, numbers, booleans, {@code UUID}, and the dates and times of {@code java.time}
@@ -130,7 +134,7 @@ public final class Run {
      */
     @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive.
     public <T> T payload(Class<T> type) {
-        Binding.check(type);
+        Payloads.check(type, mapper);
         return (T) bindPayload(type);
     }
 
@@ -195,12 +199,13 @@ public final class Run {
 
     /** {@return whether a kill, a timeout, a lost lease or the worker's stop wants it to end} */
     public boolean isCancelled() {
-        checkLease.run();
+        awaitLease.run();
         return cancellation.isOrdered();
     }
 
     /**
-     * Call this before each effect, and in loops that no interrupt reaches.
+     * Call this before each effect, and in loops that no interrupt reaches. After a pause of the
+     * JVM it waits up to 3 s for a node to confirm the run.
      *
      * @throws CancellationException if the run {@link #isCancelled}; it takes the interrupt's
      *     place, so that the handler can clean up
@@ -229,10 +234,12 @@ public final class Run {
     }
 
     Object bindPayload(Type type) {
-        boolean wantsObject = Binding.raw(type) == Map.class || Binding.raw(type).isRecord();
-        Object payload = offer.payload() == null && wantsObject ? Map.of() : exactPayload();
+        return bindPayload(type, mapper);
+    }
+
+    private Object bindPayload(Type type, PayloadMapper chosen) {
         try {
-            return Binding.bind(payload, type, "payload");
+            return Payloads.read(exactPayload(), type, chosen);
         } catch (IllegalArgumentException error) {
             throw new Failed(error.getMessage(), error.getCause()).withoutRetry();
         }

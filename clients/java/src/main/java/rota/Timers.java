@@ -1,16 +1,15 @@
 package rota;
 
-import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +19,12 @@ import java.util.function.Supplier;
  * {@link Refused} for a wrong request, and {@code UncheckedIOException} if no node answers.
  */
 public final class Timers {
-    private static final String IN_DOUBT = "the timer may or may not be changed; call again. ";
+    /** The build of each app for which this process has made a worker. */
+    static final Map<String, Long> PROCESS_BUILDS = new ConcurrentHashMap<>();
+    /** The mapper that a worker was last given, so that payloads are written as they are read. */
+    static volatile PayloadMapper processMapper;
+
+    private static final String IN_DOUBT = "the timer may or may not be changed; call again.";
     /** Over 31 years, and less than every Unix time since 2001. */
     private static final long DATE_LIKE_SECONDS = 1_000_000_000;
 
@@ -28,6 +32,8 @@ public final class Timers {
     private final Supplier<Connection> connection;
     private final String ifExists;
     private final String traceparent;
+    private final PayloadMapper mapper;
+    private final Map<String, Long> builds;
 
     /**
      * Reaches the nodes by {@link Connection#fromEnvironment}, once it is used.
@@ -35,7 +41,7 @@ public final class Timers {
      * @param job the name that {@code rota job list} shows
      */
     public Timers(String job) {
-        this(job, Connection::fromEnvironment, "keep", null);
+        this(job, Connection::fromEnvironment, "keep", null, null, Map.of());
     }
 
     /**
@@ -45,20 +51,23 @@ public final class Timers {
      * @param connection a worker's token reaches the jobs of its app
      */
     public Timers(String job, Connection connection) {
-        this(job, () -> connection, "keep", null);
+        this(job, () -> connection, "keep", null, null, Map.of());
     }
 
     private Timers(
-            String job, Supplier<Connection> connection, String ifExists, String traceparent) {
+            String job, Supplier<Connection> connection, String ifExists, String traceparent,
+            PayloadMapper mapper, Map<String, Long> builds) {
         this.job = job;
         this.connection = connection;
         this.ifExists = ifExists;
         this.traceparent = traceparent;
+        this.mapper = mapper;
+        this.builds = builds;
     }
 
     /** {@return a copy whose timers take the place of those with the same key} */
     public Timers replacing() {
-        return new Timers(job, connection, "replace", traceparent);
+        return new Timers(job, connection, "replace", traceparent, mapper, builds);
     }
 
     /**
@@ -68,7 +77,32 @@ public final class Timers {
      * @param traceparent the W3C trace context of that span
      */
     public Timers linkedTo(String traceparent) {
-        return new Timers(job, connection, ifExists, traceparent);
+        return new Timers(job, connection, ifExists, traceparent, mapper, builds);
+    }
+
+    /**
+     * {@return a copy whose payloads the application's own JSON mapper writes}
+     *
+     * @param mapper by default the last one that {@link Worker#mapper} was given in this process
+     */
+    public Timers mapper(PayloadMapper mapper) {
+        return new Timers(job, connection, ifExists, traceparent, mapper, builds);
+    }
+
+    /**
+     * {@return a copy whose timers go to this build or a later one} Only a process without a {@link
+     * Worker} needs it.
+     *
+     * @param app the application that runs the job
+     * @param build as for {@link Worker#build}
+     */
+    public Timers build(String app, long build) {
+        return new Timers(job, connection, ifExists, traceparent, mapper, Map.of(app, build));
+    }
+
+    /** {@return the job's name} */
+    public String job() {
+        return job;
     }
 
     /**
@@ -81,12 +115,23 @@ public final class Timers {
      * @throws IllegalArgumentException if the delay looks like a Unix time
      */
     public boolean set(String key, Duration delay, Object payload) {
+        return prepare(key, delay, payload).getAsBoolean();
+    }
+
+    /**
+     * {@return a call of {@code set} to make later, such as after a commit}
+     *
+     * @param key that of the timer
+     * @param delay counts from that call
+     * @param payload is turned into JSON now
+     */
+    public BooleanSupplier prepare(String key, Duration delay, Object payload) {
         if (delay.getSeconds() >= DATE_LIKE_SECONDS) {
             throw new IllegalArgumentException("a delay of " + delay.getSeconds()
                     + " seconds looks like a date; give an Instant");
         }
         String in = Math.max(0, delay.toMillis()) + "ms";
-        return set(key, null, in, payload);
+        return prepare(key, null, in, payload);
     }
 
     /**
@@ -98,8 +143,19 @@ public final class Timers {
      * @return false if the key was there already, or was cancelled, and stays as it is
      */
     public boolean set(String key, Instant time, Object payload) {
+        return prepare(key, time, payload).getAsBoolean();
+    }
+
+    /**
+     * {@return a call of {@code set} to make later, such as after a commit}
+     *
+     * @param key that of the timer
+     * @param time when the job starts
+     * @param payload is turned into JSON now
+     */
+    public BooleanSupplier prepare(String key, Instant time, Object payload) {
         String at = time.truncatedTo(ChronoUnit.MILLIS).toString();
-        return set(key, at, null, payload);
+        return prepare(key, at, null, payload);
     }
 
     /**
@@ -113,43 +169,29 @@ public final class Timers {
                 .equals("cancelled");
     }
 
-    private boolean set(String key, String at, String in, Object payload) {
-        Verbatim text = payload == null ? null : Verbatim.of(payload);
-        return !send(new Wire.TimerChange(key, null, at, in, text, ifExists)).equals("kept");
+    private BooleanSupplier prepare(String key, String at, String in, Object payload) {
+        PayloadMapper chosen = mapper == null ? processMapper : mapper;
+        Verbatim text = payload == null ? null : Verbatim.of(Payloads.write(payload, chosen));
+        return () -> !send(new Wire.TimerChange(key, null, at, in, text, ifExists)).equals("kept");
+    }
+
+    private Map<String, String> headers() {
+        Map<String, String> headers = new TreeMap<>();
+        Map<String, Long> all = new TreeMap<>(PROCESS_BUILDS);
+        all.putAll(builds);
+        all.values().removeIf(build -> build <= 0);
+        all.forEach((app, build) ->
+                headers.merge("Rota-Build", app + "=" + build, (list, next) -> list + "," + next));
+        Optional.ofNullable(traceparent)
+                .or(() -> Run.current().flatMap(Run::traceparent))
+                .ifPresent(link -> headers.put("traceparent", link));
+        return headers;
     }
 
     private String send(Wire.TimerChange change) {
-        String requestKey = UUID.randomUUID().toString();
-        IOException trouble = null;
-        for (int node = 0; node < connection.get().nodeCount(); node++) {
-            try {
-                return sendTo(node, change, requestKey);
-            } catch (Refused refusal) {
-                if (refusal.status() < 500) {
-                    throw refusal;
-                }
-                trouble = new IOException(refusal.getMessage(), refusal);
-            } catch (IOException error) {
-                trouble = error;
-            } catch (InterruptedException interrupt) {
-                Thread.currentThread().interrupt();
-                trouble = new InterruptedIOException("The thread was interrupted");
-                break;
-            }
-        }
-        throw new UncheckedIOException(IN_DOUBT + trouble.getMessage(), trouble);
-    }
-
-    private String sendTo(int node, Wire.TimerChange change, String requestKey)
-            throws IOException, InterruptedException {
         String path = "jobs/" + Connection.escaped(job) + "/timers:batch";
-        HttpRequest.Builder request = connection.get()
-                .post(node, path, Map.of("items", List.of(change)))
-                .header("Idempotency-Key", requestKey);
-        Optional.ofNullable(traceparent)
-                .or(() -> Run.current().flatMap(Run::traceparent))
-                .ifPresent(link -> request.header("traceparent", link));
-        Wire.TimerResults results = connection.get().send(request, 10_000, Wire.TimerResults.class);
+        Wire.TimerResults results = connection.get().change(path, Map.of("items", List.of(change)),
+                headers(), Wire.TimerResults.class, IN_DOUBT);
         String result = results.items().get(0).result();
         if (result.equals("over-quota")) {
             throw new Refused(403, "the tenant has reached its quota of timers");

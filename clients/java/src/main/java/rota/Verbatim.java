@@ -25,9 +25,9 @@ record Verbatim(String text) {
     }
 
     /** A payload with half characters escaped, which UTF-8 would turn into question marks. */
-    static Verbatim of(Object payload) {
+    static Verbatim of(String json) {
         StringBuilder text = new StringBuilder();
-        JsonWriter.write(payload).codePoints().forEach(point -> text.append(
+        json.codePoints().forEach(point -> text.append(
                 Character.getType(point) == Character.SURROGATE
                         ? "\\u" + Integer.toHexString(point)
                         : Character.toString(point)));

@@ -31,11 +31,11 @@ final class Wire {
 
     record Entry(boolean go, String cancel, Long grace_ms, Boolean taken, Long lease_ms) {}
 
-    record Job(String name, Map<String, Object> spec) {}
+    record Job(String name, Map<String, Object> spec, List<String> formerly) {}
 
-    record Declared(Optional<List<Outcome>> results) {}
+    record Declared(Optional<List<Outcome>> results, Optional<Long> repeat_ms) {}
 
-    record Outcome(String name, Optional<List<String>> warnings) {}
+    record Outcome(String name, String action, String detail, Optional<List<String>> warnings) {}
 
     record TimerChange(
             String key, String op, String at, String in, Object payload, String if_exists) {}
@@ -44,7 +44,15 @@ final class Wire {
 
     record TimerResult(String result) {}
 
-    record Problem(String detail, String hint, List<Fault> errors) {
+    record Start(String job, Map<String, String> parameters) {}
+
+    record Started(String job, String instant) {}
+
+    record Result(
+            String state, boolean finished, Optional<String> run, Optional<String> reason,
+            Optional<Map<String, String>> results) {}
+
+    record Problem(String code, String detail, String hint, List<Fault> errors) {
         String text() {
             String sentence = detail.endsWith(".") ? detail : detail + ".";
             String place = errors == null || errors.isEmpty() ? null : errors.get(0).pointer();

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ import java.util.concurrent.locks.LockSupport;
 final class WorkLoop {
     record Settings(
             String app, long build, int slots, long graceMillis, Connection connection,
-            Map<String, Handler> handlers, List<Wire.Job> jobs, List<Listener> listeners) {}
+            Map<String, Handler> handlers, List<Wire.Job> jobs, List<Listener> listeners,
+            PayloadMapper mapper) {}
 
     private enum Request { POLL, REPORT, DECLARATION }
 
@@ -43,6 +45,8 @@ final class WorkLoop {
     final CompletableFuture<Void> over = new CompletableFuture<>();
 
     private final Settings settings;
+    /** Separate, so that a refused poll does not go on with the sockets of the reports. */
+    private final Connection polls;
     private final String name = uniqueName();
     private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
     private final Map<Request, Thread> threads = new ConcurrentHashMap<>();
@@ -57,6 +61,10 @@ final class WorkLoop {
     private final CountDownLatch known = new CountDownLatch(1);
     /** A new token takes a moment to reach every node. */
     private final Deadline tokenPatience = Deadline.in(3_000);
+    private final StallClock clock = new StallClock(() -> Deadline.in(0));
+    /** How many polls in a row have got a 503; only the polling thread uses it. */
+    private long unavailablePolls;
+    private volatile Deadline healthEnd = Deadline.in(0);
     private volatile Deadline leftAt;
     private volatile boolean isLeaveHeard;
     private volatile Refused refusal;
@@ -64,6 +72,9 @@ final class WorkLoop {
 
     WorkLoop(Settings settings) {
         this.settings = settings;
+        polls = new Connection(settings.connection());
+        pollNode.set(settings.connection().randomNode());
+        reportNode.set(pollNode.get());
     }
 
     static Thread daemon(String name, Runnable work) {
@@ -91,11 +102,17 @@ final class WorkLoop {
             leftAt = Deadline.in(0);
             news.release();
             freedSlots.release();
-            if (pollNode.get() != reportNode.get()) {
-                // That node does not hear of the leave.
-                threads.get(Request.POLL).interrupt();
-            }
+            // The poll may be at a node that does not hear of the leave.
+            threads.get(Request.POLL).interrupt();
         }
+    }
+
+    boolean isHealthy() {
+        return leftAt == null && !healthEnd.hasPassed();
+    }
+
+    private void renewHealth() {
+        healthEnd = Deadline.in(60_000);
     }
 
     /** Whether the loop would wait for the calling thread. */
@@ -127,6 +144,7 @@ final class WorkLoop {
     private void watch() {
         while (!isDone()) {
             try {
+                clock.tick();
                 open.values().forEach(this::enforceDeadlines);
                 freeSlots();
             } catch (OutOfMemoryError ofAHandler) {
@@ -145,7 +163,7 @@ final class WorkLoop {
     private void enforceDeadlines(OpenRun run) {
         run.checkLease();
         if (hasLeftFor(settings.graceMillis())) {
-            run.giveUp("the worker was told to stop, and its grace is over");
+            run.cancelForStop();
         }
         if (run.demandsExit()) {
             // A logger may buffer, and shutdown hooks would wait for this very handler.
@@ -224,13 +242,18 @@ final class WorkLoop {
                 return 5_000;
             }
             leaveNode(asked, request);
-            return RETRY_MILLIS;
+            return request == Request.POLL ? pauseAfterPoll(error) : RETRY_MILLIS;
         }
+    }
+
+    private long pauseAfterPoll(Throwable error) {
+        boolean isUnavailable = error instanceof Refused refused && refused.status() == 503;
+        return isUnavailable && ++unavailablePolls <= 8 ? 50 : RETRY_MILLIS;
     }
 
     private void leaveNode(int asked, Request failed) {
         int next = (asked + 1) % settings.connection().nodeCount();
-        boolean hasPollMoved = next != asked && pollNode.compareAndSet(asked, next);
+        boolean hasPollMoved = pollNode.compareAndSet(asked, next);
         if (failed == Request.REPORT) {
             reportNode.compareAndSet(asked, next);
             if (hasPollMoved) {
@@ -241,6 +264,11 @@ final class WorkLoop {
     }
 
     private void complain(Request request, Throwable error) {
+        // A declaration's 403 is about its jobs, and not about the token.
+        if (error instanceof Refused refused && (refused.status() == 401
+                || refused.status() == 403 && request != Request.DECLARATION)) {
+            healthEnd = Deadline.in(0);
+        }
         if (error instanceof Refused refused && isFinal(request, refused.status())) {
             if (refusal == null) {
                 refusal = refused;
@@ -265,28 +293,38 @@ final class WorkLoop {
 
     private long declare(int asked) throws IOException, InterruptedException {
         String query = "from=" + Connection.escaped(settings.app()) + "&build=" + settings.build();
+        Connection connection = settings.connection();
+        HttpRequest.Builder request = connection
+                .post(asked, "apply?" + query, Map.of("items", settings.jobs()))
+                .header("Rota-Worker", name);
+        Wire.Declared declared;
         try {
-            Object body = Map.of("items", settings.jobs());
-            send(asked, "apply?" + query, body, 30_000, Wire.Declared.class)
-                    .results().orElse(List.of()).forEach(this::logWarnings);
+            declared = connection.send(request, 30_000, Wire.Declared.class, () -> {});
         } catch (Refused refused) {
             throw Declaration.naming(settings.jobs(), refused);
         }
+        declared.results().orElse(List.of()).forEach(this::logOutcome);
         if (ready.complete(null)) {
             LOG.log(Level.INFO, "worker " + name + " of " + settings.app() + " has the handlers "
                     + settings.handlers().keySet());
         }
         complaints.clear();
         // Again and again: after a rollback this build is the greatest once more.
-        return 60_000;
+        return Math.max(50, declared.repeat_ms().orElse(60_000L));
     }
 
-    private void logWarnings(Wire.Outcome outcome) {
+    private void logOutcome(Wire.Outcome outcome) {
+        if ("refused".equals(outcome.action())) {
+            logOnce(Level.ERROR, "job " + outcome.name() + " is refused: " + outcome.detail());
+        }
         for (String warning : outcome.warnings().orElse(List.of())) {
-            String line = "job " + outcome.name() + ": " + warning;
-            if (warnings.add(line)) {
-                LOG.log(Level.WARNING, line);
-            }
+            logOnce(Level.WARNING, "job " + outcome.name() + ": " + warning);
+        }
+    }
+
+    private void logOnce(Level level, String line) {
+        if (warnings.add(line)) {
+            LOG.log(level, line);
         }
     }
 
@@ -295,16 +333,16 @@ final class WorkLoop {
                 List.copyOf(settings.handlers().keySet()), settings.slots() - open.size(),
                 settings.slots(), 25_000);
         Deadline soon = Deadline.in(1_000);
-        List<Wire.Offer> offers = send(asked, "work:poll", poll, 35_000, Wire.Offers.class).runs();
+        List<Wire.Offer> offers = polls.send(polls.post(asked, "work:poll", poll),
+                35_000, Wire.Offers.class, this::renewHealth).runs();
+        unavailablePolls = 0;
         if (offers.isEmpty()) {
             // A node that stops answers at once.
             return soon.hasPassed() ? 0 : RETRY_MILLIS;
         }
         reportNode.set(asked);
         for (Wire.Offer offer : offers) {
-            Handler handler = settings.handlers().get(offer.handler());
-            open.putIfAbsent(
-                    offer.run(), new OpenRun(offer, handler, settings.listeners(), news::release));
+            open.putIfAbsent(offer.run(), new OpenRun(offer, settings, clock, news::release));
         }
         news.release();
         return 0;
@@ -316,7 +354,12 @@ final class WorkLoop {
         Wire.Report report = new Wire.Report(settings.app(), settings.build(), name, isLeaving,
                 all.stream().map(OpenRun.Told::item).toList());
         Deadline sentAt = Deadline.in(0);
-        Wire.Answer answer = send(asked, "work:report", report, 3_000, Wire.Answer.class);
+        Connection connection = settings.connection();
+        Wire.Answer answer = connection.send(
+                connection.post(asked, "work:report", report), 3_000, Wire.Answer.class, () -> {});
+        if (open.size() >= settings.slots()) {
+            renewHealth();
+        }
         long pauseMillis = answer.beat_ms();
         for (OpenRun.Told told : all) {
             Wire.Entry entry = answer.runs().get(told.item().run());
@@ -325,6 +368,9 @@ final class WorkLoop {
             } else if (!over.isDone()) {
                 told.run().run.output.confirm(told.piece());
                 long leaseMillis = entry.lease_ms() == null ? answer.lease_ms() : entry.lease_ms();
+                if (leftAt != null) {
+                    told.run().returnUnlessBegun();
+                }
                 told.run().obey(entry, sentAt.plus(leaseMillis));
                 pauseMillis = told.isAll() ? pauseMillis : 0;
                 if (Boolean.TRUE.equals(entry.taken())) {
@@ -355,15 +401,11 @@ final class WorkLoop {
         return all;
     }
 
-    private <T> T send(int asked, String path, Object body, long timeoutMillis, Class<T> type)
-            throws IOException, InterruptedException {
-        Connection connection = settings.connection();
-        return connection.send(connection.post(asked, path, body), timeoutMillis, type);
-    }
-
     private static String uniqueName() {
         String chance = UUID.randomUUID().toString().substring(0, 8);
-        return hostName() + "/" + ProcessHandle.current().pid() + "/" + chance;
+        // The name is also sent as a header.
+        String host = hostName().replaceAll("[^!-~]", "_");
+        return host + "/" + ProcessHandle.current().pid() + "/" + chance;
     }
 
     private static String hostName() {

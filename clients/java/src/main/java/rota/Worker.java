@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 public final class Worker implements AutoCloseable {
     private final String app;
     private final Map<String, Handler> handlers = new TreeMap<>();
+    private final Map<String, Handler> formerHandlers = new TreeMap<>();
     private final List<Wire.Job> jobs = new ArrayList<>();
-    private final List<Listener> listeners = new ArrayList<>();
+    private final List<Listener> listeners = new ArrayList<>(LoggingContext.ifAvailable());
     private long build;
     private int slots = 4;
     private Duration grace = Duration.ofSeconds(20);
     private Connection connection;
+    private PayloadMapper mapper;
     private volatile WorkLoop loop;
 
     /**
@@ -40,13 +42,30 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Says which release this is; the greatest living build declares the jobs.
+     * Says which release this is; the greatest living build declares the jobs. Timers that this
+     * process sets go to this build or a later one.
      *
      * @param build 0 by default
      * @return this worker
      */
     public Worker build(long build) {
-        return changed(() -> this.build = build);
+        return changed(() -> {
+            this.build = build;
+            Timers.PROCESS_BUILDS.put(app, build);
+        });
+    }
+
+    /**
+     * Has the application's own JSON mapper read payloads; call it before {@link #register}.
+     *
+     * @param mapper also becomes the default of all {@link Timers} in this process
+     * @return this worker
+     */
+    public Worker mapper(PayloadMapper mapper) {
+        return changed(() -> {
+            this.mapper = Objects.requireNonNull(mapper);
+            Timers.processMapper = mapper;
+        });
     }
 
     /**
@@ -88,7 +107,7 @@ public final class Worker implements AutoCloseable {
     /**
      * Adds a listener, which is called after those added before it.
      *
-     * @param listener an exception of its own is logged, and changes nothing
+     * @param listener an exception that it throws after the handler is logged, and changes nothing
      * @return this worker
      */
     public Worker listen(Listener listener) {
@@ -144,7 +163,11 @@ public final class Worker implements AutoCloseable {
     public synchronized Worker register(Object proxy, Method called, Method declared, RotaJob job) {
         try {
             Optional<Wire.Job> declaration = Declaration.of(job);
-            on(job.value(), new MethodHandler(proxy, called, declared));
+            Handler handler = MethodHandler.checked(proxy, called, declared, mapper);
+            on(job.value(), handler);
+            for (String former : job.formerly()) {
+                formerHandlers.put(former, handler);
+            }
             declaration.ifPresent(jobs::add);
             return this;
         } catch (IllegalArgumentException error) {
@@ -197,6 +220,19 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
+     * {@return whether it can take runs} That is, it is not stopping, a node has accepted a poll in
+     * the last minute (or a report, while no slot is free), and none has refused the token since.
+     */
+    public boolean isHealthy() {
+        return isRunning() && loop.isHealthy();
+    }
+
+    /** {@return whether any handler was added} */
+    public synchronized boolean hasHandlers() {
+        return !handlers.isEmpty();
+    }
+
+    /**
      * Takes no more runs, and returns when its handlers have ended or had their {@link #grace}. In
      * a handler's own thread it returns at once.
      */
@@ -226,11 +262,11 @@ public final class Worker implements AutoCloseable {
                     + settings.handlers().keySet());
         }
         String now = Instant.now().toString();
-        String text = JsonWriter.write(payload);
+        String text = Payloads.write(payload, settings.mapper());
         Wire.Offer offer = new Wire.Offer("test", 1, handler, handler, now, 1, "1/1", "test",
                 JsonReader.read(text), null, null, null, payload == null ? null : text, now, "UTC");
-        Run run = new Run(offer, () -> {});
-        End end = End.of(settings.handlers().get(handler), run);
+        Run run = new Run(offer, settings.mapper(), () -> {});
+        End end = End.of(settings.handlers().get(handler), settings.listeners(), run);
         end.tell(settings.listeners(), run);
         if (end.error() instanceof Error error) {
             throw error;
@@ -241,8 +277,10 @@ public final class Worker implements AutoCloseable {
     }
 
     synchronized WorkLoop.Settings settings(Connection reached) {
+        Map<String, Handler> all = new TreeMap<>(formerHandlers);
+        all.putAll(handlers);
         return new WorkLoop.Settings(app, build, slots, grace.toMillis(), reached,
-                new TreeMap<>(handlers), List.copyOf(jobs), List.copyOf(listeners));
+                all, List.copyOf(jobs), List.copyOf(listeners), mapper);
     }
 
     private synchronized WorkLoop begin() {

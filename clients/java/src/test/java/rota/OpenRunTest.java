@@ -26,6 +26,8 @@ class OpenRunTest {
     private final Semaphore reached = new Semaphore(0);
     private final Semaphore gate = new Semaphore(0);
     private final CompletableFuture<Void> work = new CompletableFuture<>();
+    private volatile Deadline now = new Deadline(0, 0);
+    private final StallClock clock = new StallClock(() -> now);
 
     @RotaJob("stage")
     CompletionStage<Void> stage(Run run) {
@@ -37,7 +39,9 @@ class OpenRunTest {
     private OpenRun begin(Handler handler, Listener... listeners) throws InterruptedException {
         Wire.Offer offer = new Wire.Offer("r", 1, "j", "h", "", 1, "1/1", "k", null, null, "", "",
                 null, null, null);
-        OpenRun open = new OpenRun(offer, handler, List.of(listeners), news::release);
+        Worker worker = new Worker("a").on("h", handler);
+        List.of(listeners).forEach(worker::listen);
+        OpenRun open = new OpenRun(offer, worker.settings(null), clock, news::release);
         open.obey(GO, FAR);
         reached.acquire();
         return open;
@@ -79,6 +83,46 @@ class OpenRunTest {
         });
         open.obey(KILL, FAR);
         assertEquals("interrupted: false\n", end(open).text());
+    }
+
+    @Test
+    void anyErrorAfterAStopHandsTheRunBack() throws Exception {
+        OpenRun open = begin(run -> {
+            pause();
+            throw new Failed("the statement broke").withoutRetry();
+        });
+        open.cancelForStop();
+        gate.release();
+        Wire.Item end = end(open);
+        assertEquals("cancelled stop null", end.state() + " " + end.why() + " " + end.retry_ms());
+    }
+
+    @Test
+    void checkWaitsForANodeAfterAStall() throws Exception {
+        OpenRun open = begin(run -> {
+            pause();
+            run.check();
+            reached.release();
+        });
+        open.obey(GO, Deadline.in(0));
+        now = now.plus(10_000);
+        gate.release();
+        news.acquire(2);
+        assertEquals(0, reached.availablePermits());
+        open.obey(GO, FAR);
+        reached.acquire();
+    }
+
+    @Test
+    void stallsWithoutAnAnswerDoNotKeepARunForEver() throws Exception {
+        OpenRun open = begin(run -> pause());
+        open.obey(GO, Deadline.in(0));
+        for (int stall = 0; stall <= 12; stall++) {
+            now = now.plus(1_000);
+            open.checkLease();
+            assertEquals(stall == 12, open.run.cancellation.isOrdered());
+        }
+        gate.release();
     }
 
     @Test

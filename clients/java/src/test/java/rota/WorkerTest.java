@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +26,13 @@ class WorkerTest {
     private record Month(int pages) {}
 
     private record Dated(List<Date> dates) {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    private @interface JsonProperty {
+        String value();
+    }
+
+    private record Order(@JsonProperty("order_id") String orderId) {}
 
     private interface Tidy {
         @RotaJob("tidy")
@@ -110,11 +119,42 @@ class WorkerTest {
 
     @Test
     void aRefusedDeclarationNamesItsJob() {
-        var problem =
-                new Wire.Problem("no", "Why", List.of(new Wire.Fault("#/items/1/spec/timeout")));
-        List<Wire.Job> jobs = List.of(new Wire.Job("a", null), new Wire.Job("b", null));
+        var problem = new Wire.Problem(
+                null, "no", "Why", List.of(new Wire.Fault("#/items/1/spec/timeout")));
+        List<Wire.Job> jobs = List.of(new Wire.Job("a", null, null), new Wire.Job("b", null, null));
         assertEquals("job b, spec/timeout: no. Why",
                 Declaration.naming(jobs, new Refused(422, problem.text())).getMessage());
+    }
+
+    @Test
+    void aRenamedFieldIsNeverSilentlyNull() throws Exception {
+        worker.on("order", run -> run.set("id", run.payload(Order.class).orderId()));
+        Failed failed =
+                assertThrows(Failed.class, () -> worker.test("order", Map.of("order_id", "77")));
+        assertTrue(failed.getMessage().matches("payload.orderId is missing.*Worker.mapper.*"));
+        assertEquals(Map.of("id", "77"), worker.test("order", new Order("77")).results());
+        assertEquals(Map.of("id", "null"), worker.test("order", new Order(null)).results());
+    }
+
+    @Test
+    void hooksAreClosedInReverseAndOneThatFailsPreventsTheHandler() throws Exception {
+        List<String> calls = new ArrayList<>();
+        worker.on("noted", run -> calls.add("handler"));
+        for (String name : List.of("a", "b")) {
+            worker.listen(new Listener() {
+                @Override
+                public AutoCloseable around(Run run) throws IOException {
+                    if (run.payload().containsKey(name)) {
+                        throw new IOException("on purpose");
+                    }
+                    calls.add(name);
+                    return () -> calls.add("/" + name);
+                }
+            });
+        }
+        worker.test("noted", null);
+        assertThrows(IOException.class, () -> worker.test("noted", Map.of("b", 1)));
+        assertEquals(List.of("a", "b", "handler", "/b", "/a", "a", "/a"), calls);
     }
 
     @Test
@@ -178,6 +218,16 @@ class WorkerTest {
                 "java.util.Date cannot be", new Object() {
                     @RotaJob("a")
                     void pay(Dated dated) {}
+                },
+                "call runBlocking", new Object() {
+                    @RotaJob("a")
+                    Object pay(Month month, kotlin.coroutines.Continuation<Object> rest) {
+                        return null;
+                    }
+                },
+                "not known at run time", new Object() {
+                    @RotaJob("a")
+                    <T> void pay(List<T> items) {}
                 },
                 "declares none", new Object() {
                     @RotaJob(value = "a", retries = 3)

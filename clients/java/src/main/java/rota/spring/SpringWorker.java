@@ -43,6 +43,7 @@ public final class SpringWorker
     private ConfigurableListableBeanFactory beans;
     private String ownName;
     private boolean isAutoStartup = true;
+    private boolean needsHandlers;
     private boolean hasScanned;
 
     /**
@@ -62,6 +63,12 @@ public final class SpringWorker
      */
     public SpringWorker autoStartup(boolean isOn) {
         isAutoStartup = isOn;
+        return this;
+    }
+
+    /** {@return this bean, which then starts only if it finds a handler} */
+    public SpringWorker onlyWithHandlers() {
+        needsHandlers = true;
         return this;
     }
 
@@ -95,7 +102,11 @@ public final class SpringWorker
 
     @Override
     public boolean isAutoStartup() {
-        return isAutoStartup;
+        if (!needsHandlers) {
+            return isAutoStartup;
+        }
+        afterSingletonsInstantiated();
+        return isAutoStartup && worker.hasHandlers();
     }
 
     @Override
@@ -107,7 +118,9 @@ public final class SpringWorker
     public void start() {
         // A lazy bean is not told when the others are there.
         afterSingletonsInstantiated();
-        worker.start();
+        if (!needsHandlers || worker.hasHandlers()) {
+            worker.start();
+        }
     }
 
     @Override
@@ -183,6 +196,9 @@ public final class SpringWorker
         Map<String, Object> values = new HashMap<>(AnnotationUtils.getAnnotationAttributes(job));
         values.replaceAll((element, value) ->
                 value instanceof String text ? beans.resolveEmbeddedValue(text) : value);
+        values.put("formerly", Arrays.stream(job.formerly())
+                .map(beans::resolveEmbeddedValue)
+                .toArray(String[]::new));
         worker.register(bean, invocable(method, bean), method,
                 AnnotationUtils.synthesizeAnnotation(values, RotaJob.class, method));
     }

@@ -1,0 +1,2 @@
+/** Auto-configuration for Spring Boot 3. */
+package rota.boot;

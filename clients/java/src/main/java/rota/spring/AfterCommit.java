@@ -1,0 +1,101 @@
+package rota.spring;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import rota.Timers;
+
+/**
+ * Changes timers only once the calling thread's transaction has committed.
+ *
+ * <p>If the process dies just after the commit, the change is lost. If the change fails, that is
+ * logged as an error and fails the returned stage; it is not thrown, since the caller would take
+ * it for a rollback. A rollback cancels the stage. Never wait for it inside the transaction.
+ * Without a transaction, each method acts at once and throws as {@link Timers} does.
+ */
+public final class AfterCommit {
+    private final Timers timers;
+
+    /**
+     * Wraps the timers of one job.
+     *
+     * @param timers with their connection and options
+     */
+    public AfterCommit(Timers timers) {
+        this.timers = timers;
+    }
+
+    /**
+     * {@return the later result of {@link Timers#set(String, Duration, Object)}}
+     *
+     * @param key that of the timer
+     * @param delay counts from the commit
+     * @param payload is turned into JSON now
+     */
+    public CompletionStage<Boolean> set(String key, Duration delay, Object payload) {
+        return defer("setting", key, timers.prepare(key, delay, payload));
+    }
+
+    /**
+     * {@return the later result of {@link Timers#set(String, Instant, Object)}}
+     *
+     * @param key that of the timer
+     * @param time when the job starts
+     * @param payload is turned into JSON now
+     */
+    public CompletionStage<Boolean> set(String key, Instant time, Object payload) {
+        return defer("setting", key, timers.prepare(key, time, payload));
+    }
+
+    /**
+     * {@return the later result of {@link Timers#cancel}}
+     *
+     * @param key that of the timer
+     */
+    public CompletionStage<Boolean> cancel(String key) {
+        return defer("cancelling", key, () -> timers.cancel(key));
+    }
+
+    private CompletionStage<Boolean> defer(String verb, String key, BooleanSupplier call) {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !TransactionSynchronizationManager.isActualTransactionActive()) {
+            return CompletableFuture.completedFuture(call.getAsBoolean());
+        }
+        String what = verb + " timer " + key + " of job " + timers.job();
+        Change change = new Change(what, call, new CompletableFuture<>());
+        TransactionSynchronizationManager.registerSynchronization(change);
+        return change.result;
+    }
+
+    private record Change(String what, BooleanSupplier call, CompletableFuture<Boolean> result)
+            implements TransactionSynchronization {
+        /** Spring would skip {@code afterCommit} if that of an earlier synchronization threw. */
+        @Override
+        public void afterCompletion(int status) {
+            try {
+                switch (status) {
+                    case STATUS_COMMITTED -> result.complete(call.getAsBoolean());
+                    case STATUS_ROLLED_BACK -> result.cancel(false);
+                    default -> throw new IllegalStateException(
+                            "it is unknown whether the transaction has committed");
+                }
+            } catch (RuntimeException error) {
+                System.getLogger("rota").log(System.Logger.Level.ERROR,
+                        what + " has failed after its transaction; repeat it", error);
+                result.completeExceptionally(error);
+            }
+        }
+
+        // Spring 4 has no defaults for these.
+        @Override public void suspend() {}
+        @Override public void resume() {}
+        @Override public void flush() {}
+        @Override public void beforeCommit(boolean isReadOnly) {}
+        @Override public void beforeCompletion() {}
+        @Override public void afterCommit() {}
+    }
+}
