@@ -66,7 +66,8 @@ extension Metric {
         switch self {
         case .buildInfo, .revision, .members, .storeUp, .failures: .every
         case .troubles, .timers, .timerDelay, .requests: .master
-        case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
+        case .slots, .usedSlots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate,
+            .sessionLost,
             .notifierWakes, .jobs,
             .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,
             .diskFull, .stale, .spans, .waitingSpans:
