@@ -3,6 +3,7 @@
 import os
 import re
 import subprocess
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -37,6 +38,8 @@ def test_one_target_makes_every_file_with_its_checksum(tmp_path: Path) -> None:
     wanted |= {f"rota-worker-{version}.jar", f"rota-worker-{version}-sources.jar"}
     checked = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=tmp_path, text=True)
     assert set(checked.splitlines()) == {f"{name}: OK" for name in wanted}
+    with zipfile.ZipFile(tmp_path / f"rota-worker-{version}.jar") as jar:
+        assert {"module-info.class", "rota/boot/RotaAutoConfiguration.class"} <= set(jar.namelist())
     listing = subprocess.check_output(["dpkg", "--contents", tmp_path / f"rota-master_{version}_{machine}.deb"], text=True)
     assert "usr/share/rota/manual/index.html" in listing
     assert f"\n## {version}" in (ROOT / "CHANGELOG.md").read_text()
