@@ -41,4 +41,28 @@ import Vocabulary
         let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
         #expect(why.contains("after an approval") && !why.contains("sign-off"))
     }
+
+    @Test func `skips only jobs of its own app`() async throws {
+        let shop = try Workshop()
+        try await shop.make("backup")
+        try await shop.make("a", ["worker": task, "after": ["backup"]])
+        try await shop.make("b", ["worker": task, "after": ["a"]])
+        let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
+        #expect(why.contains("outside its app") && !why.contains("backup"))
+        _ = try await shop.operations.runs.startFromCode("b", as: worker)
+    }
+
+    @Test func `is recognized when it is repeated in a pause`() async throws {
+        let shop = try Workshop()
+        let (runs, id) = (shop.operations.runs, RequestID("once"))
+        try await shop.make("a", ["worker": task])
+        let first = try await runs.startFromCode("a", as: worker, id)
+        _ = try await shop.operations.apps.setPaused(true, app: "billing", as: .editor)
+        #expect(try await runs.startFromCode("a", as: worker, id).key == first.key)
+        let problem = await #expect(throws: Problem.self) {
+            try await runs.startFromCode("a", as: worker)
+        }
+        #expect(problem?.reason.code == "code-starts-paused-job")
+        #expect(await shop.waiting().count == 1)
+    }
 }

@@ -2,6 +2,7 @@ import API
 import Fields
 import LockLease
 import Manifests
+import Synchronization
 import Testing
 import Vocabulary
 
@@ -23,7 +24,8 @@ import Vocabulary
         by process: String = "a",
         build: Int = 0,
         formerly: [String: Value] = [:],
-        beside live: [String] = []
+        beside live: [String] = [],
+        newer: [WorkerView] = []
     ) async throws -> DeclarationView {
         let items = specs.map { name, spec in
             let item: Value = ["name": .string(name), "spec": spec]
@@ -33,8 +35,8 @@ import Vocabulary
             items,
             of: "billing",
             build: build,
-            newestLiveBuild: build,
-            liveWorkers: { LiveWorkers(live.map { Self.report($0) }) },
+            newestLiveBuild: newer.first?.build ?? build,
+            liveWorkers: { LiveWorkers(live.map { Self.report($0) } + newer) },
             as: modified(worker) { $0.process = process }
         )
     }
@@ -100,7 +102,7 @@ import Vocabulary
     @Test func `count as gone only if the nodes can tell`() {
         let cases: [(states: [WorkerView.State], isPartial: Bool, isAlive: Bool)] = [
             ([.silent, .idle], false, true), ([.idle, .leaving], true, false),
-            ([.silent], false, false), ([], false, false), ([], true, true),
+            ([.silent], false, true), ([], false, false), ([], true, true),
         ]
         for (states, isPartial, isAlive) in cases {
             let live = LiveWorkers(states.map { Self.report("a", $0) }, isPartial: isPartial)
@@ -201,5 +203,99 @@ import Vocabulary
             let task = try await job("j").job.spec.task
             #expect(WorkerRequirement(of: task, in: "acme")?.build == needed)
         }
+    }
+
+    private func task(_ name: String) async throws -> WorkerTask? {
+        if case .worker(let task) = try await job(name).job.spec.task { task } else { nil }
+    }
+
+    @Test(arguments: [("j", 20, 2), ("web", 5, 2), ("web", 20, 1)])
+    func `take over a job that no newer worker runs`(
+        handler: String,
+        wait: Int,
+        build: Int
+    ) async throws {
+        let new: [String: Value] = ["j": ["worker": ["payload": 2]]]
+        try await declare(new, by: "new", build: 2)
+        shop.clock.advance(by: .seconds(wait))
+        let other = modified(Self.report("other")) { ($0.build, $0.handlers) = (2, [handler]) }
+        try await declare(["j": ["worker": ["payload": 1]]], build: 1, newer: [other])
+        #expect(try await task("j")?.build == build)
+        #expect(try await task("j")?.payload == Value.of(build))
+        try await declare(new, by: "again", build: 2, beside: ["a"])
+        #expect(try await task("j")?.build == 2)
+    }
+
+    @Test func `can run a job that is refused in a rollback`() async throws {
+        try await declare(["j": ["worker": ["payload": 2]]], by: "new", build: 2)
+        shop.clock.advance(by: .seconds(20))
+        try await declare(["j": ["schedule": "no"], "k": [:]], build: 1)
+        #expect(try await task("j")?.build == 1)
+    }
+
+    @Test func `require no build while a member is outdated`() async throws {
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        try await declare(["j": ["worker": ["payload": 2]]], build: 2)
+        #expect(try await task("j")?.build == 0)
+    }
+
+    @Test func `are warned each time of a policy that a rename has left`() async throws {
+        let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a"]]
+        let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
+        try await declare(["a": [:]], build: 1)
+        let manifests = [ManifestKind.channel.sample("ops"), policy]
+        _ = try await shop.operations.manifests.apply(manifests, as: .editor)
+        for once in [["rename-leaves-records"], []] {
+            let view = try await declare(["b": [:]], build: 2, formerly: ["b": ["a"]])
+            let codes = view.results.flatMap(\.codedWarnings).map(\.code)
+            #expect(codes.filter { $0.hasPrefix("rename") } == ["rename-leaves-policy"] + once)
+        }
+    }
+
+    @Test(arguments: [("close", false), ("ops/close", false), ("ops/close", true)])
+    func `rename no job of an editor`(name: String, isDeclared: Bool) async throws {
+        try await shop.make(name, ["worker": ["app": "billing", "handler": "close"]])
+        if isDeclared { try await declare([name: ["worker": ["handler": "close"]]]) }
+        let problem = await #expect(throws: Problem.self) {
+            try await declare(["mine": [:]], formerly: ["mine": [.string(name)]])
+        }
+        #expect(problem?.reason.code == "former-job-not-from-code")
+    }
+
+    @Test func `leave a former name to later builds, and not to webhooks`() async throws {
+        try await declare(["a": ["timers": [:]]], build: 1)
+        try await declare(["b": ["timers": [:]]], build: 2, formerly: ["b": ["a"]])
+        try await shop.operations.editor.catchUp()
+        await #expect(throws: Problem.self) {
+            try await shop.operations.timers.changeTimers(of: worker.job("a")) { _ in [] }
+        }
+        try await declare(["a": [:]], by: "web", build: 3)
+        #expect(try await job("a").record.uid != job("b").record.uid)
+    }
+
+    @Test(arguments: ["a", ["a", 1], ["a", "k"]] as [Value])
+    func `keep the old job if its former names are invalid`(formerly: Value) async throws {
+        try await declare(["a": [:], "k": [:]], build: 1)
+        let view = try await declare(["b": [:], "k": [:]], build: 2, formerly: ["b": formerly])
+        #expect(view.results.map(\.action.known) == [.refused, .unchanged])
+        #expect(try await job("a").job.pause == nil)
+    }
+
+    @Test(arguments: [["timers": [:]], ["schedule": "@daily"]] as [Value])
+    func `run only the timers of a former job that stays`(spec: Value) async throws {
+        try await declare(["a": spec, "k": [:]], build: 1)
+        try await declare(["b": spec, "k": [:]], build: 2)
+        try await declare(["b": spec, "k": [:]], build: 3, formerly: ["b": ["a"]])
+        let isActive = try await job("a").job.pause == nil
+        #expect(isActive == (spec["timers"] != nil))
+    }
+
+    @Test func `update a job beside many that exceed the quota`() async throws {
+        let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+        try await shop.operations.tenants.update(["quotas": ["jobs": 1]], as: admin)
+        try await declare(["z": [:]], build: 1)
+        var specs: [String: Value] = ["z": ["timeout": "1m"]]
+        for index in 0..<80 { specs["j\(index)"] = [:] }
+        #expect(try await declare(specs, build: 2).results.last?.action.known == .update)
     }
 }

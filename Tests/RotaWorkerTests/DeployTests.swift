@@ -51,4 +51,34 @@ import Testing
         #expect(sent.count == 3 && Set(sent).count == 1)
         #expect(sent.first?.last?.contains("shop=7") == true)
     }
+
+    @Test(arguments: [nil, true])
+    func `learns that results may be missing`(flag: Bool?) throws {
+        var fields: [String: JSON] = ["state": .text("succeeded"), "results": .object([:])]
+        fields["results_incomplete"] = flag.map(JSON.bool)
+        let outcome: StartedJob.Outcome = try JSON.object(fields).decoded()
+        #expect(outcome.resultsIncomplete == (flag == true))
+    }
+
+    @Test func `polls again at one address after an unanswered report`() async throws {
+        let (paths, received) = AsyncStream.makeStream(of: String.self)
+        let server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            received.yield(request.path)
+            try? await Task.sleep(for: .seconds(30))
+            return HTTPResponse(status: 503, body: .bytes([]))
+        }
+        defer { server.stop() }
+        let connection = Connection(url: "http://127.0.0.1:\(server.port)", token: "any")
+        let worker = Worker("billing") { On("a") { run in run.set("by", "a") } }
+        let loop = try WorkLoop(worker, connection, grace: .zero, signals: [])
+        let running = Task { try await loop.run() }
+        var polls = 0
+        for await path in paths.prefix(6) where path.hasSuffix("poll") {
+            polls += 1
+            if polls == 2 { break }
+        }
+        loop.leave()
+        try await running.value
+        #expect(polls == 2)
+    }
 }

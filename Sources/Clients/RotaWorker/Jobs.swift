@@ -41,6 +41,15 @@ public struct StartedJob: Sendable {
         public let reason: String?
         /// The results that the handler has set.
         public let results: [String: String]
+        private let incomplete: Bool?
+
+        /// Whether results may be missing, because the run's log could not be read.
+        public var resultsIncomplete: Bool { incomplete == true }
+
+        private enum CodingKeys: String, CodingKey {
+            case state, run, reason, results
+            case incomplete = "results_incomplete"
+        }
     }
 
     /// The job's name.

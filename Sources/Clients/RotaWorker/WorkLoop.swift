@@ -189,11 +189,12 @@ actor WorkLoop {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
         let next = (node + 1) % connection.urls.count
         if request == .report, reportNode == node { reportNode = next }
-        if request != .declaration, pollNode == node, next != node {
+        let status = (error as? Connection.ErrorResponse)?.status ?? 0
+        // Behind a single address too, the poll may be waiting at the node that does not answer.
+        if request != .declaration, pollNode == node, next != node || status == 0 {
             pollNode = next
             inFlight[.poll]?.cancel()
         }
-        let status = (error as? Connection.ErrorResponse)?.status ?? 0
         if request == .poll {
             refusedPolls = status == 503 ? refusedPolls + 1 : 0
             if (1...8).contains(refusedPolls) {

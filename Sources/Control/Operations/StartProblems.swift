@@ -199,6 +199,12 @@ package final class StartProblems: Catalogue {
         "{job} comes after an approval, so a worker's token may not start it.",
         hint: "Start the chain's first job. To find it: rota job graph {job}"
     )
+    package let codeSkipsForeignJob = ProblemType<String>(
+        "code-skips-foreign-job",
+        .notAllowed,
+        "{job} comes after a job outside its app, so the application may not start it.",
+        hint: "Ask an operator to start it: rota job run {job}"
+    )
     package let codeStartsPausedJob = ProblemType<String>(
         "code-starts-paused-job",
         .conflict,

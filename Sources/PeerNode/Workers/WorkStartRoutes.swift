@@ -56,7 +56,8 @@ struct WorkStartRoutes: Sendable {
                 return view(.open, run.id)
             }
             let ending = run.ending.adding(note: Problems.starts.resultsUnavailable(run.id))
-            return view(state, run.id, reason: ending.text, results: run.values.results)
+            let known = view(state, run.id, reason: ending.text, results: run.values.results)
+            return modified(known) { $0.hasIncompleteResults = true }
         }
     }
 

@@ -21,6 +21,8 @@ class Outcome:
     results: dict[str, str]
     run: str | None = None
     reason: str | None = None
+    # Whether results may be missing, because the run's log could not be read.
+    results_incomplete: bool = False
 
 
 class StartedJob:
@@ -76,7 +78,8 @@ class StartedJob:
                 raise TimeoutError(f"{self.job} at {self.instant} has no result after {seconds:g} s; {status}")
             yield min(pause, left)
             pause = min(pause * 2, 1)
-        yield Outcome(answer["state"], answer.get("results", {}), answer.get("run"), answer.get("reason"))
+        is_incomplete = answer.get("results_incomplete", False)
+        yield Outcome(answer["state"], answer.get("results", {}), answer.get("run"), answer.get("reason"), is_incomplete)
 
 
 class Jobs:

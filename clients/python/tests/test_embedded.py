@@ -185,6 +185,11 @@ class Calls(EmbeddedCase):
             run.word = KILL
             self.assertEqual(run.wait_for_end()["state"], "cancelled")
 
+    def test_an_outcome_says_that_results_may_be_missing(self) -> None:
+        started = Jobs(self.node.url, "right").start("load")
+        self.node.refuses = lambda request: (200, {"state": "succeeded", "finished": True, "results_incomplete": True})
+        self.assertTrue(started.wait(60).results_incomplete)
+
     def test_a_refusal_after_a_lost_answer_says_that_the_job_may_have_started(self) -> None:
         self.node.loses = lambda request: len(self.node.requests) == 1
         self.node.refuses = lambda request: (409, {"detail": "it is paused"}) if len(self.node.requests) > 1 else None

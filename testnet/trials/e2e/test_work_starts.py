@@ -52,7 +52,7 @@ def test_an_app_starts_its_jobs_and_reads_their_results() -> None:
         parts = TASK | {"shards": 2, "parameters": {"month": {}}}
         cluster.add({"close": TASK | {"retries": 1}, "parts": parts, "other": {"shell": "true"}})
         app = App(cluster)
-        start = app.ask("start", {"job": "close"}, 202, "n1", key="once")
+        first = start = app.ask("start", {"job": "close"}, 202, "n1", key="once")
         assert app.ask("start", {"job": "close"}, 202, "n2", key="once") == start
         assert [entry["action"] for entry in cluster.all("audit")].count("job.start") == 1
         assert app.ask("result", start, 200) == {"state": "waiting", "finished": False, "results": {}}
@@ -72,3 +72,4 @@ def test_an_app_starts_its_jobs_and_reads_their_results() -> None:
             assert len(details) == 1, "the refusal does not say whether the job exists"
         cluster.ask("POST", "jobs/close:pause", {})
         assert "paused" in app.ask("start", {"job": "close"}, 409)["detail"]
+        assert app.ask("start", {"job": "close"}, 202, key="once") == first

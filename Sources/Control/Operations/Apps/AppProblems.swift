@@ -91,6 +91,12 @@ package final class AppProblems: Catalogue {
         .fieldInvalid,
         "{item}: formerly must list at most {limit} job names that the code no longer declares."
     )
+    package let formerJobNotFromCode = ProblemType<String, String>(
+        "former-job-not-from-code",
+        .notAllowed,
+        "The job {job} was not created by the code of {app}, so that code may not rename it.",
+        hint: "Keep the name {job} in the code"
+    )
     package let formerJobStays = Sentence<String>(
         "former-job-stays",
         "this job exists already, so the job {old} is not renamed and keeps its timers and history"

@@ -68,11 +68,14 @@ struct AppScope {
     /// Whether the job `name` is the app's, by its name or because the app carries it out.
     func owns(_ name: String, _ spec: JobSpec?) -> Bool { isOwn(name) || spec?.task.app == app }
 
-    /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
+    /// Whether a new job may have `name`.
     ///
     /// Code names its jobs after its handlers, so it may also take a name without a slash.
+    func mayCreate(_ name: String) -> Bool { isOwn(name) || isCode && !name.contains("/") }
+
+    /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
     func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
-        let isFree = isNew && isCode && !key.name.contains("/")
+        let isFree = isNew && mayCreate(key.name)
         guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
         throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
     }

@@ -21,7 +21,7 @@ package struct AppService: OperationService {
     ///
     /// - Throws: If every job is refused, or if one is and the caller names no process.
     /// - Complexity: One read of the store for each job and each `after`, one commit for each
-    ///   rename, and at most one for the rest.
+    ///   rename and each job taken over from a newer build, and at most one for the rest.
     package func declare(
         _ items: [Value],
         of app: String,

@@ -1,5 +1,6 @@
 // All that is stored about the declarations of one app.
 
+internal import API
 internal import Fields
 internal import LockLease
 internal import Vocabulary
@@ -9,6 +10,19 @@ internal import Vocabulary
 /// They are separate entries because they change at different rates, and because nodes of earlier
 /// releases drop the fields that they do not know.
 struct AppState {
+    /// The present name of a renamed job, and the build that gave up the former name.
+    struct NewName: Document, Equatable {
+        var name = ""
+        var build = 0
+
+        static let blank = Self()
+
+        static let table = FieldTable<Self>([
+            Field(stored: "name", \.name, String.wireFormat),
+            Field(stored: "build", \.build, .anyInteger),
+        ])
+    }
+
     static let kinds: [LedgerKind] = [.workerCode, .workerSets, .workerLog, .workerRenames]
 
     private let app: AppName
@@ -21,7 +35,7 @@ struct AppState {
     var sets: DeclaredSets
     var log: DeclarationLog
     /// The present name for each former name of a job that the code has renamed.
-    var newNames: [String: String]
+    var newNames: [String: NewName]
 
     init(of app: AppName, in ledger: Ledger) async throws(Problem) {
         self.init(app, try await ledger.values(Self.kinds.map { $0.key(app.name, in: app.tenant) }))
@@ -36,7 +50,7 @@ struct AppState {
         jobs = entry(.workerCode)?["jobs"]?.object ?? [:]
         sets = DeclaredSets(entry(.workerSets))
         log = DeclarationLog(lenient: entry(.workerLog) ?? .null)
-        newNames = (entry(.workerRenames)?.object ?? [:]).compactMapValues(\.string)
+        newNames = (entry(.workerRenames)?.object ?? [:]).mapValues { NewName(lenient: $0) }
     }
 
     /// Whether nothing is stored, so that the app does not count against its tenant's limit yet.
@@ -62,7 +76,7 @@ struct AppState {
     private var entries: [LedgerKind: Value] {
         var entries: [LedgerKind: Value] = [.workerSets: sets.value, .workerLog: log.encoded]
         entries[.workerCode] = ["build": .of(build), "at": .of(changedAt), "jobs": .object(jobs)]
-        if !newNames.isEmpty { entries[.workerRenames] = .object(newNames.mapValues(Value.string)) }
+        if !newNames.isEmpty { entries[.workerRenames] = .object(newNames.mapValues(\.encoded)) }
         return entries
     }
 }

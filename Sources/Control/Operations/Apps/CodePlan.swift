@@ -2,6 +2,7 @@
 
 internal import API
 internal import Fields
+internal import Gossip
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
@@ -57,9 +58,11 @@ struct CodePlan {
             }
         }
         let isAppPaused = present.values.contains { $0.job.isHeld(by: Pause.Part.ofApp(app).owner) }
+        // Nodes before 0.4.0 would take an automatic `worker.build` for a change of the code.
+        let build = editor.fleet.lacking(.renames).isEmpty ? code.build : 0
         for name in names where specs[name] != nil || !named.contains(name) {
             let former = jobs[name].map(DeclaredSpec.init(entry:))
-            let spec = specs[name].map { DeclaredSpec($0, of: code.build, replacing: former) }
+            let spec = specs[name].map { DeclaredSpec($0, of: build, replacing: former) }
             do throws(Problem) {
                 if let problem = unreadable[name] { throw problem }
                 if let stored = present[name] {

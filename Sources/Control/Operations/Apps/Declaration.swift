@@ -99,7 +99,15 @@ extension AppService {
         for (index, item) in items.enumerated() {
             let (name, pointer, written) = (names[index], "#/items/\(index)", item["spec"] ?? [:])
             do throws(Problem) {
-                code.formerNames[name] = try formerNames(in: item, at: pointer, besides: names)
+                if let listed = item["formerly"] {
+                    // Even in an invalid list, these names keep their jobs from being paused.
+                    let valid = (listed.array ?? [listed]).compactMap(\.string).filter {
+                        ObjectKey.isValid(name: $0) && !names.contains($0)
+                    }
+                    code.formerNames[name] = Array(valid.prefix(2 * Self.formerNameLimit))
+                    guard valid.count == listed.array?.count, valid.count <= Self.formerNameLimit
+                    else { throw Problems.apps.formerNamesInvalid(pointer, Self.formerNameLimit) }
+                }
                 try item.rejectUnknownMembers(["kind", "name", "spec", "formerly"], at: pointer)
                 try ObjectName.check(name, at: pointer + "/name")
                 guard item["kind"] ?? "job" == "job" else {
@@ -127,19 +135,6 @@ extension AppService {
             } catch { try code.refuse(name.sanitized.truncated(to: 255), error) }
         }
         return code
-    }
-
-    private func formerNames(
-        in item: Value,
-        at pointer: String,
-        besides declared: [String]
-    ) throws(Problem) -> [String]? {
-        guard let written = item["formerly"] else { return nil }
-        let names = (written.array ?? []).compactMap(\.string)
-        guard names.count == written.array?.count, names.count <= Self.formerNameLimit,
-            names.allSatisfy({ ObjectKey.isValid(name: $0) && !declared.contains($0) })
-        else { throw Problems.apps.formerNamesInvalid(pointer, Self.formerNameLimit) }
-        return names
     }
 
     private func notesOnSchedule(of declared: JobSpec) -> [Reason] {

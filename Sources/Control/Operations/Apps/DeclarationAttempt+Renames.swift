@@ -1,5 +1,6 @@
 // Renames the jobs that code declares with `formerly`, and keeps their former names working.
 
+internal import Fields
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -15,14 +16,36 @@ extension DeclarationAttempt {
         where code.specs[name] != nil && (mayRenameBack || state.newNames[name] == nil) {
             for former in formerNames {
                 guard let record = try await editor.current(caller.job(former)) else { continue }
-                if try await editor.current(caller.job(name)) != nil {
-                    code.warnings[name]?.append(Problems.apps.formerJobStays(former))
-                    break
-                }
+                guard try await editor.current(caller.job(name)) == nil else { break }
                 do throws(Problem) { try await rename(record, to: name) } catch {
                     try code.refuse(name, error)
                     break
                 }
+            }
+        }
+    }
+
+    /// Warns of what stays with the former names, and keeps the timers there running.
+    ///
+    /// Every declaration does this, since the response to the one that renames may be lost.
+    mutating func reviewFormerNames() async throws(Problem) {
+        guard !code.formerNames.isEmpty else { return }
+        let policies = try await RenameService(editor: editor).policies(in: caller.tenant)
+        for (name, formerNames) in code.formerNames where code.specs[name] != nil {
+            for former in formerNames {
+                guard let spec = try await editor.current(caller.job(former))?.jobSpec else {
+                    let known = code.warnings[name] ?? []
+                    let left = JobNameReferences.warnings(leaving: policies, from: former, to: name)
+                    code.warnings[name] = known + left.filter { !known.contains($0) }
+                    continue
+                }
+                guard try await editor.current(caller.job(name)) != nil else { continue }
+                code.warnings[name]?.append(Problems.apps.formerJobStays(former))
+                // With a schedule or `after`, the same work would run under both names.
+                guard spec.timers != nil, spec.flow.after.isEmpty,
+                    JobDocument.encodeSpec(spec)["schedule"] == nil
+                else { continue }
+                code.specs[former] = state.jobs[former].map { DeclaredSpec(entry: $0).spec }
             }
         }
     }
@@ -32,7 +55,11 @@ extension DeclarationAttempt {
         guard case .worker(let task)? = record.jobSpec?.task, task.app == code.app else {
             throw Problems.apps.jobNotOwnedByApp(old, code.app)
         }
-        try AppScope(app: code.app).requireOwn(caller.job(name), present: nil, isNew: true)
+        let scope = AppScope(app: code.app)
+        guard state.jobs[old] != nil, scope.mayCreate(old) else {
+            throw Problems.apps.formerJobNotFromCode(old, code.app)
+        }
+        try scope.requireOwn(caller.job(name), present: nil, isNew: true)
         // The jobs that run after this one get the new name even if they are not the app's.
         let author = modified(caller) { $0.app = nil }
         var steps = [ManifestStep(.job, name, .update)]
@@ -46,28 +73,31 @@ extension DeclarationAttempt {
         }
         next.sets.rename(renames)
         next.log.rename(renames)
-        next.newNames = state.newNames.mapValues { renames[$0] }.filter {
-            $0 != name && next.jobs[$1] != nil
-        }
+        for (former, new) in state.newNames { next.newNames[former]?.name = renames[new.name] }
+        next.newNames = next.newNames.filter { $0 != name && next.jobs[$1.name] != nil }
         let listed = code.formerNames[name] ?? []
-        let unlisted = next.newNames.filter { $1 == name && !listed.contains($0) }.keys.sorted()
+        let unlisted = next.newNames.filter { $1.name == name && !listed.contains($0) }.keys
+            .sorted()
         for former in unlisted.dropFirst(AppService.formerNameLimit) { next.newNames[former] = nil }
-        next.newNames[old] = name
+        next.newNames[old] = AppState.NewName(name: name, build: code.build)
         let edits = steps.compactMap(\.edit)
         _ = try await editor.change(edits, as: author, .once, posting: next.writes)
         let stored = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard stored.build == state.build else { throw .concurrentChange }
         state = stored
+        code.warnings[name]? += steps.flatMap(\.warnings)
     }
 
     /// Replaces former job names in the declaration, as code from before a rename sends them.
     ///
-    /// A name is left alone if a job has it again, or if the code declares both names.
+    /// A name is left alone if a job has it again, if the code declares both names, or if its
+    /// build is later than the one that renamed the job.
     mutating func usePresentNames() async throws(Problem) {
         var names = Set(code.specs.keys).union(code.refused.keys)
         let followed = Set(code.specs.values.flatMap { SpecMerge.outcomes(in: $0["after"]).keys })
         var newNames: [String: String] = [:]
-        for (old, new) in state.newNames.sorted(by: { $0.key < $1.key })
+        let renamed = state.newNames.filter { code.build <= $1.build }.mapValues(\.name)
+        for (old, new) in renamed.sorted(by: { $0.key < $1.key })
         where names.contains(old) ? !names.contains(new) : followed.contains(old) {
             guard try await editor.current(caller.job(old)) == nil else { continue }
             newNames[old] = new
@@ -114,7 +144,8 @@ extension Editor {
             renames = try await ledger.values(under: prefix)
         }
         for (app, newNames) in renames {
-            guard let name = newNames[key.name]?.string else { continue }
+            guard let entry = newNames[key.name] else { continue }
+            let name = AppState.NewName(lenient: entry).name
             let job = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
             if let job, job.jobSpec?.task.app == app { return job }
         }

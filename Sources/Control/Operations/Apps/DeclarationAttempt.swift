@@ -9,6 +9,8 @@ internal import Vocabulary
 struct DeclarationAttempt {
     /// The most dry runs that one attempt spends on finding the jobs that a commit refuses.
     private static let dryRunLimit = 100
+    /// How long after a declaration the nodes may not know its worker yet.
+    static let startupTime = Duration.seconds(15)
 
     let service: AppService
     let caller: Caller
@@ -26,23 +28,30 @@ struct DeclarationAttempt {
     mutating func run(beside newestLiveBuild: Int) async throws(Problem) -> DeclarationView {
         if state.isNew { try await service.ensureAppCapacity(in: caller.tenant) }
         let now = editor.clock.now
-        let isRecent = state.changedAt.duration(to: now) < .seconds(15)
+        let isRecent = state.changedAt.duration(to: now) < Self.startupTime
         let greatest = max(newestLiveBuild, isRecent ? state.build : 0)
         if code.build >= greatest { try await renameJobs() }
+        try await reviewFormerNames()
         try await usePresentNames()
         state.sets.adopt(Set(state.specs.keys), of: state.build, at: now)
         // Each round returns, throws, or refuses at least one more job.
         while true {
             if let problem = code.totalRefusal {
                 try await record(as: .refused, at: now)
+                try await takeOverJobs(at: now)
                 throw problem
             }
             guard code.build >= greatest else {
                 try await record(as: .superseded, at: now)
-                let results = code.specs.keys.map { DeclarationView.Outcome($0, .unchanged) }
+                let changed = try await takeOverJobs(at: now)
+                let results = code.specs.keys.map {
+                    DeclarationView.Outcome($0, changed.contains($0) ? .update : .unchanged)
+                }
                 return modified(view(of: results, at: now)) { $0.supersededBy = greatest }
             }
-            if let results = try await apply(at: now) { return view(of: results, at: now) }
+            guard let results = try await apply(at: now) else { continue }
+            try await takeOverJobs(at: now)
+            return view(of: results, at: now)
         }
     }
 
@@ -148,7 +157,7 @@ struct DeclarationAttempt {
         return contested
     }
 
-    private func commit(
+    func commit(
         _ edits: [ObjectEdit],
         _ next: AppState,
         endsIncident: Bool
@@ -165,13 +174,16 @@ struct DeclarationAttempt {
     /// Refuses the jobs whose `edits` fail in dry runs; returns whether it has found any.
     ///
     /// A group that fails is halved. Failed edits are tried again for as long as others pass, since
-    /// a job may need the one that it runs after.
+    /// a job may need the one that it runs after. Updates go first, since creations beyond a quota
+    /// can use up the dry runs.
     private mutating func refuseSome(of edits: [ObjectEdit]) async throws(Problem) -> Bool {
         var accepted: [ObjectEdit] = []
         var failures: [String: Problem] = [:]
         var pending = edits
         while !pending.isEmpty {
-            var groups = [pending[...]]
+            let creations = pending.filter { $0.expecting == .absent }
+            let updates = pending.filter { $0.expecting != .absent }
+            var groups = [creations[...], updates[...]].filter { !$0.isEmpty }
             while let group = groups.popLast() {
                 dryRuns += 1
                 do throws(Problem) {

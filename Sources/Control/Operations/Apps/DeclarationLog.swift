@@ -30,6 +30,12 @@ struct DeclarationLog: Equatable {
         code.process.flatMap { records[code.id]?.senders[$0] }
     }
 
+    /// When a build above `build` last declared `job`; `.epoch` if none has.
+    func lastDeclared(_ job: String, above build: Int) -> Instant {
+        records.values.filter { $0.build > build && $0.jobs[job] != nil }.map(\.seen).max()
+            ?? .epoch
+    }
+
     /// Records that a process has sent `code`.
     mutating func enter(_ code: Declaration, at now: Instant) {
         var record = records[code.id] ?? DeclarationRecord(build: code.build, since: now)

@@ -39,6 +39,10 @@ struct DeclaredSpec: Equatable {
             ? ["spec": spec] : ["spec": effective, "minimum_build": .of(minimumBuild)]
     }
 
+    static func handler(of spec: Value) -> String {
+        spec[task]?.text(WorkerTask.name(of: \.handler)) ?? ""
+    }
+
     private static func setting(build: Int?, in spec: Value) -> Value {
         guard var fields = spec[task]?.object else { return spec }
         fields[buildField] = build.map { .of($0) }

@@ -8,8 +8,9 @@ package struct LiveWorkers: Sendable {
     /// The state in which no process is known to be gone, except one that is leaving.
     package static let unknown = Self([], isStarting: true)
 
-    /// The build of each worker that is in contact with a node, and has told none that it leaves.
+    /// The build of each worker that a node still knows, and that has told none that it leaves.
     let builds: [String: Int]
+    private let active: [WorkerView]
     private let leaving: Set<String>
     private let isPartial: Bool
     private let isStarting: Bool
@@ -20,7 +21,7 @@ package struct LiveWorkers: Sendable {
     /// recently that its workers may not be back yet.
     package init(_ reports: [WorkerView], isPartial: Bool = false, isStarting: Bool = false) {
         let leaving = Set(reports.filter { $0.state.known == .leaving }.map(\.name))
-        let active = reports.filter { $0.state.known != .silent && !leaving.contains($0.name) }
+        active = reports.filter { !leaving.contains($0.name) }
         builds = Dictionary(active.map { ($0.name, $0.build ?? 0) }, uniquingKeysWith: max)
         self.leaving = leaving
         self.isPartial = isPartial
@@ -30,6 +31,12 @@ package struct LiveWorkers: Sendable {
     /// Whether the worker `name`, which last declared its jobs `silence` ago, may be alive.
     func mayInclude(_ name: String, after silence: Duration) -> Bool {
         builds[name] != nil || !leaving.contains(name) && mayOmitWorker(after: silence)
+    }
+
+    /// Whether a worker of `build` or a later one may be alive and have `handler`.
+    func mayRun(_ handler: String, from build: Int, after silence: Duration) -> Bool {
+        mayOmitWorker(after: silence)
+            || active.contains { $0.build ?? 0 >= build && $0.handlers?.contains(handler) == true }
     }
 
     /// Whether the reports may lack a live worker that last declared its jobs `silence` ago.

@@ -25,12 +25,7 @@ struct JobNameReferences {
         if spec.task.kind == .ping || spec.hook != nil || spec.timers != nil {
             warnings.append(reasons.addressChanges(old, new))
         }
-        for (name, patterns) in policies.sorted(by: { $0.key < $1.key })
-        where patterns.contains(where: old.matchesPattern)
-            && !patterns.contains(where: new.matchesPattern)
-        {
-            warnings.append(reasons.leavesPolicy(name, new))
-        }
+        warnings += Self.warnings(leaving: policies, from: old, to: new)
         for silence in silences {
             guard let pattern = silence.subject else { continue }
             let isSilenced = new.matchesPattern(pattern)
@@ -41,5 +36,17 @@ struct JobNameReferences {
             warnings.append(reasons.endsIncidents(old))
         }
         return warnings + [reasons.leavesRecords(old)]
+    }
+
+    /// A warning for each of `policies` that covers the name `old` but not `new`.
+    static func warnings(
+        leaving policies: [String: [String]],
+        from old: String,
+        to new: String
+    ) -> [Reason] {
+        let left = policies.filter {
+            $1.contains(where: old.matchesPattern) && !$1.contains(where: new.matchesPattern)
+        }
+        return left.keys.sorted().map { Problems.renames.leavesPolicy($0, new) }
     }
 }

@@ -104,16 +104,24 @@ package struct RenameService: OperationService {
         after edits: [ObjectEdit]
     ) async throws(Problem) -> JobNameReferences {
         try await editor.catchUp()
-        var policies: [String: [UInt8]] = [:]
-        try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
-        for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
         return try await JobNameReferences(
-            policies: policies.compactMapValues {
-                PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
-            },
+            policies: policies(in: tenant, after: edits),
             silences: messageLog.silences(at: clock.now).filter { $0.tenant == tenant },
             incidents: messageLog.incidents(in: tenant),
             windows: editor.windows(in: tenant)
         )
+    }
+
+    /// The job name patterns of each policy in the replica that has any, once `edits` are made.
+    func policies(
+        in tenant: String,
+        after edits: [ObjectEdit] = []
+    ) async throws(Problem) -> [String: [String]] {
+        var policies: [String: [UInt8]] = [:]
+        try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
+        for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
+        return policies.compactMapValues {
+            PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
+        }
     }
 }

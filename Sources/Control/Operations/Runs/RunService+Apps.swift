@@ -16,7 +16,10 @@ package enum StartProgress: Equatable, Sendable {
 }
 
 extension RunService {
-    /// Starts a job of the caller's app like a manual start, except that a pause refuses it.
+    /// Starts a job of the caller's app like a manual start, unless an operator holds it back.
+    ///
+    /// A pause refuses it, and so does a job outside the app in its `after`. A request that has
+    /// started the job before returns that start instead of a refusal.
     package func startFromCode(
         _ name: String,
         parameters: Value? = nil,
@@ -24,9 +27,43 @@ extension RunService {
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
         let record = try await jobOfApp(name, caller)
-        let job = try Editor.decode(record)
-        guard !job.isPaused(at: clock.now) else { throw Problems.starts.codeStartsPausedJob(name) }
-        return try await enqueue(record, job, parameters, as: caller, id)
+        do throws(Problem) {
+            let job = try Editor.decode(record)
+            if job.isPaused(at: clock.now) { throw Problems.starts.codeStartsPausedJob(name) }
+            try await requireNoForeignJob(before: record, job.spec, caller)
+            return try await enqueue(record, job, parameters, as: caller, id)
+        } catch {
+            guard !error.isTransient, let first = try await earlierStart(id, caller) else {
+                throw error
+            }
+            return first
+        }
+    }
+
+    private func requireNoForeignJob(
+        before record: ObjectRecord,
+        _ spec: JobSpec,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard let scope = AppScope(caller) else { return }
+        for name in spec.flow.after.keys {
+            if scope.owns(name, try await editor.current(caller.job(name))?.jobSpec) { continue }
+            // An approval is the more specific reason.
+            try await requireApprover(before: [record], caller)
+            throw Problems.starts.codeSkipsForeignJob(record.key.name)
+        }
+    }
+
+    /// The start that the request `id` has made, if the store remembers one.
+    private func earlierStart(_ id: RequestID, _ caller: Caller) async throws(Problem) -> Trigger? {
+        // A store looks for the request before the job, and no job can have this name.
+        let noJob = caller.job("?")
+        do throws(Problem) {
+            return try await withStore { try await $0.trigger(noJob, id: id, author: caller.name) }
+        } catch {
+            guard error.kind == .notFound else { throw error }
+            return nil
+        }
     }
 
     /// Returns the progress of the start at `time` of a job of the caller's app.

@@ -160,7 +160,10 @@ package struct TimerService: OperationService {
         fromReplica: Bool = false
     ) async throws(Problem) -> ObjectRecord {
         func read() async throws(Problem) -> ObjectRecord {
-            guard fromReplica else { return try await editor.record(key, orRenamedBy: caller?.app) }
+            guard fromReplica else {
+                guard let caller else { return try await editor.record(key) }
+                return try await editor.record(key, orRenamedBy: caller.app)
+            }
             if let record = try await editor.replica.object(key), !record.isDeleted {
                 return record
             }

@@ -52,6 +52,7 @@ package struct WorkResultView: PayloadStruct {
     package var run: RunID?
     package var reason = ""
     package var results: [String: String] = [:]
+    package var hasIncompleteResults = false
 
     package static let table = FieldTable<Self>([
         .always(
@@ -64,5 +65,10 @@ package struct WorkResultView: PayloadStruct {
         .optional("run", \.run, "The current or last run; after shards, one that has failed."),
         .defaulted("reason", \.reason, "Why it has ended in this state.", as: "out of stock"),
         .always("results", \.results, "The results, once it has finished.", as: ["rows": "12"]),
+        .defaulted(
+            "results_incomplete",
+            \.hasIncompleteResults,
+            "Whether results may be missing, because the run's log cannot be read."
+        ),
     ])
 }

@@ -1,0 +1,63 @@
+// Gives an older build the jobs that no live worker of a newer build can run.
+
+internal import API
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension DeclarationAttempt {
+    /// Makes refused or superseded jobs runnable by this build, if no live worker can run them.
+    ///
+    /// - Returns: The jobs that have changed, each in a commit of its own.
+    @discardableResult
+    mutating func takeOverJobs(at now: Instant) async throws(Problem) -> Set<String> {
+        // Of many equal processes, only a few ask the nodes.
+        guard code.process == nil || state.log.lists(code) else { return [] }
+        var reports: LiveWorkers?
+        var changed: Set<String> = []
+        for name in code.names.sorted() {
+            guard let entry = state.jobs[name], entry["dropped"] == nil else { continue }
+            let present = DeclaredSpec(entry: entry)
+            let handler = DeclaredSpec.handler(of: present.spec)
+            let ownHandler = code.specs[name].map(DeclaredSpec.handler) ?? handler
+            let lacksHandler = code.build < state.build && ownHandler != handler
+            let silence = state.log.lastDeclared(name, above: code.build).duration(to: now)
+            guard present.minimumBuild > code.build || lacksHandler, silence >= Self.startupTime
+            else { continue }
+            if reports == nil { reports = await liveWorkers() }
+            guard reports?.mayRun(handler, from: present.minimumBuild, after: silence) == false
+            else { continue }
+            // If this build's own spec is refused, only `worker.build` changes.
+            for spec in [code.specs[name], present.spec].compactMap(\.self) {
+                do throws(Problem) {
+                    if try await replace(entry, of: name, by: spec) { changed.insert(name) }
+                    break
+                } catch { try code.refuse(name, error) }
+            }
+        }
+        return changed
+    }
+
+    /// Applies `spec` to one job, leaving the app's build as it is; returns whether it has changed.
+    private func replace(
+        _ entry: Value,
+        of name: String,
+        by spec: Value
+    ) async throws(Problem) -> Bool {
+        var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
+        guard next.jobs[name] == entry else { throw .concurrentChange }
+        var plan = CodePlan(
+            // Without a process, the plan throws its refusal.
+            code: Declaration(app: code.app, build: code.build, process: nil, id: code.id),
+            jobs: [name: entry],
+            moment: await editor.clock.timestamp(),
+            editor: editor,
+            caller: caller
+        )
+        try await plan.planEdits([name: spec], sparing: [])
+        next.jobs[name] = plan.jobs[name]
+        next.log.supersede([name])
+        try await commit(plan.edits, next, endsIncident: false)
+        return !plan.edits.isEmpty
+    }
+}
