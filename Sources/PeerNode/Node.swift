@@ -154,7 +154,7 @@ extension NodeContext {
         case .failuresPosted: await wakeNotifier()
         case .timersEnded(let job, let hint):
             await dispatcher.handle(.timers(.recorded(job)))
-            if let hint { await gossip.send(.timers(hint), to: nil) }
+            if let hint { await gossip.announce(.timers(hint)) }
         case .session(let update): await route(update)
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
@@ -177,9 +177,7 @@ extension NodeContext {
         case .pass(let notes): await gossip.send(.passed(notes.map(\.gossiped)), to: nil)
         case .placement(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
         case .finish(let item): await completions.add(item)
-        case .triggered:
-            triggerWatch.refresh()
-            await gossip.send(.triggers, to: nil)
+        case .triggered: await gossip.announce(.triggers)
         case .refresh: listTask.request(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)

@@ -27,8 +27,6 @@ struct WorkStartRoutes: Sendable {
             as: caller(request.call),
             try request.call.requestID()
         )
-        // Gossip announces the start only to the other nodes.
-        node.triggerWatch.refresh()
         return WorkStart {
             $0.job = request.body.job
             $0.scheduledTime = trigger.key.scheduledTime

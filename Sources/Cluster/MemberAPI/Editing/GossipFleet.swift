@@ -36,9 +36,9 @@ struct GossipFleet: Fleet {
     }
 
     /// Tells all nodes that the store has a new outgoing message to deliver.
-    func announceMessage() async { await gossip.send(.notifier, to: nil) }
+    func announceMessage() async { await gossip.announce(.notifier) }
 
-    func announce(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
+    func announce(_ hint: TimerHint) async { await gossip.announce(.timers(hint)) }
     /// Tells all nodes that the store has new requests to start jobs.
-    func announceStarts() async { await gossip.send(.triggers, to: nil) }
+    func announceStarts() async { await gossip.announce(.triggers) }
 }

@@ -237,9 +237,15 @@ package actor GossipDriver {
         }
     }
 
-    /// Sends `signal` to one member, or to all present members if `name` is `nil`.
+    /// Sends `signal` to one member, or to all other present members if `name` is `nil`.
     package func send(_ signal: Signal, to name: NodeName?) {
         handle(.sendSignal(signal, to: name))
+    }
+
+    /// Sends `signal` to all present members, including this one.
+    package func announce(_ signal: Signal) {
+        send(signal, to: nil)
+        onChange(.signal(signal, from: machine.me.name))
     }
 
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
