@@ -16,7 +16,9 @@ jobs:
     container: swift:6.3-bookworm
     steps:
       - uses: actions/checkout@v4
-      - run: ./testnet/packages
+      - run: ./testnet/packages bzip2
+      # It fetches Spring Boot, against which the jar is compiled.
+      - uses: mamba-org/setup-micromamba@v2
       - run: make artifacts
       - name: Check that the tag names this version
         run: test "$(bin/rota version)" = "rota ${GITHUB_REF_NAME#v}"

@@ -205,6 +205,7 @@ package protocol LeaseStore: Sendable {
     /// other triggers except shards wait until it is resumed. The run waits for capacity
     /// under `queue` and `allow(limit)`; under `replace` the open runs are killed. Its scheduled
     /// time is the store's clock, advanced to a value that no schedule or other run can have.
+    /// A repeated `id` returns its trigger before `job` is even looked up.
     ///
     /// - Throws: ``StoreError/jobBusy(_:)`` if the job forbids overlap and a run is in progress, or
     ///   ``StoreError/noSuchJob(_:)``.

@@ -228,4 +228,15 @@ import Vocabulary
         }
         #expect(try await bench.store.dueTriggers(perJob: 2) == expected)
     }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is found by its request even without its job`(_ backEnd: BackEnd) async throws {
+        let bench = try await Bench(backEnd)
+        let (job, request) = (try await bench.put(), bench.request())
+        let first = try await bench.store.trigger(job.key, id: request, author: "ann")
+        #expect(
+            try await bench.other.trigger(Bench.key("?"), id: request, author: "ann").key
+                == first.key
+        )
+    }
 }
