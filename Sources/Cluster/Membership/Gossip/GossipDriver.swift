@@ -245,7 +245,7 @@ package actor GossipDriver {
     /// Sends `signal` to all present members, including this one.
     package func announce(_ signal: Signal) {
         send(signal, to: nil)
-        onChange(.signal(signal, from: machine.me.name))
+        onChange(.signal(signal, from: settings.name))
     }
 
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
