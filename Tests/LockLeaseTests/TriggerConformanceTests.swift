@@ -231,7 +231,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is found by its request even without its job`(_ backEnd: BackEnd) async throws {
-        let bench = try await Bench(backEnd)
+        let bench = try Bench(backEnd)
         let (job, request) = (try await bench.put(), bench.request())
         let first = try await bench.store.trigger(job.key, id: request, author: "ann")
         #expect(
