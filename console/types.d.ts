@@ -65,6 +65,32 @@ declare namespace API {
     /** The names of the app's jobs. */
     jobs: Array<string>;
   }
+  interface AppDeclaration {
+    /** The application. */
+    app: string;
+    /** A hash of the build and the declared jobs. */
+    id: string;
+    /** The build of the workers' code. */
+    build: number;
+    /** The most serious state among the jobs. */
+    state: 'applied' | 'superseded' | 'contested' | 'refused';
+    /** Up to 16 workers that have sent this declaration, the most recent first. */
+    workers: Array<string>;
+    /** Whether further workers, or workers that gave no name, have sent it too. */
+    other_workers?: boolean;
+    /** When the declaration was first sent. */
+    since: string;
+    /** When it was last sent, to within 30 seconds. */
+    seen: string;
+    /** The declared jobs. */
+    jobs: Array<DeclaredJob>;
+  }
+  interface AppDeclarationPage {
+    /** The items on this page. */
+    items: Array<AppDeclaration>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
   interface Applied {
     /** The job list revision that includes all the changes. */
     rev: string;
@@ -553,6 +579,16 @@ declare namespace API {
     /** The days that the calendar includes. */
     items: Array<string>;
   }
+  interface DeclaredJob {
+    /** The job's name. */
+    name: string;
+    /** Whether this definition applies, was replaced by another, waits for a worker that disagrees to stop, or is refused. */
+    state: 'applied' | 'superseded' | 'contested' | 'refused';
+    /** Why the job is contested or refused; given for the first ten such jobs. */
+    detail?: string;
+    /** The message in `detail` as a machine-readable reason code with values, if available. */
+    detail_coded?: Reason;
+  }
   interface Deleted {
     /** The name of the deleted object. */
     name: string;
@@ -603,7 +639,7 @@ declare namespace API {
     /** The member that was checked; empty for cluster-wide checks. */
     member: string;
     /** The name of the check. */
-    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background' | 'proxy';
+    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background' | 'proxy' | 'logs';
     /** The result; `WARN` means that jobs still run, but you should investigate. */
     status: 'OK' | 'WARN' | 'FAIL';
     /** A description of the result. */
@@ -1147,7 +1183,7 @@ declare namespace API {
     troubles_coded?: Array<Reason>;
   }
   interface MemberLoad {
-    /** The number of runs in progress. */
+    /** The number of runs that take a slot. */
     running: number;
     /** The maximum number of concurrent runs. */
     slots: number;
