@@ -193,7 +193,7 @@ import Vocabulary
             try await requireEventually { await kinds(desk) == ["runner-silent n1"] }
             let parts = desk.yard.master.context
             for _ in 0..<15 { parts.nodeWatch.record(parts.gossip.members, at: .epoch) }
-            #expect(await desk.done("status").output.contains("no node has a runner that answers"))
+            #expect(await desk.done("status").output.contains("no job can start: no node's runner"))
             await node.gossip.leave()
         }
     }

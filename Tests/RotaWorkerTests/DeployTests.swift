@@ -62,9 +62,12 @@ import Testing
 
     @Test func `polls again at one address after an unanswered report`() async throws {
         let (paths, received) = AsyncStream.makeStream(of: String.self)
+        let (gate, end) = AsyncStream.makeStream(of: Void.self)
+        let silence = Task { for await _ in gate {} }
         let server = try HTTPServer(settings: HTTPServerSettings()) { request in
             received.yield(request.path)
-            try? await Task.sleep(for: .seconds(30))
+            // The node stays silent until the test ends.
+            await silence.value
             return HTTPResponse(status: 503, body: .bytes([]))
         }
         defer { server.stop() }
@@ -79,6 +82,7 @@ import Testing
         }
         loop.leave()
         try await running.value
+        end.finish()
         #expect(polls == 2)
     }
 }

@@ -21,7 +21,11 @@ extension TimerRecord {
         round = 0
     }
 
-    /// Applies `setting` to a timer whose key already exists.
+    /// Handles a request to set a timer whose key already exists.
+    ///
+    /// - Returns: `.created` if the old timer expired at least `setting.keep` ago; `.kept` if the
+    ///   request may not replace it, is a repeat or changes nothing; otherwise `.replaced`. The
+    ///   replacement of a running timer takes effect when the run ends.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
         if state == .expired, let keep = setting.keep, at + keep <= now {
             self = Self(id, setting, at: now)
@@ -115,6 +119,7 @@ extension TimerRecord {
         attempt.finishedAt = now
         attempt.ledgerKeys = []
         attempts.append(attempt)
+        // An attempt that its node released before the task began does not count as a start.
         if attempt.state == .returned, !completion.ending.isInterruption { returned += 1 }
         if let next { return beginRound(next, at: now) }
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
@@ -169,6 +174,7 @@ extension TimerRecord {
         enter(.failed, at: now)
     }
 
+    /// Changes the state; `time` is the earliest start for `.waiting`, else the time of the change.
     mutating func enter(_ state: TimerState, at time: Instant) {
         self.state = state
         at = time

@@ -22,6 +22,8 @@ package actor PostgresLogReader: LogReader {
 
     /// A reader of `url`: `postgres://user@host:port/database?schema=rota_logs`.
     ///
+    /// `reread` returns the URL as now configured, so that changed credentials need no restart.
+    ///
     /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
     package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
         let url = try SchemaAddress(log: text, reread: reread)

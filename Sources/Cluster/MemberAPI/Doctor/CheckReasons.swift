@@ -166,7 +166,8 @@ package final class CheckReasons: Catalogue {
     package let saveKeys = PlainSentence(
         "check-save-keys",
         """
-        replace the key file with "keys" from a master's data folder: see Rota on Kubernetes
+        replace the key file with a copy of the file named "keys" in a master's data folder; see \
+        the manual's guide to Kubernetes
         """
     )
     package let newerImage = PlainSentence(

@@ -1,4 +1,6 @@
-// What the store knows of the operator's recovery file.
+// The stored public key of the recovery file.
+//
+// An operator keeps that file, whose private key lets a new master decrypt the cluster's keys.
 
 internal import Documents
 package import LockLease
@@ -7,9 +9,9 @@ internal import Vocabulary
 
 /// The public key of the recovery file, for which masters encrypt the key ring and backups' keys.
 package struct RecoveryRecord: Sendable {
-    /// The file's place among the recipients of the ring; no member can have this name.
+    /// The recipient name used to encrypt the key ring for the file; no member can have this name.
     static let recipient = NodeName("(recovery)")
-    /// Every release can read the kind `keyring`, and backups leave it out.
+    /// Where the record is stored: as a `keyring`, a kind that all releases read and backups omit.
     private static let key = ObjectKey(tenant: "system", kind: .keyring, name: "recovery")
 
     package let identity: PublicIdentity

@@ -88,12 +88,12 @@ package final class IncidentReasons: Catalogue {
     )
     package let sessionUnrenewed = PlainSentence(
         "session-unrenewed",
-        "the store does not renew its session, so it starts no run"
+        "the node cannot renew its session in the store, so it cannot start runs"
     )
     package let noNodeAlive = PlainSentence("no-node-alive", "no node is alive, so no job starts")
     package let noRunnerResponds = PlainSentence(
         "no-runner-answers",
-        "no node has a runner that answers, so no job starts"
+        "no job can start: no node's runner (the process that executes its tasks) is responding"
     )
     package let storeUnreachable = Sentence<NodeName>(
         "store-unreached",

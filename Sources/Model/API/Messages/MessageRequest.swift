@@ -84,7 +84,7 @@ extension MessageRequest: PayloadStruct {
         let needsText = !request.hasTemplate && !members.has(\.title)
         members.require(needsText ? [\.message.channel, \.text] : [\.message.channel])
         if request.hasTemplate, members.has(\.title) || members.has(\.text) {
-            members.report(\.message.template, Reasons.requests.messageEmpty())
+            members.report(\.message.template, Reasons.requests.templateWithOwnText())
         }
     }
 }

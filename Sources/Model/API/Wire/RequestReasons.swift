@@ -12,8 +12,8 @@ package final class RequestReasons: Catalogue {
         "range-invalid",
         "this is not a valid byte range; write two offsets, the smaller first"
     )
-    /// The error for a message with both a template and its own title or text, not an empty one.
-    package let messageEmpty = PlainSentence(
+    /// The error for a message with both a template and its own text; its code must not change.
+    package let templateWithOwnText = PlainSentence(
         "message-empty",
         """
         a message with a template cannot have its own title or text; write a template, or title \
