@@ -32,7 +32,19 @@ def a_declaration_has_former_names_and_their_runs_are_taken(scene: Scene) -> Non
 
 
 @case
-def a_leaving_worker_closes_its_poll_and_begins_no_handler(scene: Scene) -> None:
+def a_leaving_worker_closes_its_poll(scene: Scene) -> None:
+    # Reports are answered, since a report's timeout would close the poll too.
+    scene.node.ends_polls_of_leavers = False
+    process = scene.start(GRACE_MS="600000")
+    running = scene.begin()
+    eventually(lambda: scene.node.open_polls, "the next poll")
+    process.terminate()
+    eventually(lambda: not scene.node.open_polls, "the poll's end, before its own timeout", 20)
+    scene.complete(running)
+
+
+@case
+def a_leaving_worker_begins_no_handler(scene: Scene) -> None:
     scene.node.ends_polls_of_leavers = False
     process = scene.start(GRACE_MS="600000")
     running = scene.begin()
@@ -107,7 +119,8 @@ def polls_slow_down_after_eight_refusals(scene: Scene) -> None:
     scene.start()
     eventually(lambda: len(scene.sent("poll")) >= 10, "ten polls")
     times = [request.arrived_at for request in scene.sent("poll")]
-    # A busy machine makes any pause longer, so only the lower bounds can be checked.
+    # A busy machine makes any pause longer, so only the shortest has an upper bound.
+    assert min(later - earlier for earlier, later in zip(times, times[1:9])) < 0.25, times
     assert times[8] - times[0] > 0.3 and times[9] - times[8] > 0.25, times
 
 

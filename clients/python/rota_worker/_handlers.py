@@ -10,11 +10,11 @@ import sys
 import threading
 import traceback
 from collections.abc import Awaitable, Callable, Iterator
-from concurrent.futures import wait
 from typing import NoReturn
 
 from ._errors import Cancelled
-from ._run import Run, RunExecutor, current_run
+from ._run import Run, current_run
+from ._subtasks import track_subtasks, wait_for_cleanup
 
 
 @contextlib.contextmanager
@@ -47,7 +47,6 @@ class LoopThread(threading.Thread):
     def __init__(self) -> None:
         super().__init__(name="rota-async", daemon=True)
         self.loop = asyncio.new_event_loop()
-        self.loop.set_default_executor(RunExecutor())
         self.start()
 
     def run(self) -> None:
@@ -95,7 +94,7 @@ class Handlers:
         """Awaits in a task that the run's cancellation cancels; returns or raises once that task and its threads have ended."""
         run._loop = loop
         outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run), loop).result()
-        wait(run._thread_calls.copy())
+        wait_for_cleanup(run)
         if isinstance(error, asyncio.CancelledError) and run.cancelled.is_set():
             raise Cancelled
         if error is not None:
@@ -103,6 +102,7 @@ class Handlers:
         return outcome
 
     async def _await(self, outcome: object, run: Run) -> tuple[object, BaseException | None]:
+        track_subtasks(asyncio.get_running_loop())
         with run._lock:
             run._task = asyncio.current_task()
             if run._task and run.cancelled.is_set():

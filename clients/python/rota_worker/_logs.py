@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import sys
+import traceback
 
 from ._run import active_run
 
@@ -19,11 +20,13 @@ class RunLogHandler(logging.Handler):
                 self.handleError(record)
 
 
-def log(level: int, text: str) -> None:
+def log(level: int, text: str, error: BaseException | None = None) -> None:
     """Writes to the logger `rota_worker`, or to stderr if the application has given that logger no destination."""
     logger = logging.getLogger("rota_worker")
     handlers = logger.handlers + (logging.root.handlers if logger.propagate else [])
     if logger.disabled or all(isinstance(handler, RunLogHandler) for handler in handlers):
         print(f"rota worker: {text}", file=sys.stderr, flush=True)
+        if error is not None:
+            traceback.print_exception(type(error), error, error.__traceback__)
     else:
-        logger.log(level, "%s", text)
+        logger.log(level, "%s", text, exc_info=error)

@@ -11,7 +11,7 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any, TypeVar
 
 from ._errors import Cancelled
@@ -37,14 +37,16 @@ def running_loop() -> asyncio.AbstractEventLoop | None:
         return None
 
 
-class RunExecutor(ThreadPoolExecutor):
-    """Notes each call for the run that made it, since cancelling an await does not stop the thread."""
+class RunExecutor(Executor):
+    """Notes the calls of another executor for a run, since cancelling an await does not stop them."""
+
+    def __init__(self, executor: Executor, run: Run) -> None:
+        self._executor = executor
+        self._run = run
 
     def submit(self, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
-        future = super().submit(call, *args, **kwargs)
-        if run := active_run():
-            run._thread_calls.add(future)
-            future.add_done_callback(run._thread_calls.discard)
+        future = self._executor.submit(call, *args, **kwargs)
+        self._run._track(future)
         return future
 
 
@@ -93,7 +95,8 @@ class Run:
         self._grace_end = math.inf
         self._task: asyncio.Task[Any] | None = None
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._thread_calls: set[Future[Any]] = set()
+        # The tasks and executor calls that have not ended.
+        self._subtasks: set[object] = set()
 
     @property
     def output(self) -> str:
@@ -146,13 +149,18 @@ class Run:
         self.check()
 
     async def to_thread(self, function: Callable[..., _Result], /, *args: Any, **kwargs: Any) -> _Result:
-        """Like `asyncio.to_thread`, but on any event loop a cancelled run stays open until the function has returned."""
+        """Like `asyncio.to_thread`, but in a new thread, so that long work does not occupy the loop's executor."""
         context = contextvars.copy_context()
-        executor = RunExecutor(1)
+        executor = ThreadPoolExecutor(1)
         try:
-            return await asyncio.get_running_loop().run_in_executor(executor, lambda: context.run(function, *args, **kwargs))
+            call: Future[_Result] = RunExecutor(executor, self).submit(context.run, function, *args, **kwargs)
+            return await asyncio.wrap_future(call)
         finally:
             executor.shutdown(wait=False)
+
+    def _track(self, subtask: Future[Any] | asyncio.Task[Any]) -> None:
+        self._subtasks.add(subtask)
+        subtask.add_done_callback(self._subtasks.discard)
 
     def _call_on_loop(self, callback: Callable[[], object]) -> None:
         if self._loop and not self._loop.is_closed():

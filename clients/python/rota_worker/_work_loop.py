@@ -45,10 +45,10 @@ def end_after(error: BaseException | None, is_stopped: bool) -> Object:
 
     if error is None:
         return end("succeeded")
-    if isinstance(error, Skip):
-        return end("skipped", str(error))
     if is_stopped:
         return STOPPED
+    if isinstance(error, Skip):
+        return end("skipped", str(error))
     if isinstance(error, Cancelled):
         return end("cancelled")
     if isinstance(error, Failed):
@@ -84,6 +84,7 @@ class WorkLoop:
         self._declarations = Channel(nodes, 30)
         # The channels on which a request has been accepted at least once.
         self._accepted: set[Channel] = set()
+        self._masters: set[int] = set()
         self._refused_polls = 0
         self._has_report_failed = False
         self._healthy_until = -math.inf
@@ -167,7 +168,8 @@ class WorkLoop:
             run._give_up("no node has renewed its lease in time")
         elif not run.cancelled.is_set():
             self._news.set()
-            run._call_on_loop(run._wait_for_lease)
+            if self.loop is None:  # The application's loop also serves its requests.
+                run._call_on_loop(run._wait_for_lease)
 
     def _guard(self, work: Callable[..., None], *arguments: object) -> None:
         """Ends the worker with a thread that fails: without that thread it would only seem to work."""
@@ -207,10 +209,10 @@ class WorkLoop:
         if self._left_at and channel is self._polls:
             return  # The stop has closed it.
         status = error.status if isinstance(error, Refused) else 0
-        if status in (401, 403):
+        # A declaration's 403 is about its jobs, and not about the token.
+        if status == 401 or status == 403 and channel is not self._declarations:
             self._healthy_until = -math.inf
-        # A new token takes a moment to reach every node.
-        if channel not in self._accepted and (status in (400, 403, 404, 413, 422) or status == 401 and self._began + 3 < clock()):
+        if isinstance(error, Refused) and self._is_final(error, channel, node):
             raise error
         self._say(f"{error}; trying again")
         if channel is self._declarations:
@@ -228,6 +230,18 @@ class WorkLoop:
                 self._polls.interrupt()
         self.over.wait(retry_seconds(self._refused_polls if channel is self._polls else 0))
         self._news.set()
+
+    def _is_final(self, refusal: Refused, channel: Channel, node: int) -> bool:
+        """Whether a refusal ends the worker. Only what has never worked is the application's own fault."""
+        if refusal.code == "workers-ask-nodes":
+            self._masters.add(node)
+            return not self._accepted and len(self._masters) == len(self._nodes.urls)
+        if refusal.status == 401:
+            # A new token takes a moment to reach every node.
+            return not self._accepted and self._began + 3 < clock()
+        if refusal.status in (403, 404) and channel is not self._declarations:
+            return not self._accepted
+        return refusal.status in (400, 403, 404, 413, 422) and channel not in self._accepted
 
     def _declare(self, node: int) -> None:
         path = f"apply?from={self._identity['app']}&build={self._identity['build']}"
@@ -337,6 +351,14 @@ class WorkLoop:
             if not isinstance(error, (Cancelled, Skip, Failed)):
                 run.log(traceback.format_exc().rstrip())
             end = end_after(error, run._is_stopped)
+            if end["state"] == "failed":
+                log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
+        # The next attempt begins at once, so nothing of this one may be left.
+        if end is STOPPED and run._subtasks:
+            run.log("rota worker: this run is returned only if the tasks that its handler has created end in time")
+            while run._subtasks:
+                if self.over.wait(0.01):
+                    return
         with self._changed:
             run._end = end
             if run._is_disowned:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import atexit
 import contextlib
+import importlib
 import inspect
 import multiprocessing
 import os
@@ -33,6 +34,16 @@ def _is_preloading() -> bool:
     """Whether the caller is being imported by gunicorn's master, which has no public way to tell."""
     callers = ((frame.f_globals.get("__name__"), frame.f_code.co_name) for frame, _ in traceback.walk_stack(inspect.currentframe()))
     return ("gunicorn.arbiter", "setup") in callers
+
+
+def _call_at_exit(hook: Callable[[], None]) -> None:
+    """Calls `hook` when the main thread ends, while executors still accept work. By the time of `atexit` they refuse it."""
+    # The hook that is registered last is called first.
+    importlib.import_module("concurrent.futures.process")
+    try:
+        getattr(threading, "_register_atexit", atexit.register)(hook)
+    except RuntimeError:  # The main thread has ended already.
+        atexit.register(hook)
 
 
 class Worker:
@@ -78,13 +89,15 @@ class Worker:
         Each run calls the handler in a thread of its own. What an `async def` handler hands back, or any other awaitable, is awaited.
         """
         is_job = due or manual or "timers" in spec or spec.get("schedule") or spec.get("after")
+        advice = "add due, after, timers={} or manual=True"
         if not is_job and (spec or zone or job or payload is not None):
             # No error, since applications that were written for earlier releases have to go on starting.
-            advice = "add due, after, timers={} or manual=True"
             warnings.warn(f"the handler {name} has settings of a job, but declares none; {advice}", stacklevel=2)
         former_names = [formerly] if isinstance(formerly, str) else list(formerly)
         if len(former_names) > _MAX_FORMER_NAMES:
             raise ValueError(f"the handler {name} has {len(former_names)} former names; keep the latest {_MAX_FORMER_NAMES}")
+        if former_names and not is_job:
+            raise ValueError(f"the handler {name} has former names, but declares no job to rename; {advice}")
         names: Object = {"name": job or name}
         if former_names:
             names["formerly"] = former_names
@@ -135,7 +148,7 @@ class Worker:
     def is_healthy(self) -> bool:
         """Whether it takes runs: a node has accepted a poll within 60 s, or a report while no slot was free.
 
-        It is false as soon as the worker is stopping, or a node has answered 401 or 403.
+        It is false as soon as the worker is stopping, or a node has refused the token.
         """
         return self._work is not None and self._work.is_healthy
 
@@ -176,7 +189,6 @@ class Worker:
             raise RuntimeError("close would block the handlers that it waits for; call stop instead")
         work.leave()
         work.over.wait()
-        atexit.unregister(self.close)
         if work.failure:
             raise work.failure
 
@@ -204,7 +216,13 @@ class Worker:
             raise RuntimeError("with --preload, jobs would run in gunicorn's master; call start() in gunicorn's hook post_worker_init")
         if work := self._begin(None, None, loop):
             threading.Thread(target=work.run, args=[self._grace], name="rota-worker", daemon=True).start()
-            atexit.register(self.close)
+            _call_at_exit(self._close_at_exit)
+
+    def _close_at_exit(self) -> None:
+        # A failure has been logged, and raising it would skip the interpreter's other hooks.
+        if work := self._work:
+            work.leave()
+            work.over.wait()
 
     def _begin(self, url: str | None, token: str | None, loop: asyncio.AbstractEventLoop | None = None) -> WorkLoop | None:
         # A child that multiprocessing spawns imports the main module again, and must not become a second worker by that.

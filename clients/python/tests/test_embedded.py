@@ -7,10 +7,12 @@ import contextlib
 import contextvars
 import io
 import logging
+import subprocess
 import sys
 import threading
 import unittest
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
@@ -22,6 +24,18 @@ from rota_worker._logs import log  # noqa: E402
 from rota_worker._work_loop import STOPPED, end_after, retry_seconds  # noqa: E402
 
 KILL = {"go": True, "cancel": "killed by li", "grace_ms": 600_000}
+EXITING = """
+import asyncio, sys, rota_worker
+worker = rota_worker.Worker("shop", url=sys.argv[1], token="right", grace=600)
+@worker.on("late")
+async def late(run):
+    run.log("waiting")
+    while not worker._work._left_at:
+        await asyncio.sleep(0.01)
+    await asyncio.to_thread(int)
+worker.start()
+sys.stdin.read()
+"""
 
 
 class EmbeddedCase(unittest.TestCase):
@@ -110,11 +124,139 @@ class LifeCycle(EmbeddedCase):
         asyncio.run(serve())
 
 
+class OnTheCallersLoop(EmbeddedCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.gate = threading.Event()
+
+    def serve(self, check: Callable[[], None]) -> None:
+        async def main() -> None:
+            asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(4, "application"))
+            async with self.worker:
+                try:
+                    await asyncio.to_thread(check)
+                finally:
+                    self.gate.set()
+
+        asyncio.run(main())
+
+    def block(self, run: Run) -> None:
+        run.log(f"waiting in {threading.current_thread().name}")
+        self.gate.wait()
+
+    async def clean_up_slowly(self, run: Run) -> None:
+        run.log("waiting")
+        while not self.gate.is_set():
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.sleep(0.01)
+
+    def assert_waits_for(self, work: Callable[[Run], Awaitable[object]], is_kill: bool = False) -> str:
+        """Cancels a handler that awaits `work`, and returns its log."""
+
+        @self.worker.on("work")
+        async def handle(run: Run) -> None:
+            try:
+                await work(run)
+            finally:
+                run.log("no longer awaited")
+
+        def check() -> None:
+            run = self.waiting("work")
+            if is_kill:
+                run.word = KILL
+            else:
+                self.worker.stop()
+            run.wait_for_log("no longer awaited")
+            run.wait_for_reports(3)
+            self.assertIsNone(run.end)
+            self.gate.set()
+            self.assertEqual(run.wait_for_end()["why"], "" if is_kill else "stop")
+
+        self.serve(check)
+        return self.node.book.runs["run0"].log
+
+    def test_a_stop_waits_for_the_applications_default_executor(self) -> None:
+        self.assertIn("in application", self.assert_waits_for(lambda run: asyncio.to_thread(self.block, run)))
+
+    def test_a_stop_waits_for_another_executor(self) -> None:
+        with ThreadPoolExecutor() as pool:
+            self.assert_waits_for(lambda run: asyncio.get_running_loop().run_in_executor(pool, self.block, run))
+
+    def test_a_stop_waits_for_a_task_that_it_has_not_cancelled(self) -> None:
+        self.assert_waits_for(lambda run: asyncio.shield(self.clean_up_slowly(run)))
+
+    def test_a_stop_waits_for_all_gathered_tasks(self) -> None:
+        self.assert_waits_for(lambda run: asyncio.gather(asyncio.sleep(600), self.clean_up_slowly(run)))
+
+    def test_a_kill_waits_for_all_gathered_tasks(self) -> None:
+        self.assert_waits_for(lambda run: asyncio.gather(asyncio.sleep(600), self.clean_up_slowly(run)), is_kill=True)
+
+    def test_a_background_task_holds_up_no_success(self) -> None:
+        @self.worker.on("connect")
+        async def connect(run: Run) -> None:
+            asyncio.create_task(self.clean_up_slowly(run))
+
+        self.serve(lambda: self.assertEqual(self.node.offer("connect").wait_for_end()["state"], "succeeded"))
+
+    def test_a_lease_in_doubt_does_not_block_the_loop(self) -> None:
+        def check() -> None:
+            run = mock.Mock(_is_unanswered=False, cancelled=threading.Event())
+            assert self.worker._work
+            self.worker._work._on_lapsed_lease(run, awake_seconds=0)
+            self.assertEqual(run.mock_calls, [])
+
+        self.serve(check)
+
+
+class Faults(EmbeddedCase):
+    def test_executors_still_work_during_the_grace_at_exit(self) -> None:
+        with subprocess.Popen([sys.executable, "-Bc", EXITING, self.node.url], cwd=HERE.parent, stdin=subprocess.PIPE):
+            run = self.waiting("late")
+        self.assertEqual(run.wait_for_end()["state"], "succeeded", run.log)
+
+    def test_no_refused_poll_ends_a_worker_whose_reports_were_accepted(self) -> None:
+        status = 503
+        self.node.refuses = lambda request: (status, {"detail": "no"}) if "poll" in request.path else None
+        with self.worker:
+            eventually(lambda: self.node.sent("apply"), "an accepted report")
+            assert self.worker._work
+            self.worker._work._began -= 3
+            for status in 401, 403, 404:
+                self.node.requests.clear()
+                eventually(lambda: len(self.node.sent("poll")) > 1 or not self.worker.is_running, "another poll")
+
+    def test_masters_end_a_worker_only_if_every_address_is_one(self) -> None:
+        master = 404, {"detail": "a master", "code": "workers-ask-nodes"}
+        self.node.refuses = lambda request: master if "master" in request.path else None
+        worker = Worker("shop", url=f"{self.node.url}/master,{self.node.url}", token="right")
+        with mock.patch("secrets.randbelow", return_value=0), worker:
+            eventually(lambda: worker.is_healthy or not worker.is_running, "a poll at the node")
+        self.node.refuses = lambda request: master
+        worker.start()
+        eventually(lambda: not worker.is_running, "its end")
+        self.assertRaisesRegex(Refused, "a master", worker.close)
+
+    def test_a_forbidden_declaration_leaves_the_worker_healthy(self) -> None:
+        answer: tuple[int, object] = 200, {"repeat_ms": 100}
+        self.node.refuses = lambda request: answer if "apply" in request.path else None
+        with self.assertLogs("rota_worker") as logs, self.worker:
+            eventually(lambda: self.worker.is_healthy and len(self.node.sent("apply")) > 1, "a declaration")
+            answer = 403, {"detail": "beyond the app"}
+            eventually(lambda: "beyond the app" in str(logs.output), "the refusal")
+            self.assertTrue(self.worker.is_healthy)
+
+    def test_a_handlers_exception_reaches_the_applications_log(self) -> None:
+        self.worker.on("divide")(lambda run: 1 / 0)
+        with self.assertLogs("rota_worker", "ERROR") as logs, self.worker:
+            self.node.offer("divide").wait_for_end()
+        self.assertRegex(logs.output[0], "(?s)run run0 of job divide has failed.*ZeroDivisionError")
+
+
 class Decisions(unittest.TestCase):
     def test_any_error_after_a_stop_gives_the_run_back(self) -> None:
         rows: list[tuple[BaseException | None, str, bool]] = [
             (None, "succeeded", False),
-            (Skip(), "skipped", False),
+            (Skip(), "skipped", True),
             (Cancelled(), "cancelled", True),
             (Failed("no", retry=False), "failed", True),
             (OSError(), "failed", True),
@@ -206,4 +348,5 @@ class Calls(EmbeddedCase):
 
     def test_former_names_are_few_and_no_other_handlers(self) -> None:
         self.assertRaisesRegex(ValueError, "9 former names", self.worker.on, "new", formerly=list("abcdefghi"))
-        self.assertRaisesRegex(ValueError, "two handlers are called wrap", self.worker.on("new", formerly="wrap"), print)
+        self.assertRaisesRegex(ValueError, "two handlers are called wrap", self.worker.on("new", manual=True, formerly="wrap"), print)
+        self.assertRaisesRegex(ValueError, "no job to rename", self.worker.on, "new", formerly="old")

@@ -14,6 +14,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -67,16 +68,26 @@ public class Shop {
             new AfterCommit(rota.timers("absent")).set(key, Duration.ZERO, null);
             var stage = new AfterCommit(rota.timers("ship")).set(key, Duration.ZERO, envelope);
             envelope.allItems = null;
+            var transaction = TransactionAspectSupport.currentTransactionStatus();
+            Object savepoint = transaction.createSavepoint();
+            new AfterCommit(rota.timers("absent")).cancel("undone");
+            transaction.rollbackToSavepoint(savepoint);
             if (!commits) {
-                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+                transaction.setRollbackOnly();
             }
+            // As after a JDBC call that has ignored the worker's stop.
+            Thread.currentThread().interrupt();
             return stage.toCompletableFuture().isDone() ? "set" : "deferred";
         }
     }
 
     /** Spring's own transaction logic, without a database. */
     @Component
-    public static class Transactions extends AbstractPlatformTransactionManager {
+    public static class Transactions extends AbstractPlatformTransactionManager
+            implements SavepointManager {
+        @Override public Object createSavepoint() { return new Object(); }
+        @Override public void rollbackToSavepoint(Object savepoint) {}
+        @Override public void releaseSavepoint(Object savepoint) {}
         @Override protected Object doGetTransaction() { return this; }
         @Override protected void doBegin(Object transaction, TransactionDefinition definition) {}
         @Override protected void doCommit(DefaultTransactionStatus status) {}
@@ -98,6 +109,7 @@ public class Shop {
             });
             for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                 System.out.println("> " + answer(context, input.nextLine().split(" ")));
+                Thread.interrupted();
             }
         }
     }
@@ -108,6 +120,7 @@ public class Shop {
                 var health = context.getBean(HealthEndpoint.class).healthForPath("rota");
                 yield health == null ? "none" : health.getStatus();
             }
+            case "overall" -> context.getBean(HealthEndpoint.class).health().getStatus();
             case "workers" -> context.getBeansOfType(SpringWorker.class).values().stream()
                     .map(SpringWorker::isRunning)
                     .toList();

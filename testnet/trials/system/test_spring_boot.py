@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import socket
 import subprocess
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -95,6 +96,7 @@ def test_properties_alone_make_a_worker(shop: Shop, cluster: Cluster, tmp_path: 
             assert (setter("workers"), setter("health")) == ("[false]", "UNKNOWN"), "without handlers it starts no worker"
             assert (setter("rollback a"), setter("commit b")) == ("deferred", "deferred")
         assert re.findall(r"setting timer (\w) of job absent has failed", (tmp_path / "setter").read_text()) == ["b"]
+        assert "timer undone" not in (tmp_path / "setter").read_text(), "its savepoint was rolled back"
         eventually(lambda: 'shipped b from {"all_items":[{"sku":"b"}]}' in log.read_text())
         assert "shipped a" not in log.read_text()
 
@@ -107,6 +109,14 @@ def test_properties_alone_make_a_worker(shop: Shop, cluster: Cluster, tmp_path: 
         eventually(lambda: ask("health") == "DOWN")
         token.write_text(renewed)
         eventually(lambda: ask("health") == "UP")
+
+
+def test_an_outage_of_rota_leaves_the_application_healthy(shop: Shop, tmp_path: Path) -> None:
+    with socket.socket() as refusing:
+        refusing.bind(("127.0.0.1", 0))
+        url = f"rota.url=http://127.0.0.1:{refusing.getsockname()[1]}"
+        with shop.start(tmp_path / "log", "rota.app=shop", url, "rota.token=any", "spring.profiles.active=jobs") as ask:
+            assert (ask("health"), ask("overall")) == ("DISCONNECTED", "UP")
 
 
 def test_it_backs_off_for_a_worker_of_the_application(shop: Shop, tmp_path: Path) -> None:

@@ -158,35 +158,46 @@ public final class Connection {
 
     /**
      * Repeats a request with the same key and bytes until a node decides on it. One address may be
-     * a balancer, so there are more attempts than addresses.
+     * a balancer, so there are more attempts than addresses. An interrupt stays set.
      */
-    <T> T change(
-            String path, Object body, Map<String, String> headers, Class<T> type, String doubt) {
+    <T> T change(String path, Object body, Map<String, String> headers, Class<T> type, String doubt,
+            boolean isInterruptible) {
         Verbatim json = new Verbatim(JsonWriter.write(body));
         Map<String, String> keyed = new HashMap<>(headers);
         keyed.put("Idempotency-Key", UUID.randomUUID().toString());
         Deadline patience = Deadline.in(20_000);
         IOException trouble = null;
         Refused refusal = null;
+        IOException unanswered = null;
+        boolean isInterrupted = false;
         int first = preferred.get();
-        for (int attempt = 0; attempt < urls.size()
-                || attempt < urls.size() + 5 && !patience.hasPassed(); attempt++) {
-            try {
-                Thread.sleep(attempt < urls.size() ? 0 : 100);
-                return ask((first + attempt) % urls.size(), path, json, keyed, 10_000, type);
-            } catch (Refused refused) {
-                if (!refused.isAboutNode()) {
-                    throw refused;
-                } else if (refused.status() >= 500) {
-                    trouble = new IOException(refused.getMessage(), refused);
+        try {
+            for (int attempt = 0; attempt < urls.size()
+                    || attempt < urls.size() + 5 && !patience.hasPassed(); attempt++) {
+                try {
+                    Thread.sleep(attempt < urls.size() ? 0 : 100);
+                    return ask((first + attempt) % urls.size(), path, json, keyed, 10_000, type);
+                } catch (Refused refused) {
+                    if (!refused.isAboutNode()) {
+                        throw unanswered == null ? refused : refused.after(unanswered);
+                    } else if (refused.status() >= 500) {
+                        unanswered = trouble = new IOException(refused.getMessage(), refused);
+                    }
+                    refusal = refused;
+                } catch (IOException error) {
+                    trouble = error;
+                    unanswered = error.getCause() instanceof ConnectException ? unanswered : error;
+                } catch (InterruptedException interrupt) {
+                    isInterrupted = true;
+                    unanswered = trouble = new InterruptedIOException("The thread was interrupted");
+                    if (isInterruptible) {
+                        break;
+                    }
                 }
-                refusal = refused;
-            } catch (IOException error) {
-                trouble = error;
-            } catch (InterruptedException interrupt) {
+            }
+        } finally {
+            if (isInterrupted) {
                 Thread.currentThread().interrupt();
-                trouble = new InterruptedIOException("The thread was interrupted");
-                break;
             }
         }
         throw trouble == null

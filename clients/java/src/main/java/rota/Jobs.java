@@ -18,10 +18,11 @@ public final class Jobs {
      * @param run its id
      * @param reason why it has ended so
      * @param results what the handler has given to {@link Run#set}
+     * @param resultsIncomplete whether results may be missing, since the run's log was unreadable
      */
     public record Result(
             String state, Optional<String> run, Optional<String> reason,
-            Map<String, String> results) {
+            Map<String, String> results, boolean resultsIncomplete) {
         /** {@return whether the state is {@code succeeded}} */
         public boolean hasSucceeded() {
             return state.equals("succeeded");
@@ -61,7 +62,8 @@ public final class Jobs {
                             Math.max(1_000, Math.min(left, 5_000)), Wire.Result.class);
                     if (found.finished()) {
                         return new Result(found.state(), found.run(), found.reason(),
-                                found.results().orElse(Map.of()));
+                                found.results().orElse(Map.of()),
+                                found.results_incomplete().orElse(false));
                     }
                     last = "it is " + found.state();
                 } catch (IOException | Refused error) {
@@ -108,6 +110,6 @@ public final class Jobs {
     public Started start(String job, Map<String, String> parameters) {
         String doubt = "job " + job + " may or may not have started; check its runs.";
         return new Started(connection.get().change("work:start", new Wire.Start(job, parameters),
-                Map.of(), Wire.Started.class, doubt));
+                Map.of(), Wire.Started.class, doubt, true));
     }
 }

@@ -21,7 +21,20 @@ public final class Refused extends RuntimeException {
 
     /** Whether another node may accept the same request. */
     boolean isAboutNode() {
-        return status >= 500 || status == 429 || "workers-ask-nodes".equals(code);
+        return status >= 500 || status == 429 || isFromMaster();
+    }
+
+    /** Whether a master has answered, or an older node that lacks the route. */
+    boolean isFromMaster() {
+        return "workers-ask-nodes".equals(code);
+    }
+
+    /** This refusal, with the warning that the attempt which ended in {@code doubt} may count. */
+    Refused after(Exception doubt) {
+        Refused refused = new Refused(status, code, getMessage()
+                + " (an earlier attempt may have taken effect: " + doubt.getMessage() + ")");
+        refused.initCause(doubt);
+        return refused;
     }
 
     /** {@return the HTTP status, such as 401 for an unknown token} */

@@ -34,6 +34,7 @@ public final class Timers {
     private final String traceparent;
     private final PayloadMapper mapper;
     private final Map<String, Long> builds;
+    private final boolean isInterruptible;
 
     /**
      * Reaches the nodes by {@link Connection#fromEnvironment}, once it is used.
@@ -41,7 +42,7 @@ public final class Timers {
      * @param job the name that {@code rota job list} shows
      */
     public Timers(String job) {
-        this(job, Connection::fromEnvironment, "keep", null, null, Map.of());
+        this(job, Connection::fromEnvironment, "keep", null, null, Map.of(), true);
     }
 
     /**
@@ -51,23 +52,24 @@ public final class Timers {
      * @param connection a worker's token reaches the jobs of its app
      */
     public Timers(String job, Connection connection) {
-        this(job, () -> connection, "keep", null, null, Map.of());
+        this(job, () -> connection, "keep", null, null, Map.of(), true);
     }
 
     private Timers(
             String job, Supplier<Connection> connection, String ifExists, String traceparent,
-            PayloadMapper mapper, Map<String, Long> builds) {
+            PayloadMapper mapper, Map<String, Long> builds, boolean isInterruptible) {
         this.job = job;
         this.connection = connection;
         this.ifExists = ifExists;
         this.traceparent = traceparent;
         this.mapper = mapper;
         this.builds = builds;
+        this.isInterruptible = isInterruptible;
     }
 
     /** {@return a copy whose timers take the place of those with the same key} */
     public Timers replacing() {
-        return new Timers(job, connection, "replace", traceparent, mapper, builds);
+        return new Timers(job, connection, "replace", traceparent, mapper, builds, isInterruptible);
     }
 
     /**
@@ -77,7 +79,7 @@ public final class Timers {
      * @param traceparent the W3C trace context of that span
      */
     public Timers linkedTo(String traceparent) {
-        return new Timers(job, connection, ifExists, traceparent, mapper, builds);
+        return new Timers(job, connection, ifExists, traceparent, mapper, builds, isInterruptible);
     }
 
     /**
@@ -86,7 +88,7 @@ public final class Timers {
      * @param mapper by default the last one that {@link Worker#mapper} was given in this process
      */
     public Timers mapper(PayloadMapper mapper) {
-        return new Timers(job, connection, ifExists, traceparent, mapper, builds);
+        return new Timers(job, connection, ifExists, traceparent, mapper, builds, isInterruptible);
     }
 
     /**
@@ -97,7 +99,13 @@ public final class Timers {
      * @param build as for {@link Worker#build}
      */
     public Timers build(String app, long build) {
-        return new Timers(job, connection, ifExists, traceparent, mapper, Map.of(app, build));
+        return new Timers(job, connection, ifExists, traceparent, mapper, Map.of(app, build),
+                isInterruptible);
+    }
+
+    /** {@return a copy whose calls go on after an interrupt, which stays set} */
+    public Timers uninterruptibly() {
+        return new Timers(job, connection, ifExists, traceparent, mapper, builds, false);
     }
 
     /** {@return the job's name} */
@@ -191,7 +199,7 @@ public final class Timers {
     private String send(Wire.TimerChange change) {
         String path = "jobs/" + Connection.escaped(job) + "/timers:batch";
         Wire.TimerResults results = connection.get().change(path, Map.of("items", List.of(change)),
-                headers(), Wire.TimerResults.class, IN_DOUBT);
+                headers(), Wire.TimerResults.class, IN_DOUBT, isInterruptible);
         String result = results.items().get(0).result();
         if (result.equals("over-quota")) {
             throw new Refused(403, "the tenant has reached its quota of timers");

@@ -50,7 +50,7 @@ final class Wire {
 
     record Result(
             String state, boolean finished, Optional<String> run, Optional<String> reason,
-            Optional<Map<String, String>> results) {}
+            Optional<Map<String, String>> results, Optional<Boolean> results_incomplete) {}
 
     record Problem(String code, String detail, String hint, List<Fault> errors) {
         String text() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -51,6 +53,7 @@ final class WorkLoop {
     private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
     private final Map<Request, Thread> threads = new ConcurrentHashMap<>();
     private final Set<Request> accepted = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> masters = ConcurrentHashMap.newKeySet();
     private final Set<String> complaints = ConcurrentHashMap.newKeySet();
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     /** Apart, so that refused polls never take reports from a node that renews their leases. */
@@ -67,6 +70,7 @@ final class WorkLoop {
     private volatile Deadline healthEnd = Deadline.in(0);
     private volatile Deadline leftAt;
     private volatile boolean isLeaveHeard;
+    private volatile boolean isTokenRefused;
     private volatile Refused refusal;
     private volatile Throwable crash;
 
@@ -111,7 +115,12 @@ final class WorkLoop {
         return leftAt == null && !healthEnd.hasPassed();
     }
 
+    boolean isTokenRefused() {
+        return isTokenRefused;
+    }
+
     private void renewHealth() {
+        isTokenRefused = false;
         healthEnd = Deadline.in(60_000);
     }
 
@@ -237,11 +246,11 @@ final class WorkLoop {
             accepted.add(request);
             return pauseMillis;
         } catch (IOException | RuntimeException | VirtualMachineError error) {
-            complain(request, error);
+            complain(asked, request, error);
             if (request == Request.DECLARATION) {
                 return 5_000;
             }
-            leaveNode(asked, request);
+            leaveNode(asked, request, error);
             return request == Request.POLL ? pauseAfterPoll(error) : RETRY_MILLIS;
         }
     }
@@ -251,25 +260,29 @@ final class WorkLoop {
         return isUnavailable && ++unavailablePolls <= 8 ? 50 : RETRY_MILLIS;
     }
 
-    private void leaveNode(int asked, Request failed) {
+    private void leaveNode(int asked, Request failed, Throwable error) {
         int next = (asked + 1) % settings.connection().nodeCount();
         boolean hasPollMoved = pollNode.compareAndSet(asked, next);
         if (failed == Request.REPORT) {
             reportNode.compareAndSet(asked, next);
-            if (hasPollMoved) {
-                // A poll at a node that has gone silent would wait for half a minute.
+            // A poll at a node that has gone silent would wait for half a minute. Behind a single
+            // address, any other failure says nothing about the node that has the poll.
+            boolean isSilent = error.getCause() instanceof TimeoutException
+                    || error.getCause() instanceof HttpTimeoutException;
+            if (hasPollMoved && (next != asked || isSilent)) {
                 threads.get(Request.POLL).interrupt();
             }
         }
     }
 
-    private void complain(Request request, Throwable error) {
+    private void complain(int asked, Request request, Throwable error) {
         // A declaration's 403 is about its jobs, and not about the token.
         if (error instanceof Refused refused && (refused.status() == 401
                 || refused.status() == 403 && request != Request.DECLARATION)) {
+            isTokenRefused = true;
             healthEnd = Deadline.in(0);
         }
-        if (error instanceof Refused refused && isFinal(request, refused.status())) {
+        if (error instanceof Refused refused && isFinal(asked, request, refused)) {
             if (refusal == null) {
                 refusal = refused;
                 LOG.log(Level.ERROR, "the worker stops: " + refused.getMessage());
@@ -281,9 +294,13 @@ final class WorkLoop {
     }
 
     /** Only what has never worked is the application's own fault. */
-    private boolean isFinal(Request request, int status) {
+    private boolean isFinal(int asked, Request request, Refused refused) {
+        if (refused.isFromMaster()) {
+            masters.add(asked);
+            return accepted.isEmpty() && masters.size() == settings.connection().nodeCount();
+        }
         boolean isFirst = !accepted.contains(request);
-        return switch (status) {
+        return switch (refused.status()) {
             case 400, 413, 422 -> isFirst;
             case 403, 404 -> request == Request.DECLARATION ? isFirst : accepted.isEmpty();
             case 401 -> accepted.isEmpty() && tokenPatience.hasPassed();

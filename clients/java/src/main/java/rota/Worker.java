@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 public final class Worker implements AutoCloseable {
     private final String app;
     private final Map<String, Handler> handlers = new TreeMap<>();
-    private final Map<String, Handler> formerHandlers = new TreeMap<>();
     private final List<Wire.Job> jobs = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>(LoggingContext.ifAvailable());
     private long build;
@@ -166,7 +165,9 @@ public final class Worker implements AutoCloseable {
             Handler handler = MethodHandler.checked(proxy, called, declared, mapper);
             on(job.value(), handler);
             for (String former : job.formerly()) {
-                formerHandlers.put(former, handler);
+                if (handlers.get(former) != handler) {
+                    on(former, handler);
+                }
             }
             declaration.ifPresent(jobs::add);
             return this;
@@ -227,6 +228,11 @@ public final class Worker implements AutoCloseable {
         return isRunning() && loop.isHealthy();
     }
 
+    /** {@return whether it is unhealthy because a node has refused its token} */
+    public boolean isTokenRefused() {
+        return loop != null && loop.isTokenRefused();
+    }
+
     /** {@return whether any handler was added} */
     public synchronized boolean hasHandlers() {
         return !handlers.isEmpty();
@@ -277,10 +283,8 @@ public final class Worker implements AutoCloseable {
     }
 
     synchronized WorkLoop.Settings settings(Connection reached) {
-        Map<String, Handler> all = new TreeMap<>(formerHandlers);
-        all.putAll(handlers);
         return new WorkLoop.Settings(app, build, slots, grace.toMillis(), reached,
-                all, List.copyOf(jobs), List.copyOf(listeners), mapper);
+                new TreeMap<>(handlers), List.copyOf(jobs), List.copyOf(listeners), mapper);
     }
 
     private synchronized WorkLoop begin() {

@@ -34,6 +34,12 @@ class WorkerTest {
 
     private record Order(@JsonProperty("order_id") String orderId) {}
 
+    @Retention(RetentionPolicy.RUNTIME)
+    private @interface JsonNaming {}
+
+    @JsonNaming
+    private record Remark(@JsonProperty("note") String note, String writtenBy) {}
+
     private interface Tidy {
         @RotaJob("tidy")
         void tidy(Run run);
@@ -134,6 +140,24 @@ class WorkerTest {
         assertTrue(failed.getMessage().matches("payload.orderId is missing.*Worker.mapper.*"));
         assertEquals(Map.of("id", "77"), worker.test("order", new Order("77")).results());
         assertEquals(Map.of("id", "null"), worker.test("order", new Order(null)).results());
+    }
+
+    @Test
+    void anUnknownFieldIsNotTakenForARenamedOne() throws Exception {
+        worker.on("order", run -> run.payload(Order.class)).test("order", Map.of("extra", 1));
+        worker.on("remark", run -> run.payload(Remark.class)).test("remark", Map.of("extra", 1));
+        assertThrows(Failed.class, () -> worker.test("remark", Map.of("written_by", "li")));
+    }
+
+    @Test
+    void aFormerNameBelongsToOneHandler() {
+        assertRefused("two handlers are called old", () -> worker.register(new Object() {
+            @RotaJob(value = "a", due = "-", formerly = "old")
+            void first() {}
+
+            @RotaJob(value = "b", due = "-", formerly = "old")
+            void second() {}
+        }));
     }
 
     @Test

@@ -107,7 +107,13 @@ public final class RotaAutoConfiguration {
                 if (!bean.isAutoStartup() && !bean.isRunning()) {
                     return Health.unknown().withDetail("running", false).build();
                 }
-                Health.Builder health = bean.worker().isHealthy() ? Health.up() : Health.down();
+                Health.Builder health = Health.up();
+                if (!bean.isRunning() || bean.worker().isTokenRefused()) {
+                    health.down().withDetail("tokenRefused", bean.worker().isTokenRefused());
+                } else if (!bean.worker().isHealthy()) {
+                    // The application's overall health ignores a status that it does not know.
+                    health.status("DISCONNECTED");
+                }
                 return health.withDetail("running", bean.isRunning()).build();
             };
         }

@@ -2,6 +2,8 @@ package rota.spring;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -16,6 +18,7 @@ import rota.Timers;
  * logged as an error and fails the returned stage; it is not thrown, since the caller would take
  * it for a rollback. A rollback cancels the stage. Never wait for it inside the transaction.
  * Without a transaction, each method acts at once and throws as {@link Timers} does.
+ * An interrupt does not prevent a change. Rollbacks to a savepoint count from Spring 6.2 on.
  */
 public final class AfterCommit {
     private final Timers timers;
@@ -26,7 +29,7 @@ public final class AfterCommit {
      * @param timers with their connection and options
      */
     public AfterCommit(Timers timers) {
-        this.timers = timers;
+        this.timers = timers.uninterruptibly();
     }
 
     /**
@@ -66,16 +69,31 @@ public final class AfterCommit {
             return CompletableFuture.completedFuture(call.getAsBoolean());
         }
         String what = verb + " timer " + key + " of job " + timers.job();
-        Change change = new Change(what, call, new CompletableFuture<>());
+        Change change = new Change(what, call, new CompletableFuture<>(), new ArrayList<>());
         TransactionSynchronizationManager.registerSynchronization(change);
         return change.result;
     }
 
-    private record Change(String what, BooleanSupplier call, CompletableFuture<Boolean> result)
-            implements TransactionSynchronization {
+    private record Change(
+            String what, BooleanSupplier call, CompletableFuture<Boolean> result,
+            List<Object> laterSavepoints) implements TransactionSynchronization {
+        // Only Spring 6.2 and later declare these two.
+        public void savepoint(Object savepoint) {
+            laterSavepoints.add(savepoint);
+        }
+
+        public void savepointRollback(Object savepoint) {
+            if (!laterSavepoints.contains(savepoint)) {
+                result.cancel(false);
+            }
+        }
+
         /** Spring would skip {@code afterCommit} if that of an earlier synchronization threw. */
         @Override
         public void afterCompletion(int status) {
+            if (result.isCancelled()) {
+                return;
+            }
             try {
                 switch (status) {
                     case STATUS_COMMITTED -> result.complete(call.getAsBoolean());

@@ -1,0 +1,64 @@
+"""The tasks and executor calls that a handler starts, which may go on after a cancellation has ended the handler itself."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable
+from concurrent.futures import Executor, Future
+from typing import Any
+
+from ._run import Run, RunExecutor, active_run
+from ._values import clock
+
+
+def track_subtasks(loop: asyncio.AbstractEventLoop) -> None:
+    """Has the loop note each task and executor call for the run that makes it; other callers are not affected.
+
+    It wraps two methods, since the default executor and the task factory are the application's, and would miss explicit executors.
+    """
+    if "_rota_is_tracked" in vars(loop):
+        return
+    create_task, run_in_executor = loop.create_task, loop.run_in_executor
+
+    def create_tracked_task(*args: Any, **kwargs: Any) -> asyncio.Task[Any]:
+        task: asyncio.Task[Any] = create_task(*args, **kwargs)
+        if run := active_run():
+            run._track(task)
+        return task
+
+    def run_tracked(executor: Executor | None, func: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
+        if not (run := active_run()):
+            return run_in_executor(executor, func, *args)
+        if executor is not None:
+            return run_in_executor(RunExecutor(executor, run), func, *args)
+        # No loop gives access to its default executor, so this stands for that executor's future.
+        progress: Future[None] = Future()
+
+        def call() -> Any:
+            if progress.set_running_or_notify_cancel():
+                try:
+                    return func(*args)
+                finally:
+                    progress.set_result(None)
+
+        awaited = run_in_executor(None, call)
+        run._track(progress)
+        awaited.add_done_callback(lambda _: progress.cancel())
+        return awaited
+
+    vars(loop).update(create_task=create_tracked_task, run_in_executor=run_tracked, _rota_is_tracked=True)
+
+
+def wait_for_cleanup(run: Run) -> None:
+    """Waits for executor calls, and for tasks that were cancelled with the run. Other tasks may be a shared client's, and never end."""
+
+    def is_awaited(subtask: object) -> bool:
+        if isinstance(subtask, Future):
+            return True
+        # Before Python 3.11 a task does not tell, so all get the grace, less a margin for `deaf: exit`.
+        cancelling = getattr(subtask, "cancelling", lambda: clock() + 0.5 < run._grace_end)
+        return run.cancelled.is_set() and bool(cancelling())
+
+    while any(map(is_awaited, run._subtasks.copy())):
+        time.sleep(0.01)
