@@ -47,7 +47,9 @@ public struct Connection: Sendable {
         /// Whether another node, or a later attempt, may accept the request.
         ///
         /// A node before 0.4.0 refuses starts with the code that a master uses.
-        var isTransient: Bool { status == 429 || status >= 500 || code == "workers-ask-nodes" }
+        var isTransient: Bool { status == 429 || status >= 500 || isFromMaster }
+
+        var isFromMaster: Bool { code == "workers-ask-nodes" }
     }
 
     /// The open connections, which all copies of a ``Connection`` share.

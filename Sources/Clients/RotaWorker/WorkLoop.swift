@@ -51,6 +51,8 @@ actor WorkLoop {
     /// Reports have their own index, so that a failed poll does not move them away from a node that
     /// is still renewing leases.
     private var pollNode = 0
+    /// The indices of the addresses at which a master has answered instead of a node.
+    private var masters: Set<Int> = []
     private var reportNode = 0
     /// The number of consecutive polls that were refused with 503.
     private var refusedPolls = 0
@@ -202,11 +204,14 @@ actor WorkLoop {
                 queue.call(after: .milliseconds(50)) { self.assumeIsolated { $0.step() } }
             }
         }
+        if (error as? Connection.ErrorResponse)?.isFromMaster == true { masters.insert(node) }
+        let mayReachNode = masters.contains(node) && masters.count < connection.urls.count
         // A new token takes a moment to reach every node.
         let isPermanent =
             [400, 403, 404, 413, 422].contains(status)
             || status == 401 && began + .seconds(3) < .now
-        guard isPermanent, !accepted.contains(request == .poll ? .report : request) else {
+        guard isPermanent, !mayReachNode, !accepted.contains(request == .poll ? .report : request)
+        else {
             return logOnce("\(error); trying again")
         }
         (failure, shutdownAt, needsReport) = (

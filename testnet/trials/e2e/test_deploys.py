@@ -32,6 +32,7 @@ def await_each_timer(site: Deployment) -> None:
     eventually(lambda: subjects("set") <= subjects("success"), what="every timer has succeeded")
 
 
+@pytest.mark.timeout(3600)
 @pytest.mark.parametrize("store", ["postgres", *(pytest.param(store, marks=pytest.mark.full) for store in ("sqlite", "etcd"))])
 def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
     deploys, replicas, rate = (20, 4, 6.25) if is_full else (2, 2, 2)
