@@ -47,4 +47,13 @@ import Vocabulary
         _ = node.at(10, .deadlineReached)
         #expect(node.plan("c1")?.items.count == 2)
     }
+
+    @Test func `claims a waiting run once an edit lets another worker take it`() {
+        var node = node(jobs: ["job"])
+        _ = node.at(2, slots(1, "renamed"))
+        #expect(!node.at(10, .deadlineReached).contains("claim"))
+        let task = TaskSpec.worker(WorkerTask(app: "billing", handler: "renamed"))
+        let edited = Transcript.entry(revision: 2) { $0.spec.task = task }
+        #expect(node.at(11, .put([edited])).hasPrefix("claim c1: job 1→10 +10"))
+    }
 }

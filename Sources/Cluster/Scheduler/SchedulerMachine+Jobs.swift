@@ -66,11 +66,14 @@ extension SchedulerMachine {
         _ revision: Revision,
         at now: Moment
     ) {
-        let old = jobs.plan(of: slot)
+        let (old, formerNeed) = (jobs.plan(of: slot), worker(of: slot))
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
         if let old { plans.release(old, &ranking) }
         reschedule(slot, at: now)
+        // The worker that its due runs wait for may never come, as after a rollback.
+        guard let formerNeed, formerNeed != worker(of: slot) else { return }
+        for item in workerWaits.removeAll(waitingFor: formerNeed) { retry(item, at: now) }
     }
 
     private mutating func recordScheduleError(of slot: JobSlot) {

@@ -29,6 +29,10 @@ struct WorkerWaits: Sendable {
         waiting[need, default: BinaryHeap()].insert(item)
     }
 
+    mutating func removeAll(waitingFor need: WorkerRequirement) -> [ReadyItem] {
+        waiting.removeValue(forKey: need)?.all.sorted() ?? []
+    }
+
     /// How many runs may be claimed, besides those that claims in flight have `reserved`.
     func capacity(for need: WorkerRequirement, besides reserved: [WorkerRequirement: Int]) -> Int {
         let able = slots(serving: need)

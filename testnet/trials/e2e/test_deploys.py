@@ -75,6 +75,25 @@ def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
         print(f"{store}: {build - 1} deploys in {end - start:.0f} s, {counts['set'] / (end - start):.0f} timers a second, {counts}")
 
 
+def test_a_run_that_falls_due_during_a_rollback_goes_to_the_older_build() -> None:
+    with deployment(nodes=1) as site:
+        site.add_app("python", site.nodes[0])
+        site.start("python", 1)
+        # This keeps the newer build listed at the node, as a worker does that has left through another node.
+        poll = {"app": "python", "build": 2, "worker": "gone/1/a", "handlers": ["nap"], "free": 0, "wait_ms": 1}
+
+        def is_build_listed() -> bool:
+            return site.cluster.session.post(f"{site.nodes[0]}/v1/work:poll", json=poll).ok
+
+        task = {"app": "python", "handler": "nap", "payload": 0}
+        eventually(is_build_listed)
+        site.cluster.add({"report": {"schedule": "* * * * * *", "worker": task | {"build": 2}}})
+        due = time.time() + 2
+        eventually(lambda: is_build_listed() and time.time() > due)
+        site.cluster.add({"report": {"schedule": "* * * * * *", "worker": task | {"build": 1}}})
+        eventually(lambda: is_build_listed() and "report" in {event.job for event in site.events("success")}, 40)
+
+
 def make_unfit(site: Deployment, fault: str, monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = site.cluster
     if fault == "drained":
