@@ -30,6 +30,7 @@ const checkTexts = () => ({
   disk: t`Disk`,
   traces: t`Traces`,
   proxy: t`Proxy`,
+  logs: t`Log`,
   courier: t`Alert delivery`,
 });
 
