@@ -150,6 +150,23 @@ import Vocabulary
         #expect(try await listed() == [])
     }
 
+    @Test func `are warned of the fields that another process contests`() async throws {
+        try await declare(["j": ["schedule": "0 1 * * *"]])
+        let view = try await declare(["j": ["schedule": "0 2 * * *"]], by: "b", beside: ["a"])
+        #expect(view.results.first?.warnings.last?.hasPrefix("not applied (schedule)") == true)
+    }
+
+    @Test func `are told a refused field without the position of its job`() async throws {
+        let view = try await declare(["j": ["schedule": "no"], "k": [:]])
+        #expect(view.results.first?.detail?.hasPrefix("The value of spec/schedule ") == true)
+    }
+
+    @Test func `are not told to change timer requests after a rename`() async throws {
+        try await declare(["old": ["timers": [:]]])
+        let view = try await declare(["new": ["timers": [:]]], build: 1, formerly: ["new": ["old"]])
+        #expect(view.results.flatMap(\.codedWarnings).map(\.code) == ["rename-leaves-records"])
+    }
+
     @Test func `get as many jobs as the quota allows`() async throws {
         let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         try await shop.operations.tenants.update(["quotas": ["jobs": 2]], as: admin)

@@ -39,8 +39,12 @@ package struct BlockerFinder {
     /// The reason why a job's due timers are waiting, or the error that prevented finding it.
     ///
     /// Pass `nil` to ask about now. For a future time `later`, only a pause is reported.
-    package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason?
-    {
+    /// To ask about one timer, pass the `build` that has set it.
+    package mutating func waitReason(
+        ofTimersOf key: ObjectKey,
+        at later: Instant?,
+        build: Int = 0
+    ) async -> Reason? {
         do throws(Problem) {
             guard let job = try await job(key)?.job else { return nil }
             if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
@@ -48,9 +52,17 @@ package struct BlockerFinder {
             guard later == nil else { return nil }
             if let full = try await timerQuotaWait(of: key.tenant) { return full }
             if let blocker = try await blocker(of: key) { return blocker.waitReason }
+            if let app = job.spec.task.app, build > newestBuild(of: AppName(app, in: key.tenant)) {
+                return Reasons.waits.awaitsBuild(app, build)
+            }
             return try await rateBlocker(of: job.spec, in: key.tenant)?.waitReason
                 ?? Reasons.waits.awaitsNode()
         } catch { return error.reason }
+    }
+
+    /// The highest build among the app's workers at live nodes.
+    private func newestBuild(of app: AppName) -> Int {
+        members.filter(\.isPresent).compactMap { $0.tags[app.tag].flatMap { Int($0) } }.max() ?? 0
     }
 
     /// Whether a pending start, other than a backfill's, is due and its job has nothing running.

@@ -42,6 +42,10 @@ package final class WaitReasons: Catalogue {
         "awaits-worker",
         "for a worker of {app}; none is connected, or all are drained"
     )
+    package let awaitsBuild = Sentence<String, Int>(
+        "awaits-build",
+        "for a worker of {app} with build {build} or later; if none connects, an older one runs it"
+    )
     package let awaitsKubernetes = Sentence<String>("awaits-kubernetes", "for Kubernetes: {why}")
     package let awaitsCooldown = Sentence<Instant>(
         "awaits-cooldown",

@@ -150,6 +150,11 @@ class WorkLoop:
                     # Half a second lets a node hear of the leave.
                     if not self._open and self._left_at + 0.5 < now:
                         return
+        with self._changed:
+            running = [run for run in self._open.values() if run._has_begun and not run._end]
+        for run in running:
+            advice = "make the handler check run.cancelled, or raise the worker's grace"
+            log(logging.ERROR, f"run {run.id} will be lost: the worker stops, and its cancelled handler is still running; {advice}")
 
     def _detect_stall(self) -> float:
         """Notes whether the process has just stood still, and returns the time."""

@@ -75,7 +75,8 @@ struct Status: CommandHandler {
     private func incidentsText(_ cluster: ClusterView, _ lastLines: [RunID: String]) -> String {
         let names = cluster.attention.map { item in
             let tenant = cluster.tenant == "*" ? item.tenant.map { $0 + ": " } : nil
-            return ((tenant ?? "") + item.job).sanitized
+            let app = item.kind.known == .worker ? item.reason?.values["app"]?.string : nil
+            return ((tenant ?? "") + (item.job.isEmpty ? app ?? "" : item.job)).sanitized
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, cluster.attention).map { name, item in

@@ -17,17 +17,17 @@ package struct TimerRoutes: Sendable {
     private let operations: Operations
     private let member: NodeName
     private let members: @Sendable () -> [Member]
-    private let wait: @Sendable (ObjectKey, Instant?) async -> Reason?
+    private let wait: @Sendable (ObjectKey, Instant?, Int) async -> Reason?
 
     /// Creates the timer routes of `member`.
     ///
     /// `wait` returns what blocks a job's timers on all nodes as far as `member` can tell, either
-    /// now or at a given future time.
+    /// now or at a given future time. Its last argument is the build that has set the timer.
     package init(
         _ operations: Operations,
         at member: NodeName,
         among members: @escaping @Sendable () -> [Member],
-        wait: @escaping @Sendable (ObjectKey, Instant?) async -> Reason? = { _, _ in nil }
+        wait: @escaping @Sendable (ObjectKey, Instant?, Int) async -> Reason? = { _, _, _ in nil }
     ) {
         self.operations = operations
         self.member = member
@@ -146,7 +146,8 @@ package struct TimerRoutes: Sendable {
         let timer = try await operations.timers.timer(path.key, of: path.job, as: caller)
         let now = SystemClock.wall
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: path.job)
-        let wait = timer.state == .waiting ? await wait(key, timer.at > now ? timer.at : nil) : nil
+        let later = timer.at > now ? timer.at : nil
+        let wait = timer.state == .waiting ? await wait(key, later, timer.plan.build) : nil
         var view = TimerView(timer, of: path.job, at: now, wait: wait)
         view.runs = timer.attempts.map { RunView(timer.record(of: $0)) }
         return view

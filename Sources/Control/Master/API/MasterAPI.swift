@@ -22,9 +22,9 @@ enum MasterAPI {
             TriggerRoutes(master: master).routes,
             TimerRoutes(master.operations, at: master.name) {
                 master.members
-            } wait: { job, later in
+            } wait: { job, later, build in
                 var finder = BlockerFinder(master)
-                return await finder.waitReason(ofTimersOf: job, at: later)
+                return await finder.waitReason(ofTimersOf: job, at: later, build: build)
             }.routes.map(\.markedIdempotent),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,

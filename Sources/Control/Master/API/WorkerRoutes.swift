@@ -82,10 +82,28 @@ struct WorkerRoutes: RouteGroup {
         return host
     }
 
+    /// Combines what several nodes know of one worker.
+    ///
+    /// The most recent view is used. Behind a balancer, that node may get only the polls, so the
+    /// runs of all nodes that still hear from the worker count.
+    static func merged(_ views: [WorkerView]) -> WorkerView? {
+        guard var merged = views.max(by: { $0.lastSeen ?? .epoch < $1.lastSeen ?? .epoch }) else {
+            return nil
+        }
+        merged.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
+        for view in views where view.state.known != .silent {
+            guard let runs = view.runs, !runs.isEmpty else { continue }
+            merged.runs = Set(runs + (merged.runs ?? [])).sorted { $0.text < $1.text }
+            if merged.state.known == .idle || view.state.known == .leaving {
+                merged.state = view.state
+            }
+        }
+        return merged
+    }
+
     /// The tenant's workers, and the XXL-JOB executors that have registered with it.
     ///
-    /// Every live node is asked for its workers. If several report the same one, the most recent
-    /// report is used.
+    /// Every live node is asked for its workers.
     private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
         let replies = await master.client.fetchAll(
             master.members.filter { $0.role == .node && $0.isPresent },
@@ -98,12 +116,8 @@ struct WorkerRoutes: RouteGroup {
             )
             return page.items.map { item in modified(item.content) { $0.node = node } }
         }
-        let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values.compactMap {
-            views in
-            var newest = views.max { $0.lastSeen ?? .epoch < $1.lastSeen ?? .epoch }
-            newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
-            return newest
-        }
+        let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values
+            .compactMap(Self.merged)
         return try await workers
             + operations.apps.registry.executors(in: tenant).map { executor in
                 WorkerView { view in

@@ -263,6 +263,7 @@ extension Incident {
                 return "rota why \(topic.subject)"
             }
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
+        case .app where topic.kind == .declarationRefused: return "rota worker declarations"
         case .app: return "rota worker list"
         case .channel: return "rota channel test \(topic.subject)"
         case .member where topic.subject == Incident.eventsSubject: return "rota incident ack \(id)"

@@ -202,6 +202,9 @@ struct WhyRoutes: RouteGroup {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             let record = try await master.editor.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
+            if let renamed = try await master.editor.job(formerly: key, of: nil) {
+                throw Problems.apps.renamedByCode(name, renamed.key.name)
+            }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }
     }

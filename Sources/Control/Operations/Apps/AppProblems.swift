@@ -101,6 +101,20 @@ package final class AppProblems: Catalogue {
         "former-job-stays",
         "this job exists already, so the job {old} is not renamed and keeps its timers and history"
     )
+    package let renamedByCode = ProblemType<String, String>(
+        "renamed-by-code",
+        .notFound,
+        "The job {old} has been renamed to {new} by its app's code.",
+        hint: "rota why {new}"
+    )
+    package let formerAddressChanges = Sentence<String, String>(
+        "former-address-changes",
+        "webhooks whose URL has {old} must use {new} from now on"
+    )
+    package let fieldsContested = Sentence<String, Reason>(
+        "fields-contested",
+        "not applied ({fields}): {why}"
+    )
     package let appContested = Sentence<String, Instant, Reason>(
         "app-contested",
         "the app {app} has sent conflicting job definitions, the last at {at}: {why}"

@@ -69,8 +69,11 @@ extension Problem {
 
     /// The first field error, or else the reason, short enough to be stored.
     var shortReason: Reason {
-        let field = errors.first.map {
-            Reasons.overdue.valueRefused($0.pointer.truncated(to: 100), $0.reason)
+        let field = errors.first.map { error in
+            // The position of a job in the request means nothing to the reader.
+            let path = error.pointer.split(separator: "/", maxSplits: 3)
+            let field = path.count == 4 && path[1] == "items" ? String(path[3]) : error.pointer
+            return Reasons.overdue.valueRefused(field.truncated(to: 100), error.reason)
         }
         return (field ?? reason).truncated(to: 400)
     }

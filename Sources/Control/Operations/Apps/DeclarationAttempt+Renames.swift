@@ -85,7 +85,12 @@ extension DeclarationAttempt {
         let stored = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard stored.build == state.build else { throw .concurrentChange }
         state = stored
-        code.warnings[name]? += steps.flatMap(\.warnings)
+        // After a rename by code, timer requests may still use the former name.
+        let untrue = Problems.renames.addressChanges.code
+        code.warnings[name]? += steps.flatMap(\.warnings).filter { $0.code != untrue }
+        if record.jobSpec?.hook != nil {
+            code.warnings[name]?.append(Problems.apps.formerAddressChanges(old, name))
+        }
     }
 
     /// Replaces former job names in the declaration, as code from before a rename sends them.
@@ -136,6 +141,15 @@ extension Editor {
         orRenamedBy app: String?
     ) async throws(Problem) -> ObjectRecord {
         if let record = try await current(key) { return record }
+        if let renamed = try await job(formerly: key, of: app) { return renamed }
+        return try await record(key)
+    }
+
+    /// The job that was named `key` until the code of `app`, or of any app, renamed it.
+    package func job(
+        formerly key: ObjectKey,
+        of app: String?
+    ) async throws(Problem) -> ObjectRecord? {
         let prefix = LedgerKind.workerRenames.key(in: key.tenant)
         let renames: [(name: String, value: Value)]
         if let app {
@@ -149,6 +163,6 @@ extension Editor {
             let job = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
             if let job, job.jobSpec?.task.app == app { return job }
         }
-        return try await record(key)
+        return nil
     }
 }

@@ -1,6 +1,7 @@
 // Applies one declaration to an app's jobs, and stores what came of it.
 
 internal import API
+internal import Fields
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
@@ -125,6 +126,12 @@ struct DeclarationAttempt {
         if let problem {
             let rejections = service.rejections
             rejections.recordRefusal(problem, from: .declaration, for: code.app, in: caller.tenant)
+        }
+        for (job, conflict) in contested {
+            let fields = JobSpec.table.names.filter { kept[job]?[$0] != code.specs[job]?[$0] }
+            code.warnings[job, default: []].append(
+                Problems.apps.fieldsContested(fields.joined(separator: ", "), conflict.reason)
+            )
         }
         return plan.results(keeping: kept, against: code.specs)
     }

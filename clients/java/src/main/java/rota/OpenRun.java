@@ -152,7 +152,7 @@ final class OpenRun {
         }
     }
 
-    private boolean isRunning() {
+    synchronized boolean isRunning() {
         return thread != null && end == null;
     }
 

@@ -161,6 +161,16 @@ final class WorkLoop {
             }
             LockSupport.parkNanos(MILLISECONDS.toNanos(50));
         }
+        for (OpenRun run : open.values()) {
+            if (run.isRunning()) {
+                String line = "run " + run.run.id() + " will be lost: the worker stops, and"
+                        + " its cancelled handler is still running; make the handler end when it"
+                        + " is interrupted, or raise the worker's grace";
+                LOG.log(Level.ERROR, line);
+                // A shutdown hook may have closed the logger already.
+                System.err.println("rota worker: " + line);
+            }
+        }
     }
 
     private void finish() {
