@@ -14,6 +14,7 @@ import Workers
 
     private func item(_ state: WorkReport.State) throws -> WorkReport.Item {
         var report = try ReportRequest(checking: try #require(ReportRequest.example))
+        report.isLeaving = false
         report.runs[0].state = OpenEnum(state)
         return try #require(try WorkReport(report.value, tenant: "acme").items.first)
     }
