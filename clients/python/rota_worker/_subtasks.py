@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import Executor, Future
@@ -12,11 +13,46 @@ from ._run import Run, RunExecutor, active_run
 from ._values import clock
 
 
+def _tracked(run: Run, function: Callable[..., Any]) -> tuple[Callable[..., Any], Future[None]]:
+    """Wraps a function for a thread pool that hides its futures. Cancel the returned future once nothing awaits the call."""
+    progress: Future[None] = Future()
+
+    def call(*args: Any) -> Any:
+        if progress.set_running_or_notify_cancel():
+            try:
+                return function(*args)
+            finally:
+                progress.set_result(None)
+
+    run._track(progress)
+    return call, progress
+
+
+def _track_anyio() -> None:
+    """Covers Starlette and FastAPI, which use AnyIO's threads instead of the loop's executor."""
+    module = sys.modules.get("anyio.to_thread")
+    if module is None or "_rota_is_tracked" in vars(module):
+        return
+    run_sync = module.run_sync
+
+    async def run_tracked(func: Callable[..., Any], *args: Any, **options: Any) -> Any:
+        if not (run := active_run()):
+            return await run_sync(func, *args, **options)
+        call, progress = _tracked(run, func)
+        try:
+            return await run_sync(call, *args, **options)
+        finally:
+            progress.cancel()
+
+    vars(module).update(run_sync=run_tracked, _rota_is_tracked=True)
+
+
 def track_subtasks(loop: asyncio.AbstractEventLoop) -> None:
     """Has the loop note each task and executor call for the run that makes it; other callers are not affected.
 
     It wraps two methods, since the default executor and the task factory are the application's, and would miss explicit executors.
     """
+    _track_anyio()
     if "_rota_is_tracked" in vars(loop):
         return
     create_task, run_in_executor = loop.create_task, loop.run_in_executor
@@ -32,18 +68,12 @@ def track_subtasks(loop: asyncio.AbstractEventLoop) -> None:
             return run_in_executor(executor, func, *args)
         if executor is not None:
             return run_in_executor(RunExecutor(executor, run), func, *args)
-        # No loop gives access to its default executor, so this stands for that executor's future.
-        progress: Future[None] = Future()
-
-        def call() -> Any:
-            if progress.set_running_or_notify_cancel():
-                try:
-                    return func(*args)
-                finally:
-                    progress.set_result(None)
-
-        awaited = run_in_executor(None, call)
-        run._track(progress)
+        call, progress = _tracked(run, func)
+        try:
+            awaited = run_in_executor(None, call, *args)
+        except BaseException:
+            progress.cancel()
+            raise
         awaited.add_done_callback(lambda _: progress.cancel())
         return awaited
 

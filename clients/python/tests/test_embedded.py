@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import importlib.util
 import contextvars
 import io
 import logging
@@ -177,6 +178,11 @@ class OnTheCallersLoop(EmbeddedCase):
 
     def test_a_stop_waits_for_the_applications_default_executor(self) -> None:
         self.assertIn("in application", self.assert_waits_for(lambda run: asyncio.to_thread(self.block, run)))
+
+    @unittest.skipUnless(importlib.util.find_spec("starlette"), "needs Starlette")
+    def test_a_stop_waits_for_the_thread_pool_of_starlette(self) -> None:
+        concurrency = importlib.import_module("starlette.concurrency")
+        self.assert_waits_for(lambda run: concurrency.run_in_threadpool(self.block, run))
 
     def test_a_stop_waits_for_another_executor(self) -> None:
         with ThreadPoolExecutor() as pool:
