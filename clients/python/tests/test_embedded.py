@@ -179,10 +179,10 @@ class OnTheCallersLoop(EmbeddedCase):
     def test_a_stop_waits_for_the_applications_default_executor(self) -> None:
         self.assertIn("in application", self.assert_waits_for(lambda run: asyncio.to_thread(self.block, run)))
 
-    @unittest.skipUnless(importlib.util.find_spec("starlette"), "needs Starlette")
-    def test_a_stop_waits_for_the_thread_pool_of_starlette(self) -> None:
-        concurrency = importlib.import_module("starlette.concurrency")
-        self.assert_waits_for(lambda run: concurrency.run_in_threadpool(self.block, run))
+    @unittest.skipUnless(importlib.util.find_spec("anyio"), "needs AnyIO")
+    def test_a_stop_waits_for_a_thread_that_anyio_has_abandoned(self) -> None:
+        threads = importlib.import_module("anyio.to_thread")
+        self.assert_waits_for(lambda run: threads.run_sync(self.block, run, abandon_on_cancel=True))
 
     def test_a_stop_waits_for_another_executor(self) -> None:
         with ThreadPoolExecutor() as pool:
