@@ -29,7 +29,7 @@ def _tracked(run: Run, function: Callable[..., Any]) -> tuple[Callable[..., Any]
 
 
 def _track_anyio() -> None:
-    """Covers Starlette and FastAPI, which use AnyIO's threads instead of the loop's executor."""
+    """Covers `run_in_threadpool` of Starlette and FastAPI, which uses AnyIO's threads instead of the loop's executor."""
     module = sys.modules.get("anyio.to_thread")
     if module is None or "_rota_is_tracked" in vars(module):
         return

@@ -50,6 +50,8 @@ def test_job_changes_only_once_its_owner_has_left(fleet: Cluster) -> None:
     with eventually(lambda: app.send("POST", "work:poll", poll, "n2", stream=True), what="n2 accepts a poll"):
         app.declare("web/1/a", 0, old)
         answer = app.declare("laptop/2/b", 0, new)
+        (warning,) = answer["results"][0].pop("warnings_coded")
+        assert warning["code"] == "fields-contested" and answer["results"][0].pop("warnings") == [warning["text"]]
         assert answer["results"] == [{"name": "nightly", "action": "unchanged", "kept": ["schedule"]}]
         assert answer["repeat_ms"] <= 5000
         listed = json.loads(fleet.rota("worker", "declarations", "billing", "-o", "json"))["items"]

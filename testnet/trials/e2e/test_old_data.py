@@ -69,10 +69,18 @@ def in_present_wording(old: Any) -> Any:
     return old
 
 
+def with_added_warning(old: dict[str, Any]) -> dict[str, Any]:
+    """The only ping job was never pinged, which its status says since 0.4.0."""
+    if [warning["code"] for warning in old.get("warnings_coded", [])] != ["ping-without-uuid"]:
+        return old
+    text = "ping: this job raises no alert until its first ping has arrived; send one from the host that does the work"
+    return old | {"warnings": [*old["warnings"], text], "warnings_coded": [*old["warnings_coded"], {"code": "ping-not-watched"}]}
+
+
 def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]:
     """Where `new` does not say what `old` said; it may have further fields."""
     if isinstance(old, dict) and isinstance(new, dict):
-        old = after_two_hours(old, new)
+        old = with_added_warning(after_two_hours(old, new))
         # A spec is what people wrote, so nothing may be added to it or left out.
         for name in old.keys() - free:
             if name not in new:

@@ -37,7 +37,7 @@ def test_swift(tmp_path: Path) -> None:
         for source in module.glob("*.swift"):
             text = re.sub(r".*import (RotaWorker|HTTPClient)\n|^\w+ (?=import )", "", source.read_text(), flags=re.M)
             (tmp_path / source.name).write_text(text)
-    plant(tmp_path / "WorkLoop.swift", ", .now < leaseEnd {", " {")
+    plant(tmp_path / "WorkLoop.swift", ", .now < lease.end {", " {")
     flags = ["-swift-version", "6", "-wmo", "-suppress-warnings", "-package-name", "rota", "-I", ROOT / "Sources/System/C/CCurl", "-lcurl"]
     subprocess.run(["swiftc", *flags, *sorted(tmp_path.glob("*.swift")), "-o", tmp_path / "planted"], check=True)
     is_caught("starts a handler after its lease", "nothing starts", "found [[], [], ['began']]", [str(tmp_path / "planted")])
