@@ -181,8 +181,8 @@ class OnTheCallersLoop(EmbeddedCase):
 
     @unittest.skipUnless(importlib.util.find_spec("anyio"), "needs AnyIO")
     def test_a_stop_waits_for_a_thread_that_anyio_has_abandoned(self) -> None:
-        threads = importlib.import_module("anyio.to_thread")
-        self.assert_waits_for(lambda run: threads.run_sync(self.block, run, abandon_on_cancel=True))
+        run_sync: Callable[..., Awaitable[object]] = importlib.import_module("anyio.to_thread").run_sync
+        self.assert_waits_for(lambda run: run_sync(self.block, run, abandon_on_cancel=True))
 
     def test_a_stop_waits_for_another_executor(self) -> None:
         with ThreadPoolExecutor() as pool:
