@@ -181,6 +181,8 @@ import Vocabulary
                 error = why
             } catch StoreError.unknown(let why) where why.contains("database space exceeded") {
                 // etcd may carry out the write that fills it, and refuse only the next.
+                // After any unknown outcome, a member identifies the store before it goes on.
+                _ = try await store.identify()
                 #expect(try await store.object(Bench.key("job-\(number)")) != nil)
             }
         }
