@@ -64,4 +64,24 @@ import Vocabulary
         timers.bench.advance(to: 5)
         #expect(try await timers.claim { $0.deadline = .seconds(1) }.grants.keys == ["k"])
     }
+
+    @Test(arguments: BackEnd.allCases)
+    func `does not fail on an older build`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1])
+        func failAttempt(on build: Int) async throws -> Int {
+            let grants = try await timers.claim { $0.builds = workers([build], newest: build) }
+                .grants
+            if !grants.isEmpty { try await timers.end(grants, as: .failed) }
+            return grants.count
+        }
+        try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
+        timers.bench.advance(to: 46)
+        for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
+        timers.bench.advance(to: 1_000)
+        #expect(try await failAttempt(on: 1) == 0)
+        #expect(try await timers.timer().state == .waiting)
+        #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
+        for expected in [1, 1, 0] { #expect(try await failAttempt(on: 2) == expected) }
+        #expect(try await timers.timer().state == .failed)
+    }
 }

@@ -44,7 +44,7 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsBuild = Sentence<String, Int>(
         "awaits-build",
-        "for a worker of {app} with build {build} or later; if none connects, an older one runs it"
+        "for a worker of {app} with build {build} or later"
     )
     package let awaitsKubernetes = Sentence<String>("awaits-kubernetes", "for Kubernetes: {why}")
     package let awaitsCooldown = Sentence<Instant>(

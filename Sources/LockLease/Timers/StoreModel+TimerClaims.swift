@@ -37,6 +37,10 @@ extension StoreModel {
             attempt.ledgerKeys = admission.usageKeys
             attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
             timer.begin(attempt)
+            if timer.buildFallback != .exhausted {
+                let isOlder = claim.builds != nil && lowestBuild < timer.plan.build
+                timer.buildFallback = isOlder ? .used : .allowed
+            }
             save(timer, &call)
             var grant = Grant(attempt, of: timer, digest: job.digest)
             grant.lowestBuild = lowestBuild
@@ -62,8 +66,12 @@ extension StoreModel {
         guard var builds = claim.builds else { return timers.map { ($0, 0) } }
         return timers.compactMap { timer in
             let wait = timer.at.duration(to: now)
-            return builds.reserve(for: timer.plan.build, dueFor: wait, deadline: claim.deadline).map
-            { (timer, $0) }
+            return builds.reserve(
+                for: timer.plan.build,
+                dueFor: wait,
+                deadline: claim.deadline,
+                fallback: timer.buildFallback
+            ).map { (timer, $0) }
         }
     }
 

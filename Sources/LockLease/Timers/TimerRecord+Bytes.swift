@@ -47,7 +47,10 @@ extension TimerRecord: StoreEncodable {
         }
         if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
-        if hasBuilds { for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) } }
+        if hasBuilds {
+            for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }
+            writer.put(buildFallback.rawValue)
+        }
     }
 
     package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {
@@ -88,6 +91,7 @@ extension TimerRecord: StoreEncodable {
             let nextBuild = Int(try reader.number())
             next?.build = nextBuild
         }
+        if !reader.isAtEnd { buildFallback = try reader.choice() }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()
         }

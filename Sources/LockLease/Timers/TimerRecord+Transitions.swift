@@ -99,6 +99,7 @@ extension TimerRecord {
         retries = 0
         losses = 0
         firstDueTime = nil
+        buildFallback = .allowed
         enter(.waiting, at: now)
         return .retried
     }
@@ -125,12 +126,23 @@ extension TimerRecord {
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
-        guard let gate, !completion.isFinal, attempt.kill == nil,
+        guard let gate, attempt.kill == nil else { return enter(.failed, at: now) }
+        guard !completion.isFinal,
             let further = lineage.next(after: attempt.state, of: attempt.run, gate: gate)
-        else { return enter(.failed, at: now) }
+        else { return giveUp(after: attempt, at: now) }
         retries = further.lineage.retries
         losses = further.lineage.losses
         enter(.waiting, at: now + max(.zero, completion.retryDelay))
+    }
+
+    /// Fails the timer, unless it was an older build than its own that has failed to run it.
+    private mutating func giveUp(after attempt: TimerAttempt, at now: Instant) {
+        guard buildFallback == .used, attempt.state == .failed else {
+            return enter(.failed, at: now)
+        }
+        buildFallback = .exhausted
+        retries = 0
+        enter(.waiting, at: now)
     }
 
     /// Records the `report` of an attempt that other nodes have closed as lost.

@@ -11,7 +11,7 @@ extension TimerRecord {
     /// given back unstarted.
     var retryKey: String? {
         guard let firstDueTime, state == .waiting || state == .running,
-            retries + losses > 0 || returned > 2
+            retries + losses > 0 || returned > 2 || buildFallback == .exhausted
         else { return nil }
         let time = firstDueTime.unixMilliseconds.ledgerKey
         return "\(Self.retryPrefix)\(id.job)/\(time)/\(id.keyHash.rawValue)"

@@ -20,6 +20,13 @@ package final class TimerReasons: Catalogue {
         "timer-due",
         "the timer has been due since {since}[[, and waits {wait}]]"
     )
+    package let timerNeedsOwnBuild = Sentence<Int>(
+        "timer-needs-own-build",
+        """
+        an older build could not run the timer, so it waits for build {build}; to let any build \
+        try again, use rota timer start
+        """
+    )
     package let timerRunning = Sentence<Int, NodeName>(
         "timer-running",
         "attempt {attempt} is running on {node}"

@@ -39,6 +39,9 @@ extension TimerRecord {
             past.append(messages.timerAttemptEnded(run.number, run.state.rawValue, why))
         }
         if mayHaveRun, state != .done { past.append(messages.timerInDoubt()) }
+        if state == .waiting, buildFallback == .exhausted {
+            past.append(messages.timerNeedsOwnBuild(plan.build))
+        }
         let rest: [Reason?] =
             switch state {
             case .waiting where at <= now: [messages.timerDue(at, wait)]

@@ -1,5 +1,15 @@
 // Keeps a timer that a new build of an app has set away from the workers of older builds.
 
+/// Whether a timer may run on an older build than the one that has set it.
+package enum BuildFallback: String, Sendable {
+    /// An older build may try the timer once it has waited for its own.
+    case allowed
+    /// The newest attempt was granted to an older build.
+    case used
+    /// An older build has used up the timer's retries, so the timer waits for its own build.
+    case exhausted
+}
+
 /// The builds of an app's workers, as the node that claims the app's timers knows them.
 package struct AvailableBuilds: Equatable, Sendable {
     /// How long a due timer waits for its build while no node has a worker of it.
@@ -25,17 +35,22 @@ package struct AvailableBuilds: Equatable, Sendable {
 
     /// Reserves a slot for a timer that `build` has set, and that has been due for `wait`.
     ///
-    /// A timer that expires after `deadline` waits for at most half of that.
+    /// A timer that expires after `deadline` waits for at most half of that. One whose
+    /// `fallback` is exhausted waits without a limit.
     ///
     /// - Returns: The lowest build that may run the timer, or `nil` if it must keep waiting.
     package mutating func reserve(
         for build: Int,
         dueFor wait: Duration,
-        deadline: Duration? = nil
+        deadline: Duration? = nil,
+        fallback: BuildFallback = .allowed
     ) -> Int? {
         let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
-        let hasGivenUp = newestHere < build && wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
-        let lowest = hasGivenUp ? 0 : build
+        let hasGivenUp =
+            newestHere < build
+            && (fallback == .used && newest < build
+                || wait >= min(limit, deadline.map { $0 / 2 } ?? limit))
+        let lowest = hasGivenUp && fallback != .exhausted ? 0 : build
         guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { return nil }
         free[chosen]? -= 1
         return lowest

@@ -138,6 +138,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var isStopped = false
     /// Whether the timer came due in a period whose records the store lost, as by a restore.
     package var mayHaveRun = false
+    package var buildFallback = BuildFallback.allowed
     /// Identifies the request that set the timer, so that repeating it changes nothing.
     package var requestStamp: UInt64 = 0
     /// The stamps of earlier requests, oldest first.
