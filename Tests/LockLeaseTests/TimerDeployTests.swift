@@ -83,5 +83,10 @@ import Vocabulary
         #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
+        try await timers.change(.retry)
+        timers.bench.advance(to: 1_050)
+        for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
+        #expect(try await timers.change(.move(.after(.zero))) == .moved)
+        #expect(try await failAttempt(on: 1) == 1)
     }
 }

@@ -26,6 +26,7 @@ import Vocabulary
         #expect(try await oldest() == nil)
         try await timers.end(grants, as: .failed)
         #expect(try await oldest() == "first")
+        #expect(try await Array(store.timerFailures(of: timers.uid).retrying.values) == [48])
         _ = try await timers.change(.cancel, "first")
         let retries = try await timers.claim(limit: 48).grants
         try await timers.end(Array(retries.dropFirst()))
@@ -33,6 +34,8 @@ import Vocabulary
         let left = try await store.ledger(under: "local/timer-retry/")
         try await timers.end(Array(retries.prefix(1)), as: .failed)
         #expect(try await store.ledger(under: "local/timer-retry/") == [] && left.count == 1)
+        let counts = try await store.timerFailures(of: timers.uid)
+        #expect(Array(counts.failed.values) == [1] && counts.retrying.isEmpty)
         // As if a member of 0.3.0 had ended it.
         try await store.post(left.map { .put($0.key, $0.value) })
         #expect(try await oldest() == nil)

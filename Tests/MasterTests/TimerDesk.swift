@@ -28,7 +28,11 @@ struct TimerDesk {
 
     /// Claims all that is due, and ends it as `state`.
     @discardableResult
-    func run(as state: RunState?, within deadline: Duration? = nil) async throws -> [Grant] {
+    func run(
+        as state: RunState?,
+        within deadline: Duration? = nil,
+        exit: Vocabulary.ExitStatus? = nil
+    ) async throws -> [Grant] {
         let job = try #require(
             try await yard.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
         )
@@ -49,7 +53,7 @@ struct TimerDesk {
                 run: grant.run,
                 fence: grant.fence,
                 state: state,
-                exit: nil,
+                exit: exit,
                 ending: RunEnding(legacyText: "shop is down"),
                 retryDelay: .zero
             )

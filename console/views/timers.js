@@ -60,11 +60,29 @@ const cancelTimer = timer =>
 const retryTimers = some =>
   ask(
     t`Start these timers again now?`,
-    () => h('p', namesText(some.map(({ key }) => key))),
+    () => {
+      const uncertain = some.filter(timer => timer.may_have_run).map(({ key }) => key);
+      return [
+        h('p', namesText(some.map(({ key }) => key))),
+        uncertain.length > 0 && h('p', h('b', t`These may already have run before a restore: ${namesText(uncertain)}`)),
+      ];
+    },
     t`Retry`,
     async () => {
       const { items } = await changeTimers(some[0].job, 'retry', some);
       notify(t`Retried ${items.filter(item => item.result === 'retried').length}`);
+    },
+  );
+
+/** @param {API.Timer} timer */
+const startTimer = ({ job, key, state }) =>
+  ask(
+    t`Start the timer ${key} now?`,
+    () => h('p', t`The task receives the timer's payload and parameters.`),
+    t`Start now`,
+    async () => {
+      if (state === 'waiting') await send('POST', path`jobs/${job}/timers/${key}:move`, { in: '0s' });
+      else await send('POST', path`jobs/${job}/timers/${key}:rerun`);
     },
   );
 
@@ -91,6 +109,8 @@ const timerTable = items =>
             timer.run && linkButton(t`Log`, 'run', timer.run),
             may('operator') && [
               mayRetry(timer) && button(t`Retry`, () => retryTimers([timer])),
+              timer.state === 'waiting' && button(t`Start now`, () => startTimer(timer)),
+              timer.state === 'done' && button(t`Run again`, () => startTimer(timer)),
               timer.state !== 'done' && timer.state !== 'cancelled' && button(t`Cancel`, () => cancelTimer(timer)),
             ],
           ),
@@ -107,6 +127,7 @@ export function timers(name) {
       const key = choice('key');
       const page = await get(path`jobs/${name}/timers`, {
         state: choice('state'),
+        reason: choice('reason'),
         cursor: choice('cursor'),
         limit: key ? 1 : 50,
       });
@@ -127,6 +148,7 @@ export function timers(name) {
     h(
       '.row.filters',
       filterBox(list, 'key', t`Key`, t`Search by exact key`, 2 * TYPING_MS),
+      filterBox(list, 'reason', t`Reason`, t`Reason`, 2 * TYPING_MS),
       switcher([['', t`All`], ...states()], choice('state'), state => narrow(list, { state, key: '' })),
     ),
     loaded(list, ({ items }) => {

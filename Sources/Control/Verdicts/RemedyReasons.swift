@@ -41,6 +41,7 @@ package final class RemedyReasons: Catalogue {
         "accept-late-success",
         "count it as a success, and let downstream jobs continue"
     )
+    package let retryTimersFor = PlainSentence("retry-timers-for", "once the cause is fixed")
     package let seeTimers = PlainSentence("see-timers", "see the job's timers")
     package let seeChain = PlainSentence("see-chain", "see the job's chain")
     package let seeWhy = PlainSentence("see-why", "see why")

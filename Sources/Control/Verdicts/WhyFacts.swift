@@ -73,6 +73,7 @@ package struct WhyFacts: Sendable {
     package var overlappingRun: RunRecord?
     /// Describes the job's oldest timer that is being retried, and how its last attempt ended.
     package var timerRetry: Reason?
+    package var timerFailures = TimerFailureCounts()
     /// The refused requests to the job's webhook, pings or app.
     package var refusals: [Reason] = []
     /// The time up to which all of the job's scheduled times have been run or skipped.

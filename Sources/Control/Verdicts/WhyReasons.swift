@@ -55,6 +55,22 @@ package final class WhyReasons: Catalogue {
     package let noTimers = PlainSentence("no-timers", "it has no timers")
     package let timersCounted = Sentence<[Reason]>("timers-counted", "{counts}")
     package let timersInState = Sentence<Int, String>("timers-in-state", "{count} {state}")
+    package let timersFailedFor = Sentence<Int, String>(
+        "timers-failed-for",
+        "{count} failed: {label}"
+    )
+    package let timersRetriedFor = Sentence<Int, String>(
+        "timers-retried-for",
+        "{count} being retried: {label}"
+    )
+    package let timersWithOtherReasons = Sentence<Int>(
+        "timers-other-reasons",
+        "{count} with other reasons"
+    )
+    package let timersPartlyCounted = PlainSentence(
+        "timers-partly-counted",
+        "there are too many to read, so only the oldest were counted by reason"
+    )
     package let nextTimerDue = Sentence<Instant>("next-timer-due", "the next is due {due}")
     package let oldestTimerDue = Sentence<Instant, Reason?>(
         "oldest-timer-due",

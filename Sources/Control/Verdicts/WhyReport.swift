@@ -95,12 +95,35 @@ package struct WhyReport: Equatable, Sendable {
         }
         guard !counts.isEmpty else { return add(.timers, Reasons.why.noTimers()) }
         add(.timers, Reasons.why.timersCounted(counts))
+        explainFailures(facts.timerFailures, of: facts.name)
         if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
             let overdue = Reasons.why.oldestTimerDue(first, facts.timerWait)
             add(.more, first > facts.now ? Reasons.why.nextTimerDue(first) : overdue)
         }
         remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
+    }
+
+    /// Lists the most frequent reasons why timers have failed or are being retried.
+    private mutating func explainFailures(_ failures: TimerFailureCounts, of job: String) {
+        func ranked(_ counts: [String: Int]) -> [(key: String, value: Int)] {
+            counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+        }
+        let (failed, retrying, shown) = (ranked(failures.failed), ranked(failures.retrying), 5)
+        for (label, count) in failed.prefix(shown) {
+            add(.more, Reasons.why.timersFailedFor(count, label))
+        }
+        for (label, count) in retrying.prefix(shown) {
+            add(.more, Reasons.why.timersRetriedFor(count, label))
+        }
+        let others = (failed.dropFirst(shown) + retrying.dropFirst(shown)).reduce(0) {
+            $0 + $1.value
+        }
+        if others > 0 { add(.more, Reasons.why.timersWithOtherReasons(others)) }
+        if failures.isPartial { add(.more, Reasons.why.timersPartlyCounted()) }
+        guard let label = failed.first?.key else { return }
+        let command = "rota timer retry \(job) --reason \(label.sanitized.shellQuoted)"
+        remedies.append(.init(.look, command, Reasons.remedies.retryTimersFor()))
     }
 
     // MARK: The verdict

@@ -73,7 +73,9 @@ struct XcronTimers {
             switch responses[0].result {
             case .created: return id.text
             case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
-            case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
+            case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry, .moved,
+                .wrongState:
+                continue
             }
         }
         return nil

@@ -126,6 +126,9 @@ extension StoreModel {
         let result: TimerResponse.Result
         switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
+        case .move(let time):
+            result = timer?.move(to: time.resolved(from: now), at: now) ?? .wrongState
+        case .rerun: result = timer?.rerun(at: now) ?? .wrongState
         case .set where timer == nil && call.outcome.added >= capacity,
             .cancel where timer == nil && call.outcome.added >= capacity:
             result = .overQuota

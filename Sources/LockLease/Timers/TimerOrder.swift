@@ -76,18 +76,22 @@ package struct TimerOrder: Equatable, Sendable {
     }
 }
 
-/// A request to set, cancel or retry one timer.
+/// A request to set or change one timer.
 package struct TimerChange: Equatable, Sendable {
     package enum Request: Equatable, Sendable {
         case set(TimerSetting)
         case cancel
         /// Schedules another attempt of a failed or expired timer.
         case retry
+        /// Changes when a waiting timer starts, and nothing else.
+        case move(TimerSetting.Time)
+        /// Starts a finished timer again, with the same data.
+        case rerun
     }
 
     package let key: TimerKey
     package let request: Request
-    /// The idempotency token of a cancel or retry; `set` has its own in ``TimerSetting``.
+    /// The idempotency token of the request; `set` has its own in ``TimerSetting``.
     package var stamp: UInt64?
 
     package init(_ request: Request, _ key: TimerKey) {
@@ -145,6 +149,9 @@ package struct TimerResponse: Equatable, Sendable {
         case retried
         /// No failed or expired timer has this key.
         case nothingToRetry
+        case moved
+        /// No timer with this key is in a state from which it can be moved or run again.
+        case wrongState
         case overQuota
     }
 

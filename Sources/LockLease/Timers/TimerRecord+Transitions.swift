@@ -60,16 +60,24 @@ extension TimerRecord {
         return .replaced
     }
 
-    /// Returns the original result of a repeated cancel or retry; `nil` for a new request.
+    /// Returns the original result of a repeated request; `nil` for a new request.
     func earlierResult(of change: TimerChange) -> TimerResponse.Result? {
         guard let request = change.stamp else { return nil }
         if remembers(~request) { return .started }
-        return remembers(request) ? (change.request == .retry ? .retried : .cancelled) : nil
+        guard remembers(request) else { return nil }
+        return switch change.request {
+        case .set: .kept
+        case .cancel: .cancelled
+        case .retry, .rerun: .retried
+        case .move: .moved
+        }
     }
 
     /// Records the request's stamp; its bits are inverted to flag a cancel that came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
-        guard let request = change.stamp, result != .nothingToRetry else { return }
+        guard let request = change.stamp, result != .nothingToRetry, result != .wrongState else {
+            return
+        }
         remember(result == .started ? ~request : request)
     }
 
@@ -101,6 +109,32 @@ extension TimerRecord {
         firstDueTime = nil
         buildFallback = .allowed
         enter(.waiting, at: now)
+        return .retried
+    }
+
+    /// Changes the time of a waiting timer's next attempt, and keeps its data.
+    mutating func move(to time: Instant, at now: Instant) -> TimerResponse.Result {
+        guard state == .waiting else { return .wrongState }
+        if !hasStarted {
+            plan.due = min(time, plan.latest ?? time)
+            firstDueTime = nil
+        }
+        // Without this, a timer of a build that was withdrawn could only be cancelled.
+        if buildFallback == .exhausted, time <= now {
+            plan.build = 0
+            buildFallback = .allowed
+        }
+        at = max(hasStarted ? time : plan.due, now)
+        return .moved
+    }
+
+    /// Begins a new round of a done or cancelled timer, with the same data.
+    mutating func rerun(at now: Instant) -> TimerResponse.Result {
+        guard state == .done || state == .cancelled, !isPlaceholder else { return .wrongState }
+        var again = plan
+        again.due = now
+        again.latest = nil
+        beginRound(again, at: now)
         return .retried
     }
 

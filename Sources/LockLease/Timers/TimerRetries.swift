@@ -5,7 +5,7 @@
 package import Vocabulary
 
 extension TimerRecord {
-    fileprivate static let retryPrefix = "local/timer-retry/"
+    static let retryPrefix = "local/timer-retry/"
 
     /// The index key; `nil` unless the timer is retrying after a failure or several runs that were
     /// given back unstarted.
@@ -18,11 +18,31 @@ extension TimerRecord {
     }
 }
 
+/// The value of an entry of the index, which lets timers be counted by reason without reading them.
+struct RetryEntry {
+    let key: TimerKey
+    /// The timer's ``TimerFailure/label``.
+    let label: String?
+
+    /// Both fields, separated by a zero byte, which no key contains.
+    var bytes: [UInt8] { Array(key.text.utf8) + (label.map { [0] + $0.utf8 } ?? []) }
+}
+
+extension RetryEntry {
+    init(_ bytes: [UInt8]) {
+        let fields = bytes.split(separator: 0, maxSplits: 1, omittingEmptySubsequences: false)
+            .map { String(decoding: $0, as: UTF8.self) }
+        self.init(key: TimerKey(fields[0]), label: fields.dropFirst().first)
+    }
+}
+
 extension StoreModel {
     /// Writes or removes a timer together with its entry in the index.
     mutating func set(_ timer: TimerRecord?, as id: TimerID) {
         if let key = timers[id]?.retryKey { ledger[key] = nil }
-        if let key = timer?.retryKey { ledger[key] = Array(id.key.text.utf8) }
+        if let key = timer?.retryKey {
+            ledger[key] = RetryEntry(key: id.key, label: timer?.failure?.label).bytes
+        }
         timers[id] = timer
     }
 }
@@ -66,7 +86,7 @@ extension LeaseStore {
     /// Returns the timer that `entry` refers to, or `nil` if the entry is stale.
     private func timer(indexedBy entry: LedgerEntry) async throws(StoreError) -> TimerRecord? {
         let job = entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" }
-        let key = TimerKey(String(decoding: entry.value, as: UTF8.self))
+        let key = RetryEntry(entry.value).key
         let found = try await timer(TimerID(key, of: UID(String(job))))
         return found?.retryKey == entry.key ? found : nil
     }

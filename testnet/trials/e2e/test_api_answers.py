@@ -253,7 +253,9 @@ def timers(api: API) -> None:
     eventually(lambda: api("GET /v1/jobs/{name}/timers/{key}", name=name, key="a")["state"] == "failed")
     api("POST /v1/jobs/{name}/timers/{key}:retry", name=name, key="a")
     api("POST /v1/jobs/{name}/timers:batch", {"items": [{"key": "b", "in": "1h"}, {"key": "a", "op": "cancel"}]}, name=name)
+    api("POST /v1/jobs/{name}/timers/{key}:move", {"in": "2h"}, name=name, key="b")
     api("DELETE /v1/jobs/{name}/timers/{key}", name=name, key="b")
+    api("POST /v1/jobs/{name}/timers/{key}:rerun", name=name, key="b")
     api("POST /hooks/{owner}/{job}", owner="default", job=name)
     api("GET /v1/jobs/{name}/timers", name=name)
 

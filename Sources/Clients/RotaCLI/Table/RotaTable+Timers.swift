@@ -28,7 +28,7 @@ extension RotaTable {
             "timer list",
             "List a job's timers, the failed ones first",
             arguments: [Timers.job],
-            options: [Timers.state, limit],
+            options: [Timers.state] + TimerFilters.options + [limit],
             examples: [Example("rota timer list cancel-order --state waiting")]
         ).handled(by: Timers.list),
         Command(
@@ -37,18 +37,45 @@ extension RotaTable {
             details:
                 "Exits with 5 if a timer has already started. Its run continues, but is not "
                 + "retried. Cancelling a failed timer stops it being reported as a problem.",
-            arguments: [Timers.job, Timers.keys],
-            options: [Timers.cancelState, confirmed],
+            arguments: [Timers.job, TimerChanges.keys],
+            options: TimerChanges.Action.cancel.options,
             examples: [
                 "rota timer cancel cancel-order 4711": "Cancel the timer once the order is paid."
             ]
-        ).handled(by: Timers.cancel),
+        ).handled(by: TimerChanges.cancel),
         Command(
             "timer retry",
             "Retry timers that have failed or expired",
-            arguments: [Timers.job, Timers.keys],
-            options: [Timers.retryState],
-            examples: [Example("rota timer retry cancel-order --state failed")]
-        ).handled(by: Timers.retry),
+            details: "Asks before it retries timers that may have run before a restore.",
+            arguments: [Timers.job, TimerChanges.keys],
+            options: TimerChanges.Action.retry.options,
+            examples: [
+                Example("rota timer retry cancel-order --state failed"),
+                Example("rota timer retry cancel-order --reason 'HTTP 429' --since 12h"),
+            ]
+        ).handled(by: TimerChanges.retry),
+        Command(
+            "timer move",
+            "Change when a waiting timer starts, keeping its payload",
+            arguments: [Timers.job, Timers.key],
+            options: [Timers.delay, Timers.time.option],
+            examples: [Example("rota timer move cancel-order 4711 --in 1h")]
+        ).handled(by: Timers.move),
+        Command(
+            "timer start",
+            "Start waiting timers now",
+            details: "This includes timers that are waiting for a retry.",
+            arguments: [Timers.job, TimerChanges.keys],
+            options: TimerChanges.Action.start.options,
+            examples: [Example("rota timer start cancel-order 4711")]
+        ).handled(by: TimerChanges.start),
+        Command(
+            "timer rerun",
+            "Run finished timers or webhook deliveries again",
+            details: "The task receives the same payload and parameters as before.",
+            arguments: [Timers.job, TimerChanges.keys],
+            options: TimerChanges.Action.rerun.options,
+            examples: [Example("rota timer rerun cancel-order 4711")]
+        ).handled(by: TimerChanges.rerun),
     ]
 }

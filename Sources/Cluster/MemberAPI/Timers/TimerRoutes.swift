@@ -14,6 +14,9 @@ package import Vocabulary
 ///
 /// A timer is a one-off start of a job, with its own key, time and payload. A webhook sets one.
 package struct TimerRoutes: Sendable {
+    /// The approximate size of a stored timer without its data, which bounds a filtered listing.
+    private static let recordBytes = 200
+
     private let operations: Operations
     private let member: NodeName
     private let members: @Sendable () -> [Member]
@@ -47,6 +50,12 @@ package struct TimerRoutes: Sendable {
             },
             Route(Endpoints.retryTimer, access) { request in
                 try await change(.retry, request.path, request.call)
+            },
+            Route(Endpoints.moveTimer, access) { request in
+                try await change(.move, request.path, request.call, request.body.request)
+            },
+            Route(Endpoints.rerunTimer, access) { request in
+                try await change(.rerun, request.path, request.call)
             },
             Route(Endpoints.changeTimers, access) { request in
                 let items = try await change(request.body.items, of: request.path, request.call)
@@ -133,8 +142,14 @@ package struct TimerRoutes: Sendable {
         case .nothingToRetry:
             throw view.state.map { refusals.timerNotFailed(path.key, $0.text) }
                 ?? refusals.noSuchTimer(path.job, path.key)
+        case .wrongState:
+            guard let state = view.state, !view.isUnknown else {
+                throw refusals.noSuchTimer(path.job, path.key)
+            }
+            let refusal = operation == .move ? refusals.timerNotWaiting : refusals.timerNotFinished
+            throw refusal(path.key, state.text)
         case .overQuota: throw refusals.tooManyTimers(call.tenant)
-        case .created, .replaced, .kept, .cancelled, .retried, nil: return view
+        case .created, .replaced, .kept, .cancelled, .retried, .moved, nil: return view
         }
     }
 
@@ -164,18 +179,26 @@ package struct TimerRoutes: Sendable {
         let now = SystemClock.wall
         let limit = request.query.page.limit ?? 100
         var page = ListPage<Encoded<TimerView>>(limit: limit)
+        let query = request.query
+        // Within a state, timers are ordered by time, so the time filters bound what is read.
+        let first = query.since.map {
+            TimerPosition(at: $0 - .milliseconds(1), keyHash: TimerHash(0))
+        }
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
-        where state == wanted ?? state {
-            let after = start?.state == state ? start?.position : nil
-            let hasAll = try await operations.timers.readTimers(
+        where state == wanted ?? state && page.next == nil {
+            if query.reason != nil, state == .done || state == .cancelled { continue }
+            try await operations.timers.readTimers(
                 of: job,
                 state,
-                after: after,
-                expecting: limit
+                after: start?.state == state ? start?.position : first,
+                expecting: query.reason == nil && query.prefix == nil ? limit : .max
             ) { timer in
-                page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
+                guard timer.at <= query.until ?? .endOfTime else { return false }
+                let cursor = TimerCursor(timer).text
+                return query.selects(timer)
+                    ? page.add(TimerView(timer, of: key.name, at: now), cursor: cursor)
+                    : page.skip(bytes: Self.recordBytes + timer.plan.data.byteCount, cursor: cursor)
             }
-            guard hasAll else { break }
         }
         var more = TimerCounts()
         for state in TimerState.allCases { more.counts[state.word] = counts[state] ?? 0 }

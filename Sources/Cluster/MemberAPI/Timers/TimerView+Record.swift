@@ -22,6 +22,8 @@ extension TimerView {
         parameters = timer.plan.data.parameters
         attempts = timer.started
         run = timer.run?.run
+        reason = timer.failure?.label
+        mayHaveRun = timer.mayHaveCompleted
         reasons = timer.reasons(at: now, wait: wait)
         verdict = reasons.map(\.text).joined(separator: "; ")
     }
@@ -54,7 +56,7 @@ extension TimerRecord {
                 ]
             case .cancelled where hasStarted: [run?.kill == nil ? messages.timerStopped() : nil]
             case .cancelled:
-                [round == 0 ? messages.timerCancelledEarly(at) : messages.timerCancelled(at)]
+                [isPlaceholder ? messages.timerCancelledEarly(at) : messages.timerCancelled(at)]
             case .expired: [messages.timerExpired()]
             case .done, .failed: []
             }
@@ -75,12 +77,16 @@ extension TimerChangeView {
             case .started: .started
             case .retried: .retried
             case .nothingToRetry: .nothingToRetry
+            case .moved: .moved
+            case .wrongState: .wrongState
             case .overQuota: .overQuota
             }
         result = OpenEnum(outcome)
         guard let timer = answer.timer else { return }
         state = OpenEnum(timer.state)
-        due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
+        isUnknown = timer.isPlaceholder
+        due = isUnknown ? nil : (timer.next ?? timer.plan).due
+        if answer.result == .moved, timer.state == .waiting { due = timer.at }
         run = timer.hasStarted ? timer.run?.run : nil
         // The cancel is a repeat and the timer has been set again since, so name the earlier run.
         if answer.result == .started, !timer.hasStarted { run = timer.attempts.last?.run }

@@ -173,6 +173,9 @@ struct WhyRoutes: RouteGroup {
         var finder = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
+        facts.timerFailures = try await master.withStore {
+            try await $0.timerFailures(of: record.uid)
+        }
         facts.timerRetry = try await master.withStore {
             try await $0.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }

@@ -77,7 +77,19 @@ package final class TimerProblems: Catalogue {
         "timer-not-failed",
         .conflict,
         "The timer {key} is {state}; only failed or expired timers can be retried.",
-        hint: "To run it again, set it with if_exists: replace"
+        hint: "Use rota timer start for a waiting timer, and rota timer rerun for one that is done"
+    )
+    package let timerNotWaiting = ProblemType<String, String>(
+        "timer-not-waiting",
+        .conflict,
+        "The timer {key} is {state}; only waiting timers can be moved or started early.",
+        hint: "Use rota timer retry for a failed timer, and rota timer rerun for one that is done"
+    )
+    package let timerNotFinished = ProblemType<String, String>(
+        "timer-not-finished",
+        .conflict,
+        "The timer {key} is {state}; only done or cancelled timers can be run again.",
+        hint: "Use rota timer retry for a failed timer, and rota timer start for a waiting one"
     )
     package let runOfTimer = ProblemType<RunID, String, String>(
         "run-of-timer",

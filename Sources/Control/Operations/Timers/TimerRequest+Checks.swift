@@ -31,20 +31,22 @@ extension TimerRequest {
         return ifValid { try setting(in: context, stamp: 0) } != nil
     }
 
-    /// Validates the request against its job and converts it; errors point into the request.
-    func setting(in context: TimerContext, stamp: UInt64) throws(Problem) -> TimerSetting {
-        let (spec, now) = (context.spec, context.now)
-        // Clamp to 1970: earlier times are equally overdue, and some would not fit in a backup.
-        let time: TimerSetting.Time
+    fileprivate func time(at now: Instant) throws(Problem) -> TimerSetting.Time {
         switch (at, delay) {
         case (let instant?, nil) where now.duration(to: instant) <= Self.maximumDelay:
-            time = .at(max(instant, .epoch))
-        case (nil, let delay?) where delay <= Self.maximumDelay: time = .after(delay)
+            // Clamp to 1970: earlier times are equally overdue, and some would not fit in a backup.
+            return .at(max(instant, .epoch))
+        case (nil, let delay?) where delay <= Self.maximumDelay: return .after(delay)
         case (nil, nil), (_?, _?): throw .field("in", Problems.timers.timerTimeNeeded())
         case (_?, nil), (nil, _?):
             throw .field(at == nil ? "in" : "at", Problems.timers.timerTooFar())
         }
-        var setting = TimerSetting(time, stamp: stamp)
+    }
+
+    /// Validates the request against its job and converts it; errors point into the request.
+    func setting(in context: TimerContext, stamp: UInt64) throws(Problem) -> TimerSetting {
+        let spec = context.spec
+        var setting = TimerSetting(try time(at: context.now), stamp: stamp)
         setting.keep = spec.timers?.keep
         setting.link = context.link
         setting.build = context.builds.build(for: spec.task)
@@ -87,17 +89,29 @@ extension TimerItem {
         isKeyed: Bool
     ) throws(Problem) -> TimerChange {
         let key = try TimerKey(given: key)
+        var unused = request
+        var change: TimerChange
+        // Requests with an empty body and one idempotency key must still differ in their stamps.
         switch operation.known ?? .set {
         case .set: return TimerChange(.set(try request.setting(in: context, stamp: stamp)), key)
-        case .cancel, .retry:
-            if let field = request.value.object?.keys.min() {
-                throw .field(field, Problems.timers.fieldOnlyForSet())
-            }
-            var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
-            // Cancel and retry both have an empty body, so one key would give them the same stamp.
-            if isKeyed { change.stamp = change.request == .retry ? stamp.byteSwapped : stamp }
-            return change
+        case .cancel:
+            change = TimerChange(.cancel, key)
+            change.stamp = isKeyed ? stamp : nil
+        case .retry:
+            change = TimerChange(.retry, key)
+            change.stamp = isKeyed ? stamp.byteSwapped : nil
+        case .rerun:
+            change = TimerChange(.rerun, key)
+            change.stamp = stamp.byteSwapped &+ 1
+        case .move:
+            change = TimerChange(.move(try request.time(at: context.now)), key)
+            change.stamp = stamp.byteSwapped &+ 2
+            (unused.at, unused.delay) = (nil, nil)
         }
+        if let field = unused.value.object?.keys.min() {
+            throw .field(field, Problems.timers.fieldOnlyForSet())
+        }
+        return change
     }
 }
 

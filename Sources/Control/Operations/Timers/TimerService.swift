@@ -53,9 +53,11 @@ package struct TimerService: OperationService {
             let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
             return audit("timer.\(operation.word)", name, by: caller, diff: diff)
         }
-        var writes = auditEntry(for: .retry, ifAtLeast: 1)
+        var writes = auditEntry(for: .retry, ifAtLeast: 1) + auditEntry(for: .rerun, ifAtLeast: 1)
         // Applications cancel constantly, but a batch cancellation by a person is rare and serious.
-        if caller.app == nil { writes += auditEntry(for: .cancel, ifAtLeast: 2) }
+        if caller.app == nil {
+            writes += auditEntry(for: .cancel, ifAtLeast: 2) + auditEntry(for: .move, ifAtLeast: 2)
+        }
         let now = clock.now
         let firstStamp = stamp ?? SecureRandom.seed()
         return try await changeTimers(of: caller.job(name), as: caller, posting: writes) { spec in
@@ -93,23 +95,20 @@ package struct TimerService: OperationService {
     /// Passes a job's timers in `state` to `accept` in time order, until it returns `false`.
     ///
     /// `count` only sets the size of each read from the store; it is not a limit.
-    ///
-    /// - Returns: Whether `accept` accepted all timers.
     package func readTimers(
         of job: UID,
         _ state: TimerState,
         after start: TimerPosition?,
         expecting count: Int,
         accept: (TimerRecord) -> Bool
-    ) async throws(Problem) -> Bool {
+    ) async throws(Problem) {
         // One more than expected shows whether the list goes on.
         let pageSize = min(max(count, 0), Self.timerPageSize - 1) + 1
         var after = start
         while true {
             let query = TimerQuery.page(job, state, after: after, limit: pageSize)
             let page = try await withStore { try await $0.timers(query) }
-            guard page.allSatisfy(accept) else { return false }
-            guard page.count == pageSize else { return true }
+            guard page.allSatisfy(accept), page.count == pageSize else { return }
             after = page.last?.position
         }
     }

@@ -11,7 +11,7 @@ extension Endpoints {
     package static let changeTimers = Endpoint<String, Nothing, TimerBatchRequest, TimerBatchView>(
         method: .post,
         "/v1/jobs/{name}/timers:batch",
-        "Sets, cancels and retries many timers, with a result for each",
+        "Sets or changes many timers, with a result for each",
         headers: [.buildHeader],
         [.keepsPayloads]
     )
@@ -36,6 +36,16 @@ extension Endpoints {
         method: .post,
         "/v1/jobs/{name}/timers/{key}:retry",
         "Gives a timer that has failed or expired another attempt"
+    )
+    package static let moveTimer = Endpoint<TimerPath, Nothing, TimerMove, TimerChangeView>(
+        method: .post,
+        "/v1/jobs/{name}/timers/{key}:move",
+        "Changes when a waiting timer starts, and keeps its payload and parameters"
+    )
+    package static let rerunTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
+        method: .post,
+        "/v1/jobs/{name}/timers/{key}:rerun",
+        "Runs a done or cancelled timer again, with the same payload and parameters"
     )
     package static let hook = Endpoint<HookPath, Nothing, Nothing, HookView>(
         method: .post,
@@ -70,12 +80,58 @@ extension TimerState: WireEnum {}
 /// Which of a job's timers are listed.
 package struct TimersQuery: PayloadStruct {
     package var state: OpenEnum<TimerState>?
+    package var since: Instant?
+    package var until: Instant?
+    package var reason: String?
+    package var prefix: String?
     package var page = PageQuery()
 
     package static let table = FieldTable<Self>(
-        [.optional("state", \.state, "Only timers in this state.")],
+        [
+            .optional("state", \.state, "Only timers in this state."),
+            .optional("since", \.since, "Only timers whose `at` is this time or later."),
+            .optional("until", \.until, "Only timers whose `at` is this time or earlier."),
+            .optional(
+                "reason",
+                \.reason,
+                "Only timers whose last failure contains these words.",
+                as: "HTTP 429"
+            ),
+            .optional(
+                "prefix",
+                \.prefix,
+                "Only timers whose key begins with this text.",
+                as: "order-"
+            ),
+        ],
         .fields(of: \.page)
     )
+
+    /// Whether `timer` passes the filters for time, reason and key.
+    package func selects(_ timer: TimerRecord) -> Bool {
+        timer.at >= since ?? .startOfTime && timer.at <= until ?? .endOfTime
+            && prefix.map { timer.id.key.text.utf8.starts(with: $0.utf8) } != false
+            && reason.map { timer.failure?.matches($0) == true } != false
+    }
+}
+
+/// The new time of a waiting timer.
+package struct TimerMove: PayloadStruct {
+    package var at: Instant?
+    package var delay: Duration?
+
+    package static let table = FieldTable<Self>([
+        .optional("at", \.at, "When the timer is due; a past time means now."),
+        .optional(
+            "in",
+            \.delay,
+            "How long from now the timer is due; an alternative to `at`.",
+            as: "30m"
+        ),
+    ])
+
+    /// The same time, as the request of a ``TimerItem``.
+    package var request: TimerRequest { TimerRequest { ($0.at, $0.delay) = (at, delay) } }
 }
 
 /// A request to set a timer: its due time, payload and parameters.
@@ -149,7 +205,7 @@ package struct TimerRequest: PayloadStruct {
 package struct TimerItem: PayloadStruct {
     /// What can be done to a timer.
     package enum Operation: String, WireEnum {
-        case set, cancel, retry
+        case set, cancel, retry, move, rerun
     }
 
     package var key = ""
@@ -170,7 +226,7 @@ package struct TimerItem: PayloadStruct {
             .defaulted(
                 "op",
                 \.operation,
-                "What to do with the timer; only `set` uses fields other than `key`."
+                "What to do with the timer; `move` takes `at` or `in`, and `set` all fields."
             ),
         ],
         .fields(of: \.request)

@@ -35,6 +35,8 @@ package struct TimerView: PayloadStruct {
     package var parameters: [String: String] = [:]
     package var attempts = 0
     package var run: RunID?
+    package var reason: String?
+    package var mayHaveRun = false
     package var verdict = ""
     package var reasons: [Reason] = []
     package var runs: [RunView]?
@@ -75,6 +77,17 @@ package struct TimerView: PayloadStruct {
         ),
         .always("attempts", \.attempts, "The number of attempts since the timer was set.", as: 1),
         .always("run", \.run, "The timer's latest run."),
+        .optional(
+            "reason",
+            \.reason,
+            "Why the timer has failed or is being retried; timers with the same problem share it.",
+            as: "HTTP 429"
+        ),
+        .defaulted(
+            "may_have_run",
+            \.mayHaveRun,
+            "Whether the failed timer may have run before a restore, so that a retry repeats it."
+        ),
         .always(
             "verdict",
             \.verdict,
@@ -90,7 +103,8 @@ package struct TimerView: PayloadStruct {
 package struct TimerChangeView: PayloadStruct {
     /// What the store has done.
     package enum Result: String, WireEnum {
-        case created, replaced, kept, cancelled, started, retried
+        case created, replaced, kept, cancelled, started, retried, moved
+        case wrongState = "wrong-state"
         case nothingToRetry = "nothing-to-retry"
         case overQuota = "over-quota"
     }
@@ -100,6 +114,7 @@ package struct TimerChangeView: PayloadStruct {
     package var state: OpenEnum<TimerState>?
     package var due: Instant?
     package var run: RunID?
+    package var isUnknown = false
     package var warnings: [Reason] = []
 
     package static let table = FieldTable<Self>([
@@ -113,6 +128,11 @@ package struct TimerChangeView: PayloadStruct {
         .always("state", \.state, "The timer's current state; null if it does not exist."),
         .always("due", \.due, "The time that the timer is set for."),
         .always("run", \.run, "The timer's latest run, if it has started."),
+        .defaulted(
+            "unknown",
+            \.isUnknown,
+            "Whether there was no timer with this key; a cancellation then only blocks the key."
+        ),
         .defaulted(
             "warnings",
             \.warnings,

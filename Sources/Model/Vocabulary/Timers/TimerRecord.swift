@@ -155,6 +155,9 @@ package struct TimerRecord: Equatable, Sendable {
 
     package var position: TimerPosition { TimerPosition(at: at, keyHash: id.keyHash) }
 
+    /// Whether the record only remembers the cancellation of a key that was never set.
+    package var isPlaceholder: Bool { round == 0 }
+
     /// The newest run of this round.
     package var run: TimerAttempt? { started > 0 ? attempts.last : nil }
 

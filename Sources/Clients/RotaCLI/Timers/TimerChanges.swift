@@ -1,0 +1,214 @@
+// The commands that cancel, retry, start or rerun timers, by key or by filter.
+
+import API
+internal import CommandTable
+internal import Documents
+internal import Manifests
+internal import Vocabulary
+
+/// Applies one action to the timers that are named, or to all that pass the filters.
+struct TimerChanges: CommandHandler {
+    /// What a command does, and to timers in which states.
+    struct Action {
+        static let cancel = Self(
+            operation: .cancel,
+            states: [.waiting, .failed, .expired],
+            verb: "Cancel",
+            outcome: "cancelled"
+        )
+        static let retry = Self(
+            operation: .retry,
+            states: [.failed, .expired],
+            verb: "Retry",
+            outcome: "will be tried again"
+        )
+        static let start = Self(
+            operation: .move,
+            states: [.waiting],
+            verb: "Start",
+            outcome: "will start now"
+        )
+        static let rerun = Self(
+            operation: .rerun,
+            states: [.done],
+            verb: "Rerun",
+            outcome: "will run again"
+        )
+
+        let operation: TimerItem.Operation
+        let states: [TimerState]
+        let verb: String
+        let outcome: String
+
+        var options: [Option] {
+            [Option.state("\(verb) all timers in this state", among: states.map(\.word))]
+                + TimerFilters.options + [RotaTable.confirmed]
+        }
+    }
+
+    /// The timers that have passed the filters.
+    private struct Selection {
+        var keys: [String] = []
+        /// The keys of further timers, which may have run before a restore.
+        var mayHaveRun: [String] = []
+        var counts: [TimerState: Int] = [:]
+    }
+
+    static let keys = Argument(
+        "KEY",
+        "The timers' keys; or select timers with --state and the other filters",
+        count: .any
+    )
+    private static let now = TimerMove { $0.delay = .zero }
+
+    let session: Session
+
+    func cancel() async throws(Failure) { try await perform(.cancel) }
+    func retry() async throws(Failure) { try await perform(.retry) }
+    func start() async throws(Failure) { try await perform(.start) }
+    func rerun() async throws(Failure) { try await perform(.rerun) }
+
+    private func perform(_ action: Action) async throws(Failure) {
+        let keys = given.values(Self.keys)
+        guard keys.isEmpty == (TimerFilters.options + [Timers.state]).contains(where: given.has)
+        else {
+            throw .usage(
+                "Select timers either by their keys, or with --state, --reason or another filter"
+            )
+        }
+        guard keys.isEmpty else { return try await perform(action, onEach: keys) }
+        let found = try await select(for: action)
+        let counts = action.states.compactMap { found.counts[$0]?.counted("\($0.word) timer") }
+        if !counts.isEmpty {
+            let timers = "\(counts.joined(separator: " and ")) of job/\(given.job)"
+            // Scripts retry without --yes, so a retry only announces its size.
+            if action.operation == .retry || given.has(RotaTable.confirmed) {
+                session.printNote("Selected \(timers)")
+            } else {
+                try session.confirm("\(action.verb) \(timers)")
+            }
+        }
+        var refusal: Failure?
+        do throws(Failure) { try confirmRetry(ofUncertain: found.mayHaveRun.count) } catch {
+            refusal = error
+        }
+        try await perform(action, onAll: found.keys + (refusal == nil ? found.mayHaveRun : []))
+        if let refusal { throw refusal }
+    }
+
+    private func confirmRetry(ofUncertain count: Int) throws(Failure) {
+        guard count > 0 else { return }
+        try session.confirm(
+            "Retry \(count.counted("timer")) that may already have run before a restore"
+        )
+    }
+
+    /// Reads all keys before anything is changed, so that exactly the announced timers are changed.
+    private func select(for action: Action) async throws(Failure) -> Selection {
+        var query = try TimerFilters.query(in: session)
+        var found = Selection()
+        defer { session.showProgress("") }
+        for state in query.state?.known.map({ [$0] }) ?? action.states {
+            query.state = OpenEnum(state)
+            let request = Endpoints.timers(given.job, query: query)
+            var cursor: String?
+            // Stop at the state's initial size, so that the search ends even if more timers arrive.
+            var total: Int?
+            repeat {
+                let page = try await api.get(
+                    request.adding(PageQuery(limit: PageLimits.items, cursor: cursor))
+                )
+                total = total ?? page.more.counts[state.word]
+                for timer in page.items {
+                    found.counts[state, default: 0] += 1
+                    if timer.mayHaveRun, action.operation == .retry {
+                        found.mayHaveRun.append(timer.key)
+                    } else {
+                        found.keys.append(timer.key)
+                    }
+                }
+                session.showProgress("\(found.keys.count) found")
+                cursor = page.next
+            } while cursor != nil && found.counts[state, default: 0] < total ?? 0
+        }
+        return found
+    }
+
+    private func perform(_ action: Action, onAll keys: [String]) async throws(Failure) {
+        let request = action.operation == .move ? Self.now.request : TimerRequest()
+        var results: [String: Int] = [:]
+        for batch in keys.slices(ofAtMost: TimerBatchRequest.limit) {
+            let body = TimerBatchRequest {
+                $0.items = batch.map { TimerItem(action.operation, $0, request) }
+            }
+            for item in try await api.changeOnce(Endpoints.changeTimers(given.job, body: body))
+                .response.items
+            {
+                results[item.result.text, default: 0] += 1
+                for warning in item.warnings { session.warn(warning.text.sanitized) }
+            }
+            session.showProgress("\(results.values.reduce(0, +)) of \(keys.count)")
+        }
+        session.showProgress("")
+        let unchanged = [TimerChangeView.Result.nothingToRetry, .wrongState, .overQuota]
+            .compactMap { results[$0.word] }.reduce(0, +)
+        let summary = [
+            "\((keys.count - unchanged).counted("timer")) \(action.outcome)",
+            results[TimerChangeView.Result.started.word].map {
+                "\($0) had already started and will not be retried"
+            },
+            unchanged > 0 ? "\(unchanged) could not be changed" : nil,
+        ].compactMap(\.self).joined(separator: "; ")
+        session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
+    }
+
+    /// Changes the timers one by one; a conflict is thrown only after all keys have been tried.
+    private func perform(_ action: Action, onEach keys: [String]) async throws(Failure) {
+        let paths = try keys.map { key throws(Failure) in
+            try TimerPath(checking: key, of: given.job)
+        }
+        var report = ChangeReport(of: keys.count, session)
+        defer { report.finish() }
+        var refusal: Failure?
+        for path in paths {
+            do throws(Failure) {
+                let view = try await send(action.operation, to: path)
+                for warning in view.warnings { session.warn(warning.text.sanitized) }
+                // Cancelling an unknown key succeeds, and blocks a timer that is set later.
+                let cancelled =
+                    view.due == nil
+                    ? "does not exist; its key is now blocked, so setting it needs --replace"
+                    : "is cancelled, and will never start"
+                let summary = action.operation == .cancel ? cancelled : action.outcome
+                report.add(
+                    "timer \(path.key.sanitized) \(summary)",
+                    object: view.value,
+                    as: path.key
+                )
+            } catch  where error.code == .conflict {
+                if let refusal { session.warn(refusal.why.sanitized) }
+                refusal = error
+            }
+        }
+        if let refusal { throw refusal }
+    }
+
+    private func send(
+        _ operation: TimerItem.Operation,
+        to path: TimerPath
+    ) async throws(Failure) -> TimerChangeView {
+        switch operation {
+        case .set: preconditionFailure("no action sets timers")
+        case .cancel: return try await api.change(Endpoints.cancelTimer(path)).response.content
+        case .move:
+            return try await api.changeOnce(Endpoints.moveTimer(path, body: Self.now)).response
+                .content
+        case .rerun: return try await api.changeOnce(Endpoints.rerunTimer(path)).response.content
+        case .retry:
+            if try await api.get(Endpoints.timer(path)).mayHaveRun {
+                try confirmRetry(ofUncertain: 1)
+            }
+            return try await api.change(Endpoints.retryTimer(path)).response.content
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// Why a timer has not succeeded, in a form by which timers can be counted and selected.
+
+/// The reason why a timer has failed, has expired, or is being retried.
+package struct TimerFailure: Equatable, Sendable {
+    private static let labelLength = 100
+
+    /// A short text that timers with the same problem share, such as `HTTP 429`.
+    package let label: String
+    /// The complete message for this timer.
+    package let message: String
+
+    init(_ label: String, message: String? = nil) {
+        self.label = label
+        self.message = message ?? label
+    }
+
+    /// Labels a free-form `message` of the timer `key`.
+    ///
+    /// Words that contain a digit or the key become `*`, because they differ from timer to timer.
+    init(message: String, of key: TimerKey) {
+        let words = message.prefix { !$0.isNewline }.split(separator: " ").map { word in
+            word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
+        }
+        self.init(String(words.joined(separator: " ").prefix(Self.labelLength)), message: message)
+    }
+
+    /// Whether the label or the message contains `text` as whole words, ignoring case.
+    package func matches(_ text: String) -> Bool {
+        [label, message].contains { $0.lowercased().containsWords(text.lowercased()) }
+    }
+}
+
+extension TimerRecord {
+    /// Whether the task may have completed in a period whose records were lost by a restore.
+    package var mayHaveCompleted: Bool {
+        state == .failed
+            && (mayHaveRun || run?.ending.reason?.code == Reasons.endings.openInBackup.code)
+    }
+
+    /// Why the timer has not succeeded; `nil` if it is done, cancelled, or has not yet failed.
+    package var failure: TimerFailure? {
+        switch state {
+        case .done, .cancelled: return nil
+        case .expired: return TimerFailure("expired")
+        case .waiting, .running, .failed: break
+        }
+        let last = attempts.suffix(started).last { !$0.state.isOpen }
+        if mayHaveCompleted, last?.finishedAt != at || last?.state == .lost {
+            return TimerFailure("may have run before a restore")
+        }
+        guard let last else { return nil }
+        let message = last.ending.text.isEmpty ? nil : last.ending.text
+        guard last.state == .failed else {
+            return TimerFailure(last.state.rawValue, message: message)
+        }
+        if let exit = last.exit { return TimerFailure(exit.description, message: message) }
+        return TimerFailure(message: message ?? last.state.rawValue, of: id.key)
+    }
+}
+
+extension String {
+    /// Whether `text` occurs with no letter or digit next to it, so that `exit 1` is not in `exit 12`.
+    fileprivate func containsWords(_ text: String) -> Bool {
+        // Only ASCII counts, because Chinese has no spaces between its words.
+        func isInWord(_ character: Character?) -> Bool {
+            character.map { $0.isASCII && ($0.isLetter || $0.isNumber) } ?? false
+        }
+        return ranges(of: text).contains {
+            !isInWord(self[..<$0.lowerBound].last) && !isInWord(self[$0.upperBound...].first)
+        }
+    }
+}

@@ -1,0 +1,96 @@
+// Finding timers by reason, time and key, and changing just those.
+
+import LockLease
+import RotaCLI
+import Testing
+import Vocabulary
+
+@Suite struct `Timers after an outage` {
+    @Test func `are counted, listed and changed by the same filters`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            func keys(_ filters: String) async -> [String] {
+                await desk.done("timer list order -o name \(filters)").output.split(separator: "\n")
+                    .map(String.init).sorted()
+            }
+            let failures: [([String], Vocabulary.ExitStatus?)] = [
+                (["eu-1", "eu-2", "us-1"], .httpStatus(429)), (["eu-3"], .code(42)),
+                (["us-2"], nil),
+            ]
+            for (keys, exit) in failures {
+                for key in keys { await desk.done("timer set order \(key) --in 0s") }
+                try await timers.run(as: .failed, exit: exit)
+            }
+            let why = await desk.done("why order").output
+            for line in [
+                "3 failed: HTTP 429", "1 failed: exit 42", "1 failed: shop is down",
+                "--reason 'HTTP 429'",
+            ] {
+                #expect(why.contains(line))
+            }
+            #expect(await desk.done("timer list order").output.contains("HTTP 429"))
+            let cases = [
+                "--reason http": ["eu-1", "eu-2", "us-1"], "--reason 42": ["eu-3"],
+                "--prefix us- --since 2001-01-01": ["us-1", "us-2"], "--until 2001-01-01": [],
+                "--since 2100-01-01": [], "--reason 429 --prefix us --limit 1": ["us-1"],
+            ]
+            for (filters, expected) in cases {
+                #expect(await keys(filters) == expected, "\(filters)")
+            }
+            let retry = await desk.done("timer retry order --reason 429 --prefix eu")
+            #expect(retry.errors.contains("Selected 2 failed timers"))
+            #expect(await keys("--state waiting") == ["eu-1", "eu-2"])
+            let unconfirmed = await desk.rota("timer cancel order --prefix eu")
+            #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
+            #expect(await desk.rota("timer cancel order --prefix= --yes").code == .usage)
+            #expect(await keys("--state cancelled") == [])
+            await desk.done("timer cancel order --prefix us --yes")
+            #expect(await keys("--state cancelled") == ["us-1", "us-2"])
+        }
+    }
+
+    @Test func `are not retried unasked if they may have run before a restore`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let (desk, store) = (timers.desk, timers.yard.store)
+            await desk.done("timer set order plain --in 0s")
+            let job = try #require(try await timers.run(as: .failed).first).key.job
+            let saved = TimerRecord(
+                TimerID(TimerKey("old"), of: job),
+                TimerPlan(due: .epoch),
+                at: .epoch
+            )
+            _ = try await store.timers(TimerOrder(.restore([saved]), of: job), posting: [])
+            for selection in ["--state failed", "old"] {
+                let refused = await desk.rota("timer retry order \(selection)")
+                #expect(refused.code == .refused && refused.errors.contains("before a restore"))
+            }
+            #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["plain"])
+            await desk.done("timer retry order --reason restore --yes")
+            #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["old"])
+        }
+    }
+
+    @Test func `keep their payload when they are moved, started or run again`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            await desk.done("timer set order a --in 0s --payload [1.50]")
+            await desk.done("timer move order a --in 1h")
+            #expect(try await timers.run(as: .succeeded).isEmpty)
+            #expect(await desk.rota("timer rerun order a").code == .conflict)
+            for verb in ["start", "rerun"] {
+                await desk.done("timer \(verb) order a")
+                #expect(
+                    try await timers.run(as: .succeeded).map { $0.inputs[InputName.payload] } == [
+                        "[1.50]"
+                    ]
+                )
+            }
+            #expect(await desk.rota("timer start order a").code == .conflict)
+            #expect(
+                try await timers.yard.ask("DELETE", TimerDesk.path + "/typo").document["unknown"]
+                    == true
+            )
+            #expect(await desk.rota("timer rerun order typo").code == .notFound)
+        }
+    }
+}
