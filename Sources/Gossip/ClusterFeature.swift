@@ -83,6 +83,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case scopedCookies
     /// Masters admit hosts that present a join token.
     case joinTokens
+    /// `sign` and `no_retry` of HTTP tasks.
+    case signedRequests
 
     package var since: Release {
         switch self {
@@ -93,7 +95,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens:
+            .shebangs, .scopedCookies, .joinTokens, .signedRequests:
             Release(0, 4, 0)
         }
     }
@@ -110,7 +112,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens:
+            .shebangs, .scopedCookies, .joinTokens, .signedRequests:
             false
         }
     }

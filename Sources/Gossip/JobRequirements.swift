@@ -43,6 +43,7 @@ extension ClusterFeature {
         case .serialChains: job.flow.isSerial
         case .timers: job.timers != nil
         case .fallbacks: job.hasFallbacks
+        case .signedRequests: job.hasSignatureOrFinalStatuses
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
         case .outageGrace: job.flow.outageGrace > .zero
         case .cycles: job.hasCycleOrAnchor

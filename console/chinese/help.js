@@ -152,6 +152,9 @@ export default {
   "The sender: an address or Name <address>, a number, or Aliyun's signature.":
     '发送方：地址或 Name <address>、号码，或阿里云签名。',
   'The shell that runs command.': '运行 command 的命令解释器。',
+  'The statuses after which a failed run is not retried.': '收到这些状态码后，失败的运行不再重试。',
+  'A reference to the secret with which requests are signed by Standard Webhooks.':
+    '对密钥的引用，请求将用它按 Standard Webhooks 签名。',
   'The statuses that mean there was nothing to do.': '服务器表示无事可做的状态码。',
   'The statuses that count as success. If not given: 200 to 299.': '视为成功的状态码。默认：200 至 299。',
   'The template that Aliyun has approved.': '已通过阿里云审核的模板。',

@@ -75,6 +75,7 @@ extension RunOrder {
 extension RunReport {
     private enum Key: String {
         case run, fence, state, exit, results, dropped, reason, coded, doubt, retry, silent
+        case retryAfter = "retry_after"
         case noPod = "no_pod"
     }
 
@@ -93,7 +94,12 @@ extension RunReport {
         members[.doubt] = ending.details?.unconfirmedEnd.map { .string($0.rawValue) }
         if isSilent { members[.silent] = true }
         if hasNoPod { members[.noPod] = true }
-        members[.retry] = retry.map { .integer($0.milliseconds) }
+        switch retry {
+        case .never: members[.retry] = -1
+        case .after(let delay): members[.retry] = .integer(delay.milliseconds)
+        case .notBefore(let delay): members[.retryAfter] = .integer(delay.milliseconds)
+        case nil: break
+        }
         return members.value
     }
 
@@ -119,7 +125,9 @@ extension RunReport {
         )
         isSilent = members[.silent] == true
         hasNoPod = members[.noPod] == true
-        retry = members[.retry]?.integer.map { .milliseconds($0) }
+        retry =
+            members[.retry]?.integer.map { RetryAdvice(delay: .milliseconds($0)) }
+            ?? members[.retryAfter]?.integer.map { .notBefore(.milliseconds($0)) }
         results = members[.results]?.object?.compactMapValues(\.string) ?? [:]
         dropped =
             members[.dropped]?.object?.compactMapValues { $0.string.flatMap(ResultLoss.init) }

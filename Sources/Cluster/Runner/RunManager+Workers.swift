@@ -126,7 +126,7 @@ extension RunManager {
     }
 
     private func close(_ run: RunID, _ end: WorkerLease.End) {
-        runs[run]?.retry = end.retry
+        runs[run]?.retry = end.retry.map(RetryAdvice.init(delay:))
         handle(.ended(.reported(end.state, end.reason)), for: run)
     }
 

@@ -34,7 +34,7 @@ package actor RunManager: EventLoopActor {
         /// Whether to ignore a worker's success, as a restart lost the run's results or kill.
         var isSuccessBarred = false
         /// The delay before the next attempt, if the worker requested one.
-        var retry: Duration?
+        var retry: RetryAdvice?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []
 
@@ -385,6 +385,7 @@ package actor RunManager: EventLoopActor {
         case .result(let name, let value):
             logs[run]?.record(result: name, value)
             if !value.isEmpty { addNote("\(name) \(value)", in: run) }
+        case .retry(let advice): runs[run]?.retry = advice
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
         }

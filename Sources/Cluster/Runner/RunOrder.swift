@@ -69,8 +69,7 @@ package struct RunReport: Equatable, Sendable {
     package var results: [String: String] = [:]
     /// The results that were left out of `results`, each with the reason.
     package var dropped: [String: ResultLoss] = [:]
-    /// The retry delay that the handler requested; negative means never retry.
-    package var retry: Duration?
+    package var retry: RetryAdvice?
     /// Whether the run left no log, as when a timer's run succeeds without output.
     package var isSilent = false
     /// Whether its Pod is gone or can never start, so that there is none to take over.

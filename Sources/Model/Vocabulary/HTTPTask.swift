@@ -12,6 +12,8 @@ package struct HTTPTask: Hashable, Sendable {
     package var headers: [String: String] = [:]
     package var body: String?
     package var credentials: HTTPCredentials?
+    /// The template of the secret with which requests are signed, as in Standard Webhooks.
+    package var signingSecret: String?
     package var files = HTTPFiles()
     /// How many redirects are followed; `nil`: 5 for GET and HEAD, none for others.
     package var redirectLimit: Int?
@@ -21,6 +23,8 @@ package struct HTTPTask: Hashable, Sendable {
     package var expectedStatus: [ClosedRange<Int>] = []
     /// Statuses by which the server says that there was nothing to do.
     package var skipStatuses: [Int] = []
+    /// Statuses after which a failed run is not retried.
+    package var finalStatuses: [ClosedRange<Int>] = []
     /// A ``BytePattern`` that must match within the first MiB of the response.
     package var expectedBody: String?
     /// Whether a 202 response leaves the run open until a call to `Rota-Callback` ends it.
@@ -40,6 +44,11 @@ package struct HTTPTask: Hashable, Sendable {
 }
 
 extension JobSpec {
+    package var hasSignatureOrFinalStatuses: Bool {
+        guard case .http(let task) = task else { return false }
+        return task.signingSecret != nil || !task.finalStatuses.isEmpty
+    }
+
     package var hasFallbacks: Bool {
         if case .http(let task) = task { !task.fallbacks.isEmpty } else { false }
     }

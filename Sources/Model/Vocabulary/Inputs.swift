@@ -205,9 +205,9 @@ extension TaskSpec {
         switch self {
         case .http(let task):
             switch task.credentials {
-            case .basic(let user, let password)?: [user, password]
-            case .bearer(let token)?: [token]
-            case nil: []
+            case .basic(let user, let password)?: [user, password, task.signingSecret]
+            case .bearer(let token)?: [token, task.signingSecret]
+            case nil: [task.signingSecret]
             }
         case .sql(let task): [task.connection, task.password]
         case .message(let task): [task.query?.connection, task.query?.password]

@@ -21,14 +21,26 @@ package struct EndedRun: Sendable {
             state: report.state,
             exit: report.exit,
             ending: report.ending,
-            retryDelay: report.retry ?? delay(chance: chance)
+            retryDelay: advisedDelay(chance: chance)
         )
         completion.results = report.results
         completion.dropped = report.dropped
         completion.hasNoPod = report.hasNoPod
         completion.lane = lane
-        completion.isFinal = completion.retryDelay < .zero
+        completion.isFinal = report.retry == .never
         return completion
+    }
+
+    private func advisedDelay(chance: Double) -> Duration {
+        switch report.retry {
+        case .after(let chosen): return chosen
+        case .notBefore(let asked):
+            // A server must not suspend the job for longer than its owner would accept.
+            let wait = min(asked, max(.seconds(3_600), retries.backoffLimit))
+            // The jitter keeps the runs that were refused together from returning together.
+            return max(wait + wait / 5 * chance, delay(chance: chance))
+        case .never, nil: return delay(chance: chance)
+        }
     }
 
     private func delay(chance: Double) -> Duration {

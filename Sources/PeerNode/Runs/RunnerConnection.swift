@@ -127,7 +127,7 @@ package actor RunnerConnection: EventLoopActor {
         let isTooNew =
             !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
-            || version < 4 && order.spec.hasNewerNames
+            || version < 4 && (order.spec.hasNewerNames || order.spec.hasSignatureOrFinalStatuses)
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is from an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))

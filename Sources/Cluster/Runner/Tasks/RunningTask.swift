@@ -51,6 +51,7 @@ enum TaskEvent: Sendable {
     case outputClosed
     /// A name and a value that Rota records, and that the task cannot set.
     case result(String, String)
+    case retry(RetryAdvice)
     case ended(RunMachine.Ending)
 
     /// A line of Rota's own for the run's log.

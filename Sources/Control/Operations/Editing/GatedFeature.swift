@@ -27,6 +27,7 @@ struct GatedFeature: Sendable {
         job(.extendedPatterns, #"\b or *?"#) { $0.hasNewerPatterns },
         job(.containers, "a container or a Pod") { $0.hasContainer || $0.pod != nil },
         job(.outageGrace, FlowSpec.name(of: \.outageGrace), ClusterFeature.outageGrace.isNeeded),
+        job(.signedRequests, "sign or no_retry", ClusterFeature.signedRequests.isNeeded),
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

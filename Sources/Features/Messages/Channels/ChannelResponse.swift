@@ -17,8 +17,8 @@ package struct ChannelResponse: Sendable {
     package init(status: Int, body: String, retryAfter: String? = nil, at now: Instant = .epoch) {
         self.status = status
         self.body = body
-        retryAfterSeconds = retryAfter.flatMap { text in
-            Int(text) ?? Instant(httpDate: text).map { Int($0.unixSeconds - now.unixSeconds) }
+        retryAfterSeconds = retryAfter.flatMap { Duration(retryAfter: $0, at: now) }.map {
+            Int($0.components.seconds)
         }
     }
 

@@ -1,6 +1,18 @@
 // The date formats of mail and HTTP headers.
 
-internal import Vocabulary
+package import Vocabulary
+
+extension Duration {
+    /// Reads a `Retry-After` header, which has seconds, or a date that is compared with `now`.
+    ///
+    /// - SeeAlso: RFC 9110, section 10.2.3.
+    package init?(retryAfter text: String, at now: Instant) {
+        let seconds =
+            Int64(text) ?? Instant(httpDate: text).map { $0.unixSeconds - now.unixSeconds }
+        guard let seconds else { return nil }
+        self = .seconds(Int32(clamping: seconds))
+    }
+}
 
 extension Instant {
     private static let months = [

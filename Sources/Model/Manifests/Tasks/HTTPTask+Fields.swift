@@ -50,6 +50,13 @@ extension HTTPTask: Document {
             else { return }
             members.report(\.credentials, Reasons.tasks.twoAuthorizations())
         },
+        Field(
+            "sign",
+            \.signingSecret,
+            .secretTemplate(bytes: Limits.headerBytes),
+            help: "A reference to the secret with which requests are signed by Standard Webhooks.",
+            example: "{{secret.TOKEN}}"
+        ),
     ]
 
     private static let connectionFields: [Field<Self>] = [
@@ -120,6 +127,13 @@ extension HTTPTask: Document {
             .list(of: .integer(in: Limits.expectedStatus), count: Limits.expectedStatuses),
             help: "The statuses that mean there was nothing to do.",
             example: [304]
+        ),
+        Field(
+            "no_retry",
+            \.finalStatuses,
+            .list(of: .statuses, count: Limits.expectedStatuses),
+            help: "The statuses after which a failed run is not retried.",
+            example: [410, "400-404"]
         ),
     ]
 

@@ -2,6 +2,7 @@
 
 internal import Documents
 internal import HTTPClient
+internal import Messages
 internal import Sealing
 internal import Vocabulary
 
@@ -10,8 +11,10 @@ struct HTTPPlan {
     /// The header with the URL to call when asynchronous work ends.
     static let callbackHeader = "Rota-Callback"
 
-    /// The request to make now.
-    private(set) var call: HTTPCall
+    /// The request to make now, without its signature.
+    private var call: HTTPCall
+    /// What requests are signed with; the id is the same for all attempts of a run.
+    private var signing: (secret: String, id: String)?
     private var fallbacks: ArraySlice<String>
     private var redirectsLeft: Int
     private let redirectLimit: Int
@@ -76,6 +79,27 @@ struct HTTPPlan {
         call.needsNewConnection = !fallbacks.isEmpty
         // A task that sets `Accept-Encoding` gets the body still encoded.
         call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
+        if let secret = task.signingSecret {
+            // The idempotency key itself has dots, which separate the signed fields.
+            let digest = Hashing.sha256(Array(order.idempotencyKey.utf8)).hexadecimal
+            signing = (try filled(secret), "msg_" + digest.prefix(32))
+        }
+    }
+
+    /// Returns the request to make at `now`.
+    func request(at now: Instant) -> HTTPCall { signed(call, at: now) }
+
+    /// Adds the headers of Standard Webhooks 1.0.0, if the task asks for them.
+    private func signed(_ call: HTTPCall, at now: Instant) -> HTTPCall {
+        guard let (secret, id) = signing else { return call }
+        let time = "\(now.unixSeconds)"
+        let signatures = WebhookSignature.all(by: secret, id: id, time: time, body: call.body)
+        let added = [
+            (name: "webhook-id", value: id), (name: "webhook-timestamp", value: time),
+            (name: "webhook-signature", value: signatures.joined(separator: " ")),
+        ]
+        let kept = call.headers.filter { !added.map(\.name).contains($0.name.lowercased()) }
+        return modified(call) { $0.headers = kept + added }
     }
 
     /// Directs the request to the task's next fallback server, and returns that server's origin.
@@ -123,6 +147,7 @@ struct HTTPPlan {
                     + "followed, to avoid sending the body there"
             }
             call.headers = crossOriginHeaders
+            signing = nil
             call.identity.certificateText = nil
             call.identity.keyText = nil
         }
@@ -133,7 +158,7 @@ struct HTTPPlan {
     /// The request that cancels asynchronous work at the `location` from its 202 response.
     ///
     /// - Returns: `nil` if `location` is on another server.
-    func cancelCall(at location: String) -> HTTPCall? {
+    func cancelCall(for location: String, at now: Instant) -> HTTPCall? {
         guard let target = Redirect(location: location, from: call.url), target.isSameOrigin else {
             return nil
         }
@@ -146,7 +171,7 @@ struct HTTPPlan {
         cancelCall.headers.removeAll {
             ["content-type", Self.callbackHeader.lowercased()].contains($0.name.lowercased())
         }
-        return cancelCall
+        return signed(cancelCall, at: now)
     }
 }
 

@@ -2,6 +2,7 @@
 
 internal import LogSink
 package import HTTPClient
+internal import Messages
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
@@ -144,7 +145,7 @@ extension HTTPRun {
         var plan = first
         let start = SystemClock.monotonic
         while true {
-            var call = plan.call
+            var call = plan.request(at: SystemClock.wall)
             call.flowControl = flowControl
             state.withLock { ($0.status, $0.location) = (nil, nil) }
             do throws(HTTPClientError) {
@@ -185,6 +186,8 @@ extension HTTPRun {
         case .head(let status, let headers):
             let location = headers.first { $0.name == "location" }?.value
             state.withLock { ($0.status, $0.location) = (status, location) }
+            guard !plan.isRedirected(status, location) else { return }
+            adviseOnRetry(status, retryAfter: headers.first { $0.name == "retry-after" }?.value)
         case .chunk(let bytes):
             let isFull: Bool? = state.withLock { state in
                 // Discard a redirect's body, which is only for clients that do not follow it.
@@ -202,6 +205,23 @@ extension HTTPRun {
             if isFull { flowControl.close() }
             loop.call { self.deliver(bytes) }
         }
+    }
+
+    /// Reports what the response says about another attempt, in case this one fails.
+    private func adviseOnRetry(_ status: Int, retryAfter: String?) {
+        let advice: RetryAdvice
+        if task.finalStatuses.contains(where: { $0.contains(status) }) {
+            advice = .never
+            addNote("HTTP \(status) is listed in no_retry, so the run is not retried")
+        } else if let wait = retryAfter.flatMap({ Duration(retryAfter: $0, at: SystemClock.wall) }),
+            wait > .zero
+        {
+            advice = .notBefore(wait)
+            addNote("the server asks to wait \(DurationText.format(wait)) (Retry-After)")
+        } else {
+            return
+        }
+        loop.call { self.receive(.retry(advice)) }
     }
 
     /// Passes body bytes on as output, on the event loop.
@@ -262,7 +282,7 @@ extension HTTPRun {
 
     /// Asks the server to cancel the asynchronous work, which it may ignore.
     private func cancelRemoteWork(_ plan: HTTPPlan, _ location: String?) {
-        let call = location.flatMap(plan.cancelCall(at:))
+        let call = location.flatMap { plan.cancelCall(for: $0, at: SystemClock.wall) }
         Task { [self] in
             var message = "the work cannot be cancelled: its server sent no usable Location header"
             if let call {

@@ -64,7 +64,7 @@ final class MessageRun: RunningTask {
         request.wantsTable = true
         let query = try SQLRun(request, at: host, children: children) { [self] event in
             switch event {
-            case .output, .result: receive(event)
+            case .output, .result, .retry: receive(event)
             case .outputClosed: break
             case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding): post()
             case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsentMessage))
