@@ -33,7 +33,7 @@ package enum DurationText {
     ///
     /// Documents do not allow weeks, because earlier releases could not parse them.
     package static func parseArgument(_ text: String) -> Duration? {
-        guard let weekUnit = text.firstIndex(of: "w") else { return parse(text) }
+        guard let weekUnit = text.firstIndex(of: "w") else { return parseAllowingISO8601(text) }
         let rest = text[weekUnit...].dropFirst()
         guard let weeks = UInt16(text[..<weekUnit]), let days = parse("\(Int(weeks) * 7)d") else {
             return nil

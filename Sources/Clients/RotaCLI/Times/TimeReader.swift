@@ -35,7 +35,7 @@ package struct TimeReader: Sendable {
         looking direction: Direction,
         from start: Instant? = nil
     ) -> Instant? {
-        if let instant = Instant(rfc3339: text) { return instant }
+        if let instant = Instant(iso8601: text) { return instant }
         let words = Self.words(in: text)
         guard let first = words.first else { return nil }
         if words == [Self.nowKeyword] { return now }

@@ -149,7 +149,8 @@ package struct TimerRequest: PayloadStruct {
         package static var wireFormat: Format<Self> {
             .parsed(.scalar(bytes: 64), advice: #"a timestamp, or a duration such as "2h""#) {
                 text in
-                Instant(rfc3339: text).map(Self.at) ?? DurationText.parse(text).map(Self.after)
+                Instant(iso8601: text).map(Self.at)
+                    ?? DurationText.parseAllowingISO8601(text).map(Self.after)
             } text: { latest in
                 switch latest {
                 case .at(let instant): instant.description

@@ -64,7 +64,11 @@ extension Double: WireValue {
 }
 
 extension Instant: WireValue {
-    package static var wireFormat: Format<Self> { .instant }
+    package static var wireFormat: Format<Self> {
+        .parsed(.instant, advice: #"a time with its zone, such as "2026-11-21T05:00:00Z""#) {
+            Instant(iso8601: $0)
+        }
+    }
 }
 
 extension Duration: WireValue {
@@ -72,7 +76,7 @@ extension Duration: WireValue {
         .parsed(
             .duration(.zero ... .milliseconds(Int64.max)),
             advice: #"a duration such as "30s""#,
-            parse: DurationText.parse,
+            parse: DurationText.parseAllowingISO8601,
             text: DurationText.format
         )
     }

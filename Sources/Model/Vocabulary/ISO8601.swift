@@ -1,0 +1,30 @@
+// Times and durations as Java and other ISO 8601 libraries write them.
+
+extension Instant {
+    /// Reads RFC 3339, and also a time without seconds or with a zone's name in brackets after it.
+    ///
+    /// The offset is required and decides, as in `2027-01-01T10:00+08:00[Asia/Shanghai]`.
+    package init?(iso8601 text: String) {
+        let time = text.hasSuffix("]") ? text.prefix { $0 != "[" } : text[...]
+        let minutes = time.prefix("2027-01-01T10:00".count)
+        let rest = time[minutes.endIndex...]
+        let lacksSeconds = rest.first.map("Zz+-".contains) == true
+        self.init(rfc3339: "\(minutes)\(lacksSeconds ? ":00" : "")\(rest)")
+    }
+}
+
+extension DurationText {
+    /// Reads Rota's notation, or an ISO 8601 duration such as `PT30M` or `P1DT0.5S`.
+    ///
+    /// Months and years have no fixed length and are refused. A negative duration is refused too.
+    package static func parseAllowingISO8601(_ text: String) -> Duration? {
+        guard text.hasPrefix("P") else { return parse(text) }
+        let pattern = /P(\d+D)?(?:T(?=\d)(\d+H)?(\d+M)?(?:(\d+)(?:\.(\d+))?S)?)?/
+        guard
+            let (_, days, hours, minutes, seconds, fraction) = text.wholeMatch(of: pattern)?.output
+        else { return nil }
+        let milliseconds = fraction.map { ($0 + "00").prefix(3) + "ms" }
+        let parts = [days, hours, minutes, seconds.map { $0 + "s" }, milliseconds]
+        return parse(parts.compactMap(\.self).joined().lowercased())
+    }
+}
