@@ -2,6 +2,7 @@
 
 import LockLease
 import RotaCLI
+import Synchronization
 import Testing
 import Vocabulary
 
@@ -91,6 +92,21 @@ import Vocabulary
                     == true
             )
             #expect(await desk.rota("timer rerun order typo").code == .notFound)
+        }
+    }
+
+    @Test func `are not pruned with their job unless the command says so`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            func prune(_ options: String) async -> ExitCode {
+                desk.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
+                return await desk.rota("apply --prune \(options) -f -").code
+            }
+            await desk.done("timer set order a --in PT1H")
+            #expect(await prune("--yes") == .refused)
+            await desk.done("timer show order a")
+            #expect(await prune("--yes --delete-timers") == .done)
+            #expect(await desk.rota("timer show order a").code == .notFound)
         }
     }
 }

@@ -86,7 +86,7 @@ import Vocabulary
         let value = try parsed(Self.report)
         let report = try #require(RunReport(value))
         #expect(report.key == key && report.run == run && report.fence == FencingToken(41))
-        #expect(report.exit == .code(3) && report.retry == .milliseconds(5))
+        #expect(report.exit == .code(3) && report.retry == .after(.milliseconds(5)))
         #expect(report.reason == "why" && report.results == ["a": "b"])
         let line = #"{"report":\#(Self.report),"word":"report"}"#
         try pin(news: .report(report), line, needs: "report word")

@@ -11,12 +11,12 @@
     retries: {limit: 5, backoff: 10s}
     node_loss: retry(3)
     http: {method: POST, url: "https://shop.example.com/orders/{{timer}}/cancel"}
-# Stripe tells of payments at /hooks/default/payment, and the shop gets each event until it has taken it.
+# Stripe tells of payments at /hooks/default/payment, and the shop gets each event until it has taken it, for about three days.
 # First store the signing secret: rota secret set stripe-hook
 - name: payment
   spec:
     hook: {verify: stripe, secret: stripe-hook, only: {/type: checkout.session.completed}}
     timers: {keep: 7d}
-    retries: 5
+    retries: {limit: 100, backoff: 10s, backoff_limit: 1h}
     node_loss: retry(3)
     http: {method: POST, url: "https://shop.example.com/payments"}

@@ -14,7 +14,7 @@ extension JobSpec {
                 ?? validationError(of: grant.inputs, fromTimer: grant.cause.timer != nil)
         else { return nil }
         var report = RunReport(grant, .failed, nil, RunEnding(Reasons.endings.notStarted(why)))
-        report.retry = .seconds(-1)
+        report.retry = .never
         return report
     }
 

@@ -9,6 +9,11 @@ internal import Vocabulary
 
 /// The commands `apply` and `diff`.
 struct ManifestCommands: CommandHandler {
+    static let deleteTimers = Option.flag(
+        "delete-timers",
+        "Also prune jobs that have waiting, running or failed timers"
+    )
+
     let session: Session
 
     func apply() async throws(Failure) -> ExitCode {
@@ -39,6 +44,7 @@ struct ManifestCommands: CommandHandler {
             session.report("nothing to change", object: response, as: [])
             return .done
         }
+        try checkTimersMayBeDeleted(by: plan.content)
         let deleted = plan.content.count(of: .delete)
         if deleted > 0 || session.canPrompt {
             let tail = deleted > 0 ? ", including \(deleted) to delete" : ""
@@ -55,6 +61,20 @@ struct ManifestCommands: CommandHandler {
         )
         session.printPreviews(in: change.response.content)
         return .done
+    }
+
+    /// Refuses to prune jobs with unfinished timers, since no manifest could bring those back.
+    private func checkTimersMayBeDeleted(by plan: AppliedView) throws(Failure) {
+        let jobs = plan.results.filter {
+            $0.codedWarnings.contains { $0.code == Reasons.warnings.timersAlsoDeleted.code }
+        }
+        guard !jobs.isEmpty, !given.has(Self.deleteTimers) else { return }
+        throw Failure(
+            .refused,
+            "Nothing was applied: pruning would delete timers of \(jobs.map(\.title).joined(separator: ", "))",
+            why: "If you have renamed a job, add renamed_from to its manifest to keep the timers.",
+            next: "to delete them, the same command with --delete-timers"
+        )
     }
 
     func diff() async throws(Failure) -> ExitCode {

@@ -230,7 +230,7 @@ package enum RotaTable {
                     "prune",
                     "Delete jobs that have no manifest; with --set, objects of all kinds"
                 ),
-                prunedKinds,
+                prunedKinds, ManifestCommands.deleteTimers,
             ] + applySetOptions + [confirmed],
             examples: [
                 "rota apply -f jobs/": "Apply all manifests in a folder.",
