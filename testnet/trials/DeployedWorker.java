@@ -57,7 +57,8 @@ final class DeployedWorker {
     }
 
     private static void recorded(Run run, Handler work) throws Exception {
-        String key = run.job() + "@" + run.timer().orElse(run.instant().toString());
+        String job = run.job() + (run.shard().count() > 1 ? "#" + run.shard().index() : "");
+        String key = job + "@" + run.timer().orElse(run.instant().toString());
         String outcome = "abort";
         record("begin", key);
         try {

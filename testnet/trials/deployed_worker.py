@@ -20,7 +20,8 @@ def record(event: str, key: str) -> None:
 
 @contextlib.contextmanager
 def recorded(run: Run) -> Iterator[None]:
-    key = f"{run.job}@{getattr(run, 'timer', None) or run.instant}"
+    job = f"{run.job}#{run.shard[0]}" if run.shard[1] > 1 else run.job
+    key = f"{job}@{getattr(run, 'timer', None) or run.instant}"
     record("begin", key)
     try:
         yield

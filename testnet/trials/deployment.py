@@ -18,6 +18,7 @@ Process = subprocess.Popen[bytes]
 
 class Event(NamedTuple):
     kind: str
+    # The name of the job, followed by `#2` for its second shard.
     job: str
     # A timer's key, or a scheduled time.
     subject: str

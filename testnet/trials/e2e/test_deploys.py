@@ -17,12 +17,28 @@ from watched import Webhook
 APPS = ["java", "python"]
 
 
-def await_each_time(site: Deployment, job: str, period: int, end: float) -> None:
-    """Waits until each scheduled time of `job` has succeeded, from the first that began until `end`."""
-    def times(kind: str) -> set[int]:
-        return {int(event.scheduled_time) for event in site.events(kind) if event.job == job}
+def await_each_time(site: Deployment, job: str, period: int, end: float, *others: str) -> None:
+    """Waits until each scheduled time of `job` has succeeded, in `others` too, from the first that began until `end`."""
+    def times(name: str, kind: str) -> set[int]:
+        return {int(event.scheduled_time) for event in site.events(kind) if event.job == name}
 
-    eventually(lambda: times("success") >= set(range(min(times("begin")), int(end), period)), what=f"no time of {job} is left")
+    for name in job, *others:
+        eventually(
+            lambda: times(name, "success") >= set(range(min(times(job, "begin")), int(end), period)), what=f"no time of {name} is left"
+        )
+
+
+def add_long_jobs(site: Deployment, app: str) -> list[str]:
+    """Adds a chain of two jobs and a sharded job, whose runs outlast the workers' grace, and returns their names."""
+    schedule = {"schedule": "*/2 * * * * *", "misfire": "all(1000)"}
+    common = {"overlap": "allow", "keep": {"runs": 10_000}, "worker": {"app": app, "handler": "nap", "payload": 4}}
+    jobs = {
+        f"{app}/long": {**common, **schedule},
+        f"{app}/next": {**common, "after": f"{app}/long"},
+        f"{app}/sharded": {**common, **schedule, "shards": 2},
+    }
+    site.cluster.add(jobs)
+    return list(jobs)
 
 
 def await_each_timer(site: Deployment) -> None:
@@ -42,8 +58,7 @@ def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
         for app in APPS:
             site.add_app(app, url, rate)
         workers = {app: [site.start(app) for _ in range(replicas)] for app in APPS}
-        spec = {"schedule": "*/2 * * * * *", "overlap": "allow", "misfire": "all(1000)", "keep": {"runs": 10_000}}
-        cluster.add({f"{app}/long": spec | {"worker": {"app": app, "handler": "nap", "payload": 6}} for app in APPS})
+        long_jobs = {job for app in APPS for job in add_long_jobs(site, app)}
 
         def deploy(app: str, build: int) -> None:
             for _ in range(replicas):
@@ -55,7 +70,7 @@ def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
 
         with site.sending_timers():
             start, build = time.time(), 1
-            while build <= deploys or not {f"{app}/long" for app in APPS} <= {event.job for event in site.events("abort")}:
+            while build <= deploys or not long_jobs <= {event.job.partition("#")[0] for event in site.events("abort")}:
                 build += 1
                 assert build < deploys + 20, "no deploy has interrupted a long run"
                 list(threads.map(deploy, APPS, [build] * 2))
@@ -63,7 +78,8 @@ def test_rolling_deploys_lose_nothing(store: str, is_full: bool) -> None:
         await_each_timer(site)
         for app in APPS:
             await_each_time(site, f"{app}/tick", 1, end)
-            await_each_time(site, f"{app}/long", 2, end)
+            await_each_time(site, f"{app}/long", 2, end, f"{app}/next")
+            await_each_time(site, f"{app}/sharded#1", 2, end, f"{app}/sharded#2")
             eventually(lambda: {timer["state"] for timer in cluster.all(f"jobs/{app}%2Forder/timers")} == {"done"})
         for subject, history in site.histories().items():
             assert set(history[::2]) == {"begin"} and "begin" not in history[1::2], f"handlers of {subject} overlap: {history}"
