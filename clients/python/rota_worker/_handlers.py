@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import inspect
 import os
 import sys
@@ -15,6 +16,7 @@ from typing import NoReturn
 from ._errors import Cancelled
 from ._run import Run, current_run
 from ._subtasks import track_subtasks, wait_for_cleanup
+from ._threads import IMPLICIT_DAEMON
 
 
 @contextlib.contextmanager
@@ -45,9 +47,9 @@ class LoopThread(threading.Thread):
     """The one event loop of a worker's async handlers, so that they can share clients, pools and locks."""
 
     def __init__(self) -> None:
-        super().__init__(name="rota-async", daemon=True)
+        super().__init__(name="rota-async", daemon=IMPLICIT_DAEMON)
         self.loop = asyncio.new_event_loop()
-        self.start()
+        contextvars.Context().run(self.start)  # It does not belong to the run that first needs it.
 
     def run(self) -> None:
         asyncio.set_event_loop(self.loop)

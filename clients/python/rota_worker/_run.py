@@ -10,6 +10,7 @@ import math
 import os
 import threading
 import time
+import weakref
 from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any, TypeVar
@@ -97,6 +98,8 @@ class Run:
         self._loop: asyncio.AbstractEventLoop | None = None
         # The tasks and executor calls that have not ended.
         self._subtasks: set[object] = set()
+        # The threads and calls in thread pools that the handler has started.
+        self._threads: weakref.WeakSet[threading.Thread | Future[Any]] = weakref.WeakSet()
 
     @property
     def output(self) -> str:

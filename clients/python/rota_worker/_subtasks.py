@@ -12,6 +12,9 @@ from typing import Any
 from ._run import Run, RunExecutor, active_run
 from ._values import clock
 
+# A stop cancels a handler's remaining tasks this long before its end. Until then, shielded work can finish.
+TASK_CLEANUP_SECONDS = 3
+
 
 def _tracked(run: Run, function: Callable[..., Any]) -> tuple[Callable[..., Any], Future[None]]:
     """Wraps a function for a thread pool that hides its futures. Cancel the returned future once nothing awaits the call."""
@@ -80,14 +83,26 @@ def track_subtasks(loop: asyncio.AbstractEventLoop) -> None:
     vars(loop).update(create_task=create_tracked_task, run_in_executor=run_tracked, _rota_is_tracked=True)
 
 
+def cancel_tasks(run: Run) -> None:
+    """Cancels the tasks that the run's handler has left behind."""
+
+    def cancel() -> None:
+        for subtask in run._subtasks.copy():
+            if asyncio.isfuture(subtask):
+                subtask.cancel()
+
+    run._call_on_loop(cancel)
+
+
 def wait_for_cleanup(run: Run) -> None:
     """Waits for executor calls, and for tasks that were cancelled with the run. Other tasks may be a shared client's, and never end."""
 
     def is_awaited(subtask: object) -> bool:
         if isinstance(subtask, Future):
             return True
-        # Before Python 3.11 a task does not tell, so all get the grace, less a margin for `deaf: exit`.
-        cancelling = getattr(subtask, "cancelling", lambda: clock() + 0.5 < run._grace_end)
+        # Before Python 3.11 a task does not tell, so all get the grace, less a margin for `cancel_tasks` or `deaf: exit`.
+        margin = TASK_CLEANUP_SECONDS if run._is_stopped else 0.5
+        cancelling = getattr(subtask, "cancelling", lambda: clock() + margin < run._grace_end)
         return run.cancelled.is_set() and bool(cancelling())
 
     while any(map(is_awaited, run._subtasks.copy())):

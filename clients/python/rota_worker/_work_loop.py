@@ -20,6 +20,8 @@ from ._handlers import Handlers
 from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
 from ._run import Run
+from ._subtasks import TASK_CLEANUP_SECONDS, cancel_tasks
+from ._threads import IMPLICIT_DAEMON, running_threads, track_threads
 from ._values import Object, clock, json_text
 
 # JSON may take six bytes for one, and a report has at most 1 MiB.
@@ -62,6 +64,7 @@ class WorkLoop:
     def __init__(
         self, app: str, build: int, slots: int, handlers: Handlers, jobs: list[Object], nodes: Nodes, loop: asyncio.AbstractEventLoop | None
     ) -> None:
+        track_threads()
         self.loop = loop
         self.over = threading.Event()
         self.failure: Exception | None = None
@@ -346,7 +349,7 @@ class WorkLoop:
         run._lease_end = lease_end
         if word["go"] and not run._has_begun and not run._end and not self._left_at and clock() < lease_end:
             run._has_begun = True
-            threading.Thread(target=self._guard, args=[self._perform, run], daemon=True).start()
+            threading.Thread(target=self._guard, args=[self._perform, run], daemon=IMPLICIT_DAEMON).start()
 
     def _perform(self, run: Run) -> None:
         try:
@@ -358,18 +361,28 @@ class WorkLoop:
             end = end_after(error, run._is_stopped)
             if end["state"] == "failed":
                 log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
-        # The next attempt begins at once, so nothing of this one may be left.
-        if end is STOPPED and run._subtasks:
-            run.log("rota worker: this run is returned only if the tasks that its handler has created end in time")
-            while run._subtasks:
-                if self.over.wait(0.01):
-                    return
+        if end["state"] in ("failed", "cancelled") and not self._wait_for_remaining_work(run, is_returned=end is STOPPED):
+            return
         with self._changed:
             run._end = end
             if run._is_disowned:
                 self._open.pop(run.id, None)
                 self._changed.notify_all()
         self._news.set()
+
+    def _wait_for_remaining_work(self, run: Run, is_returned: bool) -> bool:
+        """Waits for what would overlap the next attempt, and returns whether it has ended before the worker."""
+        if threads := running_threads(run):
+            advice = "start a thread with daemon=True if it is meant to outlive the run"
+            run.log(f"rota worker: this run stays open for the threads of its handler ({', '.join(threads)}); {advice}")
+        cancel_at = run._grace_end - TASK_CLEANUP_SECONDS if is_returned else math.inf
+        while (is_returned and run._subtasks) or running_threads(run):
+            if cancel_at < clock():
+                cancel_at = math.inf
+                cancel_tasks(run)
+            if self.over.wait(0.01):
+                return False
+        return True
 
     def _say(self, text: str) -> None:
         if text != self._complaint:

@@ -181,8 +181,8 @@ class OnTheCallersLoop(EmbeddedCase):
 
     @unittest.skipUnless(importlib.util.find_spec("anyio"), "needs AnyIO")
     def test_a_stop_waits_for_a_thread_that_anyio_has_abandoned(self) -> None:
-        run_sync: Callable[..., Awaitable[object]] = importlib.import_module("anyio.to_thread").run_sync
-        self.assert_waits_for(lambda run: run_sync(self.block, run, abandon_on_cancel=True))
+        functions: dict[str, Callable[..., Awaitable[object]]] = vars(importlib.import_module("anyio.to_thread"))
+        self.assert_waits_for(lambda run: functions["run_sync"](self.block, run, abandon_on_cancel=True))
 
     def test_a_stop_waits_for_another_executor(self) -> None:
         with ThreadPoolExecutor() as pool:
@@ -196,6 +196,52 @@ class OnTheCallersLoop(EmbeddedCase):
 
     def test_a_kill_waits_for_all_gathered_tasks(self) -> None:
         self.assert_waits_for(lambda run: asyncio.gather(asyncio.sleep(600), self.clean_up_slowly(run)), is_kill=True)
+
+    def test_a_stop_cancels_a_background_task_and_returns_the_run(self) -> None:
+        @self.worker.on("connect")
+        async def connect(run: Run) -> None:
+            run.log("waiting")
+            await asyncio.wait([asyncio.create_task(asyncio.sleep(600))])
+
+        def check() -> None:
+            run = self.waiting("connect")
+            self.worker.stop()
+            self.assertEqual(run.wait_for_end()["why"], "stop")
+
+        self.serve(check)
+
+    def test_a_stop_waits_for_an_unjoined_thread(self) -> None:
+        async def start(run: Run) -> None:
+            threading.Thread(target=self.block, args=[run]).start()
+            await asyncio.sleep(600)
+
+        self.assert_waits_for(start)
+
+    def test_a_failure_waits_for_threads_and_pool_calls_but_not_for_daemons_and_idle_pools(self) -> None:
+        pool, test_end = ThreadPoolExecutor(), threading.Event()
+        self.addCleanup(pool.shutdown)
+        self.addCleanup(test_end.set)
+
+        @self.worker.on("pool")
+        @self.worker.on("thread")
+        def fail(run: Run) -> None:
+            threading.Thread(target=test_end.wait, daemon=True).start()
+            if run._offer["handler"] == "pool":
+                pool.submit(self.block, run)
+            else:
+                threading.Thread(target=lambda: threading.Thread(target=self.block, args=[run]).start()).start()
+            raise Failed("no")
+
+        def check() -> None:
+            for handler in "thread", "pool":
+                self.gate.clear()
+                run = self.waiting(handler)
+                run.wait_for_reports(3)
+                self.assertIsNone(run.end)
+                self.gate.set()
+                self.assertEqual(run.wait_for_end()["state"], "failed")
+
+        self.serve(check)
 
     def test_a_background_task_holds_up_no_success(self) -> None:
         @self.worker.on("connect")
