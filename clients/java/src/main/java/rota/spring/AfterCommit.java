@@ -3,6 +3,7 @@ package rota.spring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,18 +19,41 @@ import rota.Timers;
  * logged as an error and fails the returned stage; it is not thrown, since the caller would take
  * it for a rollback. A rollback cancels the stage. Never wait for it inside the transaction.
  * Without a transaction, each method acts at once and throws as {@link Timers} does.
- * An interrupt does not prevent a change. Rollbacks to a savepoint count from Spring 6.2 on.
+ * An interrupt does not prevent a change. A rollback to an earlier savepoint cancels it.
  */
 public final class AfterCommit {
+    private static final boolean REPORTS_SAVEPOINTS =
+            Arrays.stream(TransactionSynchronization.class.getMethods())
+                    .anyMatch(method -> method.getName().equals("savepointRollback"));
+
     private final Timers timers;
 
     /**
      * Wraps the timers of one job.
      *
      * @param timers with their connection and options
+     * @throws IllegalStateException before Spring 6.2, which does not report savepoints
      */
     public AfterCommit(Timers timers) {
+        this(timers, true);
+    }
+
+    private AfterCommit(Timers timers, boolean mayUseSavepoints) {
+        if (mayUseSavepoints && !REPORTS_SAVEPOINTS) {
+            throw new IllegalStateException("AfterCommit for job " + timers.job()
+                    + " needs Spring 6.2 to notice a rollback to a savepoint; if you use neither"
+                    + " savepoints nor Propagation.NESTED, call AfterCommit.withoutSavepoints");
+        }
         this.timers = timers.uninterruptibly();
+    }
+
+    /**
+     * {@return a wrapper for any version of Spring, whose caller uses no savepoints}
+     *
+     * @param timers with their connection and options
+     */
+    public static AfterCommit withoutSavepoints(Timers timers) {
+        return new AfterCommit(timers, false);
     }
 
     /**
