@@ -425,6 +425,20 @@ extension LeaseStore {
         try await trigger(job, id: id, author: author, inputs: [:], posting: [])
     }
 
+    /// The trigger that the request `id` has created, if the store remembers one.
+    package func recordedTrigger(
+        of id: RequestID,
+        in tenant: String,
+        author: String
+    ) async throws(StoreError) -> Trigger? {
+        // `trigger` looks for the request before the job, and no job can have this name.
+        let noJob = ObjectKey(tenant: tenant, kind: .job, name: "?")
+        do throws(StoreError) { return try await trigger(noJob, id: id, author: author) } catch {
+            guard case .noSuchJob = error else { throw error }
+            return nil
+        }
+    }
+
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,

@@ -13,8 +13,8 @@ struct CodePlan {
 
     static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
 
-    /// The declaration, to which planning adds the jobs that it refuses.
-    var code: Declaration
+    let app: String
+    let build: Int
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
     var jobs: [String: Value]
     /// The time at which the edits take effect.
@@ -23,8 +23,8 @@ struct CodePlan {
     let caller: Caller
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
-
-    private var app: String { code.app }
+    /// The jobs that cannot be changed as declared, in the order of their names.
+    var refusals: [(job: String, problem: Problem)] = []
 
     /// Returns `results`, with the declared fields that were not applied added to each `kept` list.
     ///
@@ -59,7 +59,7 @@ struct CodePlan {
         }
         let isAppPaused = present.values.contains { $0.job.isHeld(by: Pause.Part.ofApp(app).owner) }
         // Nodes before 0.4.0 would take an automatic `worker.build` for a change of the code.
-        let build = editor.fleet.lacking(.renames).isEmpty ? code.build : 0
+        let build = editor.fleet.lacking(.renames).isEmpty ? self.build : 0
         for name in names where specs[name] != nil || !named.contains(name) {
             let former = jobs[name].map(DeclaredSpec.init(entry:))
             let spec = specs[name].map { DeclaredSpec($0, of: build, replacing: former) }
@@ -72,7 +72,10 @@ struct CodePlan {
                 } else {
                     jobs[name] = nil
                 }
-            } catch { try code.refuse(name, error) }
+            } catch {
+                if error.isTransient { throw error }
+                refusals.append((name, error))
+            }
         }
     }
 

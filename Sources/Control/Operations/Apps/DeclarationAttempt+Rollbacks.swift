@@ -47,14 +47,15 @@ extension DeclarationAttempt {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard next.jobs[name] == entry else { throw .concurrentChange }
         var plan = CodePlan(
-            // Without a process, the plan throws its refusal.
-            code: Declaration(app: code.app, build: code.build, process: nil, id: code.id),
+            app: code.app,
+            build: code.build,
             jobs: [name: entry],
             moment: await editor.clock.timestamp(),
             editor: editor,
             caller: caller
         )
         try await plan.planEdits([name: spec], sparing: [])
+        if let refusal = plan.refusals.first { throw refusal.problem }
         next.jobs[name] = plan.jobs[name]
         next.log.supersede([name])
         try await commit(plan.edits, next, endsIncident: false)

@@ -87,17 +87,17 @@ struct DeclarationAttempt {
         let contested = await contestedJobs(among: present, in: &next, at: now)
         let kept = present.filter { contested[$0.key] != nil }
         var plan = CodePlan(
-            code: code,
+            app: code.app,
+            build: code.build,
             jobs: state.jobs,
             moment: await editor.clock.timestamp(),
             editor: editor,
             caller: caller
         )
         try await plan.planEdits(code.specs.merging(kept) { $1 }, sparing: next.sets.names)
-        guard plan.code.refused.count == code.refused.count else {
-            code = plan.code
-            return nil
-        }
+        let refusedBefore = code.refused.count
+        for (job, problem) in plan.refusals { try code.refuse(job, problem) }
+        guard code.refused.count == refusedBefore else { return nil }
         next.jobs = plan.jobs
         let specs = next.specs
         next.log.supersede(Set(present.keys.filter { present[$0] != specs[$0] }))

@@ -33,9 +33,11 @@ extension RunService {
             try await requireNoForeignJob(before: record, job.spec, caller)
             return try await enqueue(record, job, parameters, as: caller, id)
         } catch {
-            guard !error.isTransient, let first = try await earlierStart(id, caller) else {
-                throw error
+            if error.isTransient { throw error }
+            let first = try await withStore {
+                try await $0.recordedTrigger(of: id, in: caller.tenant, author: caller.name)
             }
+            guard let first else { throw error }
             return first
         }
     }
@@ -51,18 +53,6 @@ extension RunService {
             // An approval is the more specific reason.
             try await requireApprover(before: [record], caller)
             throw Problems.starts.codeSkipsForeignJob(record.key.name)
-        }
-    }
-
-    /// The start that the request `id` has made, if the store remembers one.
-    private func earlierStart(_ id: RequestID, _ caller: Caller) async throws(Problem) -> Trigger? {
-        // A store looks for the request before the job, and no job can have this name.
-        let noJob = caller.job("?")
-        do throws(Problem) {
-            return try await withStore { try await $0.trigger(noJob, id: id, author: caller.name) }
-        } catch {
-            guard error.kind == .notFound else { throw error }
-            return nil
         }
     }
 
