@@ -36,6 +36,27 @@ import Vocabulary
         #expect(node.at(10.5, slots(1)).contains("claim c2"))
     }
 
+    @Test(arguments: [("node-0", false), ("other", true), ("drained", false), ("absent", false)])
+    func `sends on a worker whose jobs only another node can run`(name: String, isSent: Bool) {
+        var node = node(jobs: ["job"])
+        let members = ["node-0", "other", "drained"].map {
+            Candidate(name: NodeName($0), isDraining: $0 == "drained")
+        }
+        _ = node.at(2, .members(members))
+        let pinned = Transcript.entry(revision: 2) {
+            $0.spec.task = .worker(WorkerTask(app: "billing", handler: "close"))
+            $0.spec.route = .node(NodeName(name))
+        }
+        let mail = Transcript.entry("mail") {
+            $0.spec.task = .worker(WorkerTask(app: "billing", handler: "mail"))
+        }
+        _ = node.at(3, .put([mail, pinned]))
+        let placement = node.machine.workerPlacement
+        #expect(placement.belongsElsewhere(Self.app, ["close", "unused"]) == isSent)
+        #expect(!placement.belongsElsewhere(Self.app, ["close", "mail"]))
+        #expect(!placement.belongsElsewhere(Self.app, ["unused"]))
+    }
+
     @Test func `needs no slot of the node, but its consent`() {
         var node = node(jobs: ["a", "b"])
         _ = node.at(2, .slots(free: 0))

@@ -64,3 +64,19 @@ import Workers
         #expect(machine.refusal(of: try poll("a")) == nil)
     }
 }
+
+@Suite struct `A worker whose jobs exclude its node` {
+    @Test func `is sent on, but gets one poll after each failed search`() throws {
+        var machine = OfferMachine()
+        var placement = WorkerPlacement()
+        placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]
+        let request = try poll("a")
+        machine.open(request, as: 1, at: at(0))
+        machine.place(placement, as: NodeName("n1"), at: at(0))
+        #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
+        let refusals = [at(0), at(9), at(10), at(35)].map { machine.redirect(request, at: $0) }
+        #expect(refusals.map { $0?.kind } == [.unavailable, .unavailable, nil, .unavailable])
+        machine.place(WorkerPlacement(), as: NodeName("n1"), at: at(36))
+        #expect(machine.redirect(request, at: at(36)) == nil)
+    }
+}

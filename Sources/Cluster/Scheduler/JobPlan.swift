@@ -175,7 +175,7 @@ struct PlanLibrary: Sendable {
             if shared[kept] == index { shared[kept] = nil }
             calendars.record(index, uses: nil, in: "")
         }
-        ranking.release(plan.audience)
+        ranking.release(plan.audience, handler: plan.worker?.handler)
         releaseSchedules(of: plan)
     }
 

@@ -15,6 +15,8 @@ struct Ranking: Sendable {
     private struct Cache: Sendable {
         let key: Key
         var referenceCount: Int
+        /// For jobs that run in workers, the number of references by handler.
+        var handlers: [String: Int] = [:]
         /// The eligible nodes as of `membership`; empty if unused or this node is ineligible.
         var eligible: [Candidate] = []
         /// This node's rank in each shard (a fixed group of jobs), computed on first use.
@@ -72,7 +74,29 @@ struct Ranking: Sendable {
 
     /// The highest build of `app` that has a worker at any node; 0 if there is none.
     func newestBuild(of app: AppName) -> Int {
-        candidates.compactMap { $0.tags[app.tag].flatMap { Int($0) } }.max() ?? 0
+        app.newestBuild(in: candidates.lazy.map(\.tags))
+    }
+
+    /// Which handlers have jobs at this node, and which at other nodes only.
+    ///
+    /// - Complexity: O(audiences), and O(members) for each audience that excludes this node.
+    var workerPlacement: WorkerPlacement {
+        var placement = WorkerPlacement()
+        guard let own = candidates.first(where: { $0.name == me }) else { return placement }
+        let available = candidates.lazy.filter { !$0.isDraining && !$0.isRunnerUnresponsive }
+        for case let cache? in caches {
+            let terms = cache.key.terms
+            guard let app = terms.app, !terms.allows(own), available.contains(where: terms.allows)
+            else { continue }
+            placement.elsewhere[app, default: []].formUnion(cache.handlers.keys)
+        }
+        for case let cache? in caches {
+            let terms = cache.key.terms
+            guard let app = terms.app, placement.elsewhere[app] != nil, terms.allows(own)
+            else { continue }
+            placement.here[app, default: []].formUnion(cache.handlers.keys)
+        }
+        return placement
     }
 
     var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerUnresponsive } }
@@ -84,9 +108,17 @@ struct Ranking: Sendable {
         return max(.zero, offsets.max() ?? .zero) - min(.zero, offsets.min() ?? .zero)
     }
 
-    /// Retains and returns the audience of jobs like `spec`; balance it with ``release(_:)``.
+    /// Retains and returns the audience of jobs like `spec`; balance it with `release`.
     mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
         let key = Key(terms: Eligibility.Requirements(of: spec, in: tenant), route: spec.route)
+        let audience = retain(key)
+        if case .worker(let task) = spec.task {
+            caches[audience]?.handlers[task.handler, default: 0] += 1
+        }
+        return audience
+    }
+
+    private mutating func retain(_ key: Key) -> Audience {
         if let index = indexes[key] {
             caches[index]?.referenceCount += 1
             return index
@@ -98,7 +130,10 @@ struct Ranking: Sendable {
         return index
     }
 
-    mutating func release(_ audience: Audience) {
+    mutating func release(_ audience: Audience, handler: String? = nil) {
+        if let handler, let count = caches[audience]?.handlers[handler] {
+            caches[audience]?.handlers[handler] = count > 1 ? count - 1 : nil
+        }
         caches[audience]?.referenceCount -= 1
         guard let cache = caches[audience], cache.referenceCount == 0 else { return }
         caches[audience] = nil

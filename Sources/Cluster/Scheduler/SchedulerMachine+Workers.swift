@@ -6,6 +6,9 @@ extension SchedulerMachine {
     /// The apps with runs that are due here, and wait for a worker.
     package var awaitedApps: Set<AppName> { workerWaits.awaitedApps }
 
+    /// Which workers have jobs only at other nodes.
+    package var workerPlacement: WorkerPlacement { ranking.workerPlacement }
+
     /// The workers that can run `job`; `nil` if it does not run in a worker.
     package func workerRequirement(of job: UID) -> WorkerRequirement? {
         jobs.slot(of: job).flatMap(worker)

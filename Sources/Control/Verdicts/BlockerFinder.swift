@@ -62,7 +62,7 @@ package struct BlockerFinder {
 
     /// The highest build among the app's workers at live nodes.
     private func newestBuild(of app: AppName) -> Int {
-        members.filter(\.isPresent).compactMap { $0.tags[app.tag].flatMap { Int($0) } }.max() ?? 0
+        app.newestBuild(in: members.filter(\.isPresent).map(\.tags))
     }
 
     /// Whether a pending start, other than a backfill's, is due and its job has nothing running.

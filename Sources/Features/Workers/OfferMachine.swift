@@ -63,6 +63,9 @@ package struct OfferMachine: Sendable {
     private var host: (node: NodeName, served: ServedTenants)?
     /// The only apps that may poll, and what the others are told; `nil` if all may.
     private var restriction: (apps: Set<AppName>, refusal: Problem)?
+    /// Where the workers' jobs may run, and the name of this node.
+    private var placement: (jobs: WorkerPlacement, node: NodeName)?
+    private var redirects = WorkerRedirects()
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
 
@@ -84,6 +87,29 @@ package struct OfferMachine: Sendable {
         apps.formUnion(waiting.compactMap { offers[$0]?.need.app })
         restriction = (apps, Problems.workers.nodeTakesNoRuns(node))
         for id in workers.keys where !apps.contains(id.app) { respond(id, with: []) }
+    }
+
+    /// Sets where jobs may run, and ends the polls of workers that no longer belong at `node`.
+    package mutating func place(
+        _ jobs: WorkerPlacement,
+        as node: NodeName,
+        at now: MonotonicInstant
+    ) {
+        redirects.expire(at: now)
+        let former = placement?.jobs ?? WorkerPlacement()
+        guard jobs != former else { return }
+        placement = (jobs, node)
+        for (id, worker) in workers where jobs.belongsElsewhere(id.app, worker.handlers) {
+            if !former.belongsElsewhere(id.app, worker.handlers) { respond(id, with: []) }
+        }
+    }
+
+    /// Returns the refusal of `poll`, if its worker should look for a node that may run its jobs.
+    package mutating func redirect(_ poll: WorkPoll, at now: MonotonicInstant) -> Problem? {
+        guard let placement, placement.jobs.belongsElsewhere(poll.worker.app, poll.slots.handlers),
+            !isBound(poll), redirects.refuses(poll.worker, at: now)
+        else { return nil }
+        return Problems.workers.jobsExcludeNode(placement.node)
     }
 
     /// Registers poll `number`, which replaces the worker's previous poll.
@@ -228,14 +254,17 @@ package struct OfferMachine: Sendable {
     /// The reason, if any, that the worker must send `poll` to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
-        // A busy worker of 0.2.0 (no `capacity`) stays: refused, it would move its reports too.
-        let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
-        if let restriction, !isBound, !restriction.apps.contains(poll.worker.app) {
+        if let restriction, !isBound(poll), !restriction.apps.contains(poll.worker.app) {
             return restriction.refusal
         }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
         let allocated = workers[poll.worker]?.tableUsage ?? 0
         return tableUsage.refusal(of: needed - allocated, for: poll.worker.app)
+    }
+
+    /// Whether `poll` is from a busy worker of 0.2.0, which would move its reports too if refused.
+    private func isBound(_ poll: WorkPoll) -> Bool {
+        poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
     }
 
     /// The reason, if any, to reject `report`; one with runs or from a leaving worker is accepted.

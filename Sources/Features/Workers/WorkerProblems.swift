@@ -8,6 +8,12 @@ extension Problems {
 
 /// The refusals of the worker protocol.
 package final class WorkerProblems: Catalogue {
+    package let jobsExcludeNode = ProblemType<NodeName>(
+        "jobs-exclude-node",
+        .unavailable,
+        "All jobs of this worker exclude node {node} by their where or route.",
+        hint: "List a node that they allow in ROTA_URL"
+    )
     package let nodeTakesNoRuns = ProblemType<NodeName>(
         "node-takes-no-runs",
         .unavailable,

@@ -1,4 +1,4 @@
-// Parsing of app names from node tags.
+// Parsing of app names and builds from node tags.
 
 extension AppName {
     /// Parses the tag by which a node says that it has, or had, an app's workers; otherwise `nil`.
@@ -14,5 +14,13 @@ extension AppName {
             self.init(String(qualified), in: "default")
         }
         guard tag == self.tag || tag == goneTag else { return nil }
+    }
+
+    /// The highest build among the app's workers at a node with `tags`; `nil` if it has none.
+    package func build(in tags: [String: String]) -> Int? { tags[tag].flatMap { Int($0) } }
+
+    /// The highest build among the app's workers at nodes with these `tags`; 0 if they have none.
+    package func newestBuild(in tags: some Sequence<[String: String]>) -> Int {
+        tags.compactMap(build).max() ?? 0
     }
 }

@@ -142,8 +142,14 @@ package struct Eligibility: Equatable, Sendable {
             zone = spec.isZoned ? spec.timeZone : ""
         }
 
+        /// Whether `node` serves the job's tenant, and its selector and route allow that node.
+        package func allows(_ node: Candidate) -> Bool {
+            unmetTerm(of: node) == nil && (pinnedNode ?? node.name) == node.name
+                && tenant.map { node.servedTenants.contains($0) } != false
+        }
+
         fileprivate func missingWorker(at node: Candidate) -> Ineligibility? {
-            guard let app, node.tags[app.tag].flatMap({ Int($0) }) ?? -1 < build else { return nil }
+            guard let app, app.build(in: node.tags) ?? -1 < build else { return nil }
             return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
         }
 

@@ -95,6 +95,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     var acceptsWorkerRuns: Bool { machine.workerCapacity > 0 }
     var takenSlots: Int { machine.takenSlots }
+    var workerPlacement: WorkerPlacement { machine.scheduler.workerPlacement }
 
     /// The apps whose due work waits for a worker at this node.
     var awaitedApps: Set<AppName> {

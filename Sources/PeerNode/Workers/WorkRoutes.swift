@@ -135,9 +135,8 @@ final class WorkRoutes: Sendable {
             throw Problems.nodes.declaredJobsOnly()
         }
         guard let items = request.body.manifests else { throw .noManifests }
-        let tag = AppName(app, in: call.tenant).tag
-        let hosts = node.members.aliveNodes.filter { $0.tags[tag] != nil }
-        let liveBuilds = hosts.compactMap { $0.tags[tag].flatMap { Int($0) } }
+        let name = AppName(app, in: call.tenant)
+        let hosts = node.members.aliveNodes.filter { name.build(in: $0.tags) != nil }
         let isElsewhere = hosts.contains { $0.name != node.name }
         let workersHere = await node.broker.view(of: call.tenant).count {
             $0.text("app") == app && $0["state"] != "leaving"
@@ -146,7 +145,7 @@ final class WorkRoutes: Sendable {
             items,
             of: app,
             build: request.query.build,
-            newestLiveBuild: liveBuilds.max() ?? 0,
+            newestLiveBuild: name.newestBuild(in: hosts.map(\.tags)),
             isOnlyWorker: workersHere == 1 && !isElsewhere,
             liveWorkers: { [tenant = call.tenant] in await self.liveWorkers(of: app, in: tenant) },
             timings: node.timings,

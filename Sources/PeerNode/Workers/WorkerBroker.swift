@@ -53,12 +53,19 @@ actor WorkerBroker: EventLoopActor {
         if admission != .all, !machine.isIdle { stepSoon() }
     }
 
+    /// Sets which workers are sent on because their jobs exclude this node.
+    func place(_ placement: WorkerPlacement, as node: NodeName) {
+        machine.place(placement, as: node, at: SystemClock.monotonic)
+        if !placement.elsewhere.isEmpty, !machine.isIdle { stepSoon() }
+    }
+
     /// Opens a long poll, first loading the tenant's drains (workers that may take no new runs).
     func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
             try await readDrains(of: poll.worker.app.tenant)
         }
         if let refusal = machine.refusal(of: poll) { throw refusal }
+        if let refusal = machine.redirect(poll, at: SystemClock.monotonic) { throw refusal }
         pollCount += 1
         let (offers, response) = AsyncStream.makeStream(of: [Value].self)
         polls[pollCount] = response
