@@ -256,16 +256,34 @@ import Vocabulary
         #expect(try await task("j")?.build == 0)
     }
 
-    @Test func `are warned each time of a policy that a rename has left`() async throws {
+    @Test func `keep a renamed job in its policy, and are warned if it is taken out`() async throws
+    {
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
         try await declare(["a": [:]], build: 1)
         let manifests = [ManifestKind.channel.sample("ops"), policy]
         _ = try await shop.operations.manifests.apply(manifests, as: .editor)
-        for once in [["rename-leaves-records"], []] {
+        func warnings() async throws -> [String] {
             let view = try await declare(["b": [:]], build: 2, formerly: ["b": ["a"]])
-            let codes = view.results.flatMap(\.codedWarnings).map(\.code)
-            #expect(codes.filter { $0.hasPrefix("rename") } == ["rename-leaves-policy"] + once)
+            return view.results.flatMap(\.codedWarnings).map(\.code).filter {
+                $0.hasPrefix("rename")
+            }
+        }
+        #expect(try await warnings() == ["rename-leaves-records", "rename-extends-policy"])
+        #expect(try await warnings() == [])
+        _ = try await shop.operations.manifests.apply([policy], as: .editor)
+        #expect(try await warnings() == ["rename-leaves-policy"])
+    }
+
+    @Test func `have a refusal shown only for the refused job`() async throws {
+        try await declare(["j": [:], "k": [:]], build: 1)
+        shop.clock.advance(by: .seconds(20))
+        try await declare(["j": ["schedule": "no"], "k": [:]], build: 2)
+        #expect(try await listed().count == 1)
+        for (name, count) in [("j", 1), ("k", 0)] {
+            let record = try await job(name).record
+            let found = try await shop.operations.rejections.refusals(of: record, app: "billing")
+            #expect(found.count == count)
         }
     }
 
@@ -279,14 +297,16 @@ import Vocabulary
         #expect(problem?.reason.code == "former-job-not-from-code")
     }
 
-    @Test func `leave a former name to later builds, and not to webhooks`() async throws {
+    @Test func `leave a former name to webhooks, until a later build takes it`() async throws {
         try await declare(["a": ["timers": [:]]], build: 1)
         try await declare(["b": ["timers": [:]]], build: 2, formerly: ["b": ["a"]])
         try await shop.operations.editor.catchUp()
-        await #expect(throws: Problem.self) {
-            try await shop.operations.timers.changeTimers(of: worker.job("a")) { _ in [] }
-        }
+        let (names, editor) = (FormerNameCache(), shop.operations.editor)
+        #expect(try await names.presentKey(of: worker.job("a"), editor).name == "b")
+        #expect(try await names.presentKey(of: worker.job("x"), editor).name == "x")
         try await declare(["a": [:]], by: "web", build: 3)
+        try await editor.catchUp()
+        #expect(try await names.presentKey(of: worker.job("a"), editor).name == "a")
         #expect(try await job("a").record.uid != job("b").record.uid)
     }
 

@@ -99,9 +99,42 @@ import Vocabulary
             as: .editor
         )
         let trial = try await operations.renames.renameJob("a", to: "b", as: .editor, .dryRun)
-        let codes = ["rename-address-changes", "rename-leaves-policy", "rename-leaves-records"]
+        let codes = ["rename-address-changes", "rename-leaves-records", "rename-extends-policy"]
         #expect(trial.warnings.map(\.code) == codes)
         #expect(try await job("a").record == before)
+    }
+
+    @discardableResult
+    private func addPolicy(_ jobs: [String], in set: String? = nil) async throws -> Value {
+        let spec: Value = ["when": "failed", "channel": "ops", "jobs": .of(jobs)]
+        let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
+        let all = [ManifestKind.channel.sample("ops"), policy]
+        _ = try await operations.manifests.apply(all, marking: SetAssignment(set), as: .editor)
+        return policy
+    }
+
+    @Test(arguments: [(["a"], ["a", "b"]), (["a*"], ["a*", "b"]), (["*"], ["*"]), (["x"], ["x"])])
+    func `keeps the job in its policies`(before: [String], after: [String]) async throws {
+        try await shop.make("a")
+        try await addPolicy(before)
+        let renamed = try await operations.renames.renameJob("a", to: "b", as: .editor).record
+        let key = ObjectKey(tenant: "acme", kind: .policy, name: "ops")
+        let policy = try await operations.editor.record(key)
+        #expect(ObjectDocument.spec(of: policy)?.texts("jobs") == after)
+        #expect((policy.revision == renamed.revision) == (before != after))
+    }
+
+    @Test(arguments: ["in a set", "in the apply", "full"])
+    func `is refused if a policy cannot follow`(cause: String) async throws {
+        try await shop.make("a")
+        let others = cause == "full" ? (1..<50).map { "x\($0)" } : []
+        let policy = try await addPolicy(["a"] + others, in: cause == "in a set" ? "git" : nil)
+        let manifests = [manifest("b", from: "a")] + (cause == "in the apply" ? [policy] : [])
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.manifests.apply(manifests, as: .editor)
+        }
+        let code = cause == "full" ? "rename-policy-full" : "rename-policy-in-manifest"
+        #expect(problem?.reason.code == code)
     }
 
     @Test func `shows in every read of the store, also when the old name is reused`() async throws {

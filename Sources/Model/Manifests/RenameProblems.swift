@@ -85,6 +85,24 @@ package final class RenameProblems: Catalogue {
         "rename-leaves-policy",
         "the policy {policy} does not cover {new}; to keep its alerts: rota policy edit {policy}"
     )
+    package let extendsPolicy = Sentence<String, String>(
+        "rename-extends-policy",
+        "the policy {policy} gets {new} added to its jobs, so that the job keeps its alerts"
+    )
+    package let policyInManifest = ProblemType<String, String>(
+        "rename-policy-in-manifest",
+        .conflict,
+        """
+        The manifest of the policy {policy} does not cover {new}, so the renamed job would lose \
+        its alerts. Add {new} to jobs in that manifest, and apply it.
+        """
+    )
+    package let policyFull = ProblemType<String, String>(
+        "rename-policy-full",
+        .conflict,
+        "The policy {policy} has no room for {new}, so the renamed job would lose its alerts.",
+        hint: "Shorten its list of jobs: rota policy edit {policy}"
+    )
     package let changesSilence = Sentence<String, Bool>(
         "rename-changes-silence",
         "the silence {id} [[{covers}now covers||no longer covers]] the job"

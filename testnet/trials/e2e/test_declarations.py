@@ -1,5 +1,6 @@
 """Declarations during deploys, sent with plain HTTP to two nodes as a balancer would spread them."""
 
+import hmac
 import json
 from collections.abc import Iterator
 from typing import Any
@@ -81,3 +82,30 @@ def test_timers_survive_a_rename_and_a_refusal(fleet: Cluster) -> None:
 
     assert app.declare("web/4/d", 4, other)["results"][0]["action"] == "pause"
     eventually(lambda: "no longer declares their job" in status(fleet), what="status has the timer of the dropped job")
+
+
+def test_a_former_webhook_address_takes_a_burst(fleet: Cluster) -> None:
+    app = App(fleet, "site")
+    app.declare("web/1/a", 1, {"name": "build", "spec": {"timers": {}}})
+    secret = {"kind": "secret", "name": "push", "spec": {"value": "a-shared-secret"}}
+    spec = fleet.ask("GET", "jobs/build")["spec"] | {"hook": {"verify": "github", "secret": "push"}}
+    fleet.ask("POST", "apply", {"items": [secret, {"name": "build", "spec": spec}]})
+
+    def deliver(number: int, key: bytes = b"a-shared-secret") -> int:
+        body = json.dumps({"number": number}).encode()
+        headers = {"X-Hub-Signature-256": "sha256=" + hmac.new(key, body, "sha256").hexdigest(), "X-GitHub-Delivery": str(number)}
+        return requests.post(f"{fleet.url_of('n1')}/hooks/default/build", body, headers=headers, timeout=60).status_code
+
+    eventually(lambda: deliver(0) == 202, what="n1 knows the hook")
+    app.declare("web/2/b", 2, {"name": "publish", "formerly": ["build"], "spec": {"timers": {}}})
+    assert [deliver(number) for number in range(1, 11)] == [202] * 10
+    assert deliver(11, b"wrong") == 401
+    assert len(list(fleet.all("jobs/publish/timers"))) == 11
+
+
+def test_a_node_sends_on_a_worker_whose_jobs_exclude_it(fleet: Cluster) -> None:
+    app = App(fleet, "video")
+    app.declare("gpu/1/a", 0, {"name": "render", "spec": {"where": {"nodes": ["n2"]}}})
+    poll = {"app": "video", "worker": "gpu/1/a", "handlers": ["render"], "free": 1, "wait_ms": 1}
+    eventually(lambda: "jobs-exclude-node" in app.send("POST", "work:poll", poll).text, 30, what="n1 refuses the poll")
+    eventually(lambda: app.send("POST", "work:poll", poll, "n2").ok, what="n2 accepts it")

@@ -107,10 +107,6 @@ package final class AppProblems: Catalogue {
         "The job {old} has been renamed to {new} by its app's code.",
         hint: "rota why {new}"
     )
-    package let formerAddressChanges = Sentence<String, String>(
-        "former-address-changes",
-        "webhooks whose URL has {old} must use {new} from now on"
-    )
     package let fieldsContested = Sentence<String, Reason>(
         "fields-contested",
         "not applied ({fields}): {why}"

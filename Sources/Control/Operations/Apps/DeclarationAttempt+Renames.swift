@@ -27,16 +27,20 @@ extension DeclarationAttempt {
 
     /// Warns of what stays with the former names, and keeps the timers there running.
     ///
-    /// Every declaration does this, since the response to the one that renames may be lost.
+    /// Every declaration does this, since an outdated manifest may take a new name out of a policy.
     mutating func reviewFormerNames() async throws(Problem) {
         guard !code.formerNames.isEmpty else { return }
         let policies = try await RenameService(editor: editor).policies(in: caller.tenant)
         for (name, formerNames) in code.formerNames where code.specs[name] != nil {
             for former in formerNames {
                 guard let spec = try await editor.current(caller.job(former))?.jobSpec else {
+                    let left = policies.filter {
+                        !PolicyCoverage($0, body: $1.body)
+                            .namesLost(by: JobRenames([former: name])).isEmpty
+                    }
                     let known = code.warnings[name] ?? []
-                    let left = JobNameReferences.warnings(leaving: policies, from: former, to: name)
-                    code.warnings[name] = known + left.filter { !known.contains($0) }
+                    let found = left.keys.sorted().map { Problems.renames.leavesPolicy($0, name) }
+                    code.warnings[name] = known + found.filter { !known.contains($0) }
                     continue
                 }
                 guard try await editor.current(caller.job(name)) != nil else { continue }
@@ -60,7 +64,7 @@ extension DeclarationAttempt {
             throw Problems.apps.formerJobNotFromCode(old, code.app)
         }
         try scope.requireOwn(caller.job(name), present: nil, isNew: true)
-        // The jobs that run after this one get the new name even if they are not the app's.
+        // Policies and downstream jobs get the new name even if they are not the app's.
         let author = modified(caller) { $0.app = nil }
         var steps = [ManifestStep(.job, name, .update)]
         try steps[0].rename(record, to: caller.job(name))
@@ -85,12 +89,9 @@ extension DeclarationAttempt {
         let stored = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard stored.build == state.build else { throw .concurrentChange }
         state = stored
-        // After a rename by code, timer requests may still use the former name.
+        // After a rename by code, webhooks and timer requests may still use the former name.
         let untrue = Problems.renames.addressChanges.code
         code.warnings[name]? += steps.flatMap(\.warnings).filter { $0.code != untrue }
-        if record.jobSpec?.hook != nil {
-            code.warnings[name]?.append(Problems.apps.formerAddressChanges(old, name))
-        }
     }
 
     /// Replaces former job names in the declaration, as code from before a rename sends them.
@@ -133,6 +134,9 @@ extension DeclarationAttempt {
 }
 
 extension Editor {
+    /// The names of apps, each with its stored map from former job names to new ones.
+    typealias CodeRenames = [(name: String, value: Value)]
+
     /// Reads the job `key`, or else the job that had this name until its app's code renamed it.
     ///
     /// Only the renames of `app` count; if that is `nil`, those of all apps of the tenant do.
@@ -150,17 +154,29 @@ extension Editor {
         formerly key: ObjectKey,
         of app: String?
     ) async throws(Problem) -> ObjectRecord? {
-        let prefix = LedgerKind.workerRenames.key(in: key.tenant)
-        let renames: [(name: String, value: Value)]
-        if let app {
-            renames = [(app, try await ledger.value(prefix + app) ?? .null)]
-        } else {
-            renames = try await ledger.values(under: prefix)
+        let renames = try await codeRenames(in: key.tenant, of: app)
+        return try await convertingErrors {
+            try await Self.job(formerly: key, among: renames) { try await current($0) }
         }
+    }
+
+    /// Reads the renames by the code of `app`, or of all apps.
+    func codeRenames(in tenant: String, of app: String?) async throws(Problem) -> CodeRenames {
+        let prefix = LedgerKind.workerRenames.key(in: tenant)
+        guard let app else { return try await ledger.values(under: prefix) }
+        return [(app, try await ledger.value(prefix + app) ?? .null)]
+    }
+
+    /// The job that one of `renames` has renamed from `key`, if its app still runs it.
+    static func job(
+        formerly key: ObjectKey,
+        among renames: CodeRenames,
+        read: (ObjectKey) async throws -> ObjectRecord?
+    ) async throws -> ObjectRecord? {
         for (app, newNames) in renames {
             guard let entry = newNames[key.name] else { continue }
             let name = AppState.NewName(lenient: entry).name
-            let job = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
+            let job = try await read(ObjectKey(tenant: key.tenant, kind: .job, name: name))
             if let job, job.jobSpec?.task.app == app { return job }
         }
         return nil

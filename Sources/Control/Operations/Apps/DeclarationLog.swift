@@ -23,6 +23,11 @@ struct DeclarationLog: Equatable {
 
     var hasReports: Bool { records.values.contains(where: \.isReported) }
 
+    /// Whether `job` is refused or contested in a declaration that the app's incident is about.
+    func reports(_ job: String) -> Bool {
+        records.values.contains { $0.isReported && [.refused, .contested].contains($0.jobs[job]) }
+    }
+
     /// Whether the process that has sent `code` is recorded by name.
     func lists(_ code: Declaration) -> Bool { sender(of: code) != nil }
 

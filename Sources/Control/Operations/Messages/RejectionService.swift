@@ -104,6 +104,8 @@ package struct RejectionService: OperationService {
     }
 
     /// The refused requests of `job` and its `app` since the job was created.
+    ///
+    /// A declaration in which only the app's other jobs are refused is left out.
     package func refusals(
         of job: ObjectRecord,
         app: String?
@@ -114,7 +116,10 @@ package struct RejectionService: OperationService {
         }
         let stored = try await ledger.values(keys)
         let all = keys.compactMap { stored[$0].flatMap { RefusedRequests($0) } }
-        return all.filter { $0.at >= job.createdAt }
+            .filter { $0.at >= job.createdAt }
+        guard let app, all.contains(where: \.isAboutSomeJobs) else { return all }
+        let log = try await AppState(of: AppName(app, in: job.key.tenant), in: ledger).log
+        return log.reports(job.key.name) ? all : all.filter { !$0.isAboutSomeJobs }
     }
 
     /// Deletes the refusal counts of deleted jobs, and those of unverified requests after a week.
@@ -139,6 +144,11 @@ extension RefusedRequests {
     /// For a declaration, the ledger key of the app's last accepted declaration.
     fileprivate var codeKey: String? {
         source == .declaration ? LedgerKind.workerCode.key(subject, in: tenant) : nil
+    }
+
+    /// Whether this is about single jobs of a declaration, which the app's log lists.
+    fileprivate var isAboutSomeJobs: Bool {
+        [Problems.apps.jobRefused.code, Problems.apps.workersDisagree.code].contains(reason.code)
     }
 
     /// The message shown by `rota why` and in the incident.

@@ -6,8 +6,6 @@ internal import Vocabulary
 
 /// A tenant's objects that select jobs by name.
 struct JobNameReferences {
-    /// The job name patterns of each policy that has any.
-    let policies: [String: [String]]
     let silences: [Silence]
     let incidents: [Incident]
     let windows: [MaintenanceWindow]
@@ -25,7 +23,6 @@ struct JobNameReferences {
         if spec.task.kind == .ping || spec.hook != nil || spec.timers != nil {
             warnings.append(reasons.addressChanges(old, new))
         }
-        warnings += Self.warnings(leaving: policies, from: old, to: new)
         for silence in silences {
             guard let pattern = silence.subject else { continue }
             let isSilenced = new.matchesPattern(pattern)
@@ -36,17 +33,5 @@ struct JobNameReferences {
             warnings.append(reasons.endsIncidents(old))
         }
         return warnings + [reasons.leavesRecords(old)]
-    }
-
-    /// A warning for each of `policies` that covers the name `old` but not `new`.
-    static func warnings(
-        leaving policies: [String: [String]],
-        from old: String,
-        to new: String
-    ) -> [Reason] {
-        let left = policies.filter {
-            $1.contains(where: old.matchesPattern) && !$1.contains(where: new.matchesPattern)
-        }
-        return left.keys.sorted().map { Problems.renames.leavesPolicy($0, new) }
     }
 }

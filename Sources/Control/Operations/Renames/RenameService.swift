@@ -13,11 +13,11 @@ package import Vocabulary
 package struct RenameService: OperationService {
     package let editor: Editor
 
-    /// Renames a job and updates its downstream jobs in one commit; the job keeps its uid.
+    /// Renames a job and updates its downstream jobs and policies in one commit; it keeps its uid.
     ///
     /// - Returns: The job, and a warning for each remaining reference to the old name.
     /// - Throws: If the job does not exist or fails the precondition; if `newName` is invalid or
-    ///   taken; if code, another scheduler's client or a window relies on the old name.
+    ///   taken; if code, another scheduler's client, a window or a set relies on the old name.
     /// - Complexity: A few reads of the store for the job and each follower, and one commit.
     package func renameJob(
         _ name: String,
@@ -52,10 +52,10 @@ package struct RenameService: OperationService {
         }
     }
 
-    /// Validates the renames among `steps`, the planned edits, and adds edits for downstream jobs.
+    /// Validates the renames among `steps`, and adds edits for downstream jobs and policies.
     ///
-    /// It also adds warnings. A downstream job that is already in `steps` is not adjusted: its
-    /// manifest must use the new name.
+    /// It also adds warnings. An object that is already in `steps`, the planned edits, is not
+    /// adjusted: its manifest must use the new name.
     func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws(Problem) {
         let edits = steps.compactMap(\.edit)
         let renames = JobRenames(in: edits)
@@ -63,7 +63,7 @@ package struct RenameService: OperationService {
         // A name decides which app a job and its logs belong to.
         guard caller.app == nil else { throw Problems.renames.byAppToken() }
         try editor.requireSupport(for: .renames)
-        let users = try await nameReferences(in: caller.tenant, after: edits)
+        let users = try await nameReferences(in: caller.tenant)
         var followers: Set<String> = []
         for index in steps.indices {
             guard let old = steps[index].edit?.formerKey else { continue }
@@ -80,6 +80,28 @@ package struct RenameService: OperationService {
             try await requireNoOtherSource(of: record, than: caller)
             steps.append(try editor.step(adapting: record, to: renames))
         }
+        steps += try await policySteps(for: renames, besides: steps, in: caller.tenant)
+    }
+
+    /// The steps that keep the renamed jobs in their policies.
+    private func policySteps(
+        for renames: JobRenames,
+        besides steps: [ManifestStep],
+        in tenant: String
+    ) async throws(Problem) -> [ManifestStep] {
+        var stored = try await policies(in: tenant)
+        for step in steps where step.subject == .object(.policy) {
+            let present = stored.removeValue(forKey: step.name)
+            guard let body = step.edit == nil ? present?.body : step.edit?.body else { continue }
+            try PolicyCoverage(step.name, body: body).requireNoLoss(by: renames)
+        }
+        var added: [ManifestStep] = []
+        for (_, policy) in stored.sorted(by: { $0.key < $1.key }) {
+            if let step = try PolicyCoverage.step(adapting: policy, to: renames) {
+                added.append(step)
+            }
+        }
+        return added
     }
 
     /// Throws if an app's code or another scheduler's client defines `job`, and would undo the
@@ -99,29 +121,19 @@ package struct RenameService: OperationService {
         }
     }
 
-    private func nameReferences(
-        in tenant: String,
-        after edits: [ObjectEdit]
-    ) async throws(Problem) -> JobNameReferences {
+    private func nameReferences(in tenant: String) async throws(Problem) -> JobNameReferences {
         try await editor.catchUp()
         return try await JobNameReferences(
-            policies: policies(in: tenant, after: edits),
             silences: messageLog.silences(at: clock.now).filter { $0.tenant == tenant },
             incidents: messageLog.incidents(in: tenant),
             windows: editor.windows(in: tenant)
         )
     }
 
-    /// The job name patterns of each policy in the replica that has any, once `edits` are made.
-    func policies(
-        in tenant: String,
-        after edits: [ObjectEdit] = []
-    ) async throws(Problem) -> [String: [String]] {
-        var policies: [String: [UInt8]] = [:]
-        try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
-        for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
-        return policies.compactMapValues {
-            PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
-        }
+    /// The policies in the replica, by name.
+    func policies(in tenant: String) async throws(Problem) -> [String: ObjectRecord] {
+        var policies: [String: ObjectRecord] = [:]
+        try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0 }
+        return policies
     }
 }

@@ -29,6 +29,7 @@ final class TimerBatcher: OperationService {
     private static let refreshInterval = Duration.milliseconds(100)
 
     let editor: Editor
+    let formerNames = FormerNameCache()
     /// The queued requests; a key is present as long as its commits are being sent.
     private let queues = Mutex<[QueueKey: [Request]]>([:])
     /// How many more timers each tenant may set, and until when that number is cached.

@@ -10,8 +10,9 @@ extension TimerService {
     ///   signature is wrong or too old; if the request lacks a value that the hook reads.
     package func deliver(
         _ delivery: HookDelivery,
-        to job: ObjectKey
+        to address: ObjectKey
     ) async throws(Problem) -> TimerResponse? {
+        let job = try await timerBatcher.formerNames.presentKey(of: address, editor)
         var source: RefusedRequests.Source?
         func report(_ problem: Problem, from source: RefusedRequests.Source) {
             rejections.recordRefusal(problem, from: source, for: job.name, in: job.tenant)

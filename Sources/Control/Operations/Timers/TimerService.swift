@@ -160,8 +160,7 @@ package struct TimerService: OperationService {
     ) async throws(Problem) -> ObjectRecord {
         func read() async throws(Problem) -> ObjectRecord {
             guard fromReplica else {
-                guard let caller else { return try await editor.record(key) }
-                return try await editor.record(key, orRenamedBy: caller.app)
+                return try await editor.record(key, orRenamedBy: caller?.app)
             }
             if let record = try await editor.replica.object(key), !record.isDeleted {
                 return record

@@ -41,6 +41,9 @@ private let waits = Duration.seconds(1)...Duration.seconds(30 * 86_400)
 extension PolicySpec: Document {
     package static let blank = Self()
 
+    /// The most patterns in `jobs`.
+    package static let jobLimit = 50
+
     package static let table = FieldTable<Self>(deliveryFields, selectorFields, timing)
         .requiring([\.kinds, \.channel])
 
@@ -97,7 +100,7 @@ extension PolicySpec: Document {
         Field(
             "jobs",
             \.jobs,
-            .names(),
+            .names(count: jobLimit),
             help:
                 "Only the jobs with one of these names, where a trailing `*` matches any suffix.",
             example: "billing/*"

@@ -1,0 +1,52 @@
+// Finds renamed jobs for callers without a token, who must not cause a store read each.
+
+internal import JobList
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// Shares one read of a tenant's renames for a second, or until the job list changes.
+final class FormerNameCache: Sendable {
+    private struct Read {
+        let revision: Revision
+        let expiry: MonotonicInstant
+        let task: Task<Editor.CodeRenames, any Error>
+    }
+
+    private let reads = Mutex<[String: Read]>([:])
+
+    /// The present key of the job that its app's code has renamed from `key`; otherwise `key`.
+    func presentKey(of key: ObjectKey, _ editor: Editor) async throws(Problem) -> ObjectKey {
+        let replica = editor.replica
+        return try await convertingErrors {
+            guard try await replica.record(key) == nil else { return key }
+            // An invented tenant gets neither a read nor an entry.
+            let any = try await replica.records(
+                kind: .job,
+                tenant: key.tenant,
+                after: nil,
+                limit: 1
+            )
+            guard !any.isEmpty else { return key }
+            let revision = await replica.position().revision
+            let renames = try await read(key.tenant, at: revision, editor).task.value
+            return try await Editor.job(formerly: key, among: renames) {
+                try await replica.record($0)
+            }?.key ?? key
+        }
+    }
+
+    private func read(_ tenant: String, at revision: Revision, _ editor: Editor) -> Read {
+        let now = SystemClock.monotonic
+        return reads.withLock { reads in
+            if let read = reads[tenant], read.revision == revision, now < read.expiry {
+                return read
+            }
+            let task = Task { try await editor.codeRenames(in: tenant, of: nil) }
+            let read = Read(revision: revision, expiry: now + .seconds(1), task: task)
+            reads = reads.filter { now < $1.expiry }
+            reads[tenant] = read
+            return read
+        }
+    }
+}
