@@ -81,10 +81,12 @@ import Vocabulary
         #expect(try await failAttempt(on: 1) == 0)
         #expect(try await timers.timer().state == .waiting)
         #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
+        #expect(try await timers.timer().at > Bench.at(1_000), "it leaves the head of the queue")
+        timers.bench.advance(to: 1_300)
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
         try await timers.change(.retry)
-        timers.bench.advance(to: 1_050)
+        timers.bench.advance(to: 1_350)
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
         #expect(try await timers.change(.move(.after(.zero))) == .moved)
         #expect(try await failAttempt(on: 1) == 1)

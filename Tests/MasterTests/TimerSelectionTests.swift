@@ -25,13 +25,14 @@ import Vocabulary
             let why = await desk.done("why order").output
             for line in [
                 "3 failed: HTTP 429", "1 failed: exit 42", "1 failed: shop is down",
-                "--reason 'HTTP 429'",
+                "--reason '=HTTP 429'",
             ] {
                 #expect(why.contains(line))
             }
             #expect(await desk.done("timer list order").output.contains("HTTP 429"))
             let cases = [
-                "--reason http": ["eu-1", "eu-2", "us-1"], "--reason 42": ["eu-3"],
+                "--reason http": ["eu-1", "eu-2", "us-1"], "--reason =exit": [],
+                "--reason 42": ["eu-3"],
                 "--prefix us- --since 2001-01-01": ["us-1", "us-2"], "--until 2001-01-01": [],
                 "--since 2100-01-01": [], "--reason 429 --prefix us --limit 1": ["us-1"],
             ]
@@ -44,6 +45,7 @@ import Vocabulary
             let unconfirmed = await desk.rota("timer cancel order --prefix eu")
             #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
             #expect(await desk.rota("timer cancel order --prefix= --yes").code == .usage)
+            _ = try await timers.batch([["key": "eu-1", "op": "cancel", "if_state": "failed"]])
             #expect(await keys("--state cancelled") == [])
             await desk.done("timer cancel order --prefix us --yes")
             #expect(await keys("--state cancelled") == ["us-1", "us-2"])

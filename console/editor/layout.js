@@ -117,6 +117,8 @@ export const tasks = () => ({
       ['http.tls.certificate', t`Certificate file`],
       ['http.tls.key', t`Key file`],
       ['http.skip', t`Treat as "nothing to do"`],
+      ['http.no_retry', t`Do not retry after`],
+      ['http.sign', t`Signing secret`],
       ['http.fallbacks', t`Fallback URLs`],
       ['http.redirects', t`Redirects`],
       ['http.connect_timeout', t`Connection timeout`],

@@ -81,8 +81,8 @@ const startTimer = ({ job, key, state }) =>
     () => h('p', t`The task receives the timer's payload and parameters.`),
     t`Start now`,
     async () => {
-      if (state === 'waiting') await send('POST', path`jobs/${job}/timers/${key}:move`, { in: '0s' });
-      else await send('POST', path`jobs/${job}/timers/${key}:rerun`);
+      if (state === 'waiting') await send('POST', path`jobs/${job}/timers/${key}:move`, { in: '0s' }, { once: true });
+      else await send('POST', path`jobs/${job}/timers/${key}:rerun`, undefined, { once: true });
     },
   );
 
@@ -125,12 +125,11 @@ export function timers(name) {
   const list = new Live(
     async () => {
       const key = choice('key');
-      const page = await get(path`jobs/${name}/timers`, {
-        state: choice('state'),
-        reason: choice('reason'),
-        cursor: choice('cursor'),
-        limit: key ? 1 : 50,
-      });
+      const query = { state: choice('state'), reason: key ? '' : choice('reason'), limit: key ? 1 : 50 };
+      let page = await get(path`jobs/${name}/timers`, { ...query, cursor: choice('cursor') });
+      // One request searches only some of the timers for a reason.
+      for (let count = 1; !page.items.length && page.next && count < 5; count++)
+        page = await get(path`jobs/${name}/timers`, { ...query, cursor: page.next });
       if (!key) return page;
       // A browser would treat a key of dots as a relative path segment.
       return { ...page, next: null, items: /^\.+$/.test(key) ? [] : [await get(path`jobs/${name}/timers/${key}`)] };
@@ -155,7 +154,7 @@ export function timers(name) {
       const failed = items.filter(mayRetry);
       return h(
         '.card',
-        items.length ? timerTable(items) : empty(t`Nothing to show.`),
+        items.length ? timerTable(items) : empty(list.value?.next ? t`No match so far. The next page searches further.` : t`Nothing to show.`),
         may('operator') &&
           failed.length > 1 &&
           h(

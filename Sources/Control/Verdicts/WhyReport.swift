@@ -122,7 +122,7 @@ package struct WhyReport: Equatable, Sendable {
         if others > 0 { add(.more, Reasons.why.timersWithOtherReasons(others)) }
         if failures.isPartial { add(.more, Reasons.why.timersPartlyCounted()) }
         guard let label = failed.first?.key else { return }
-        let command = "rota timer retry \(job) --reason \(label.sanitized.shellQuoted)"
+        let command = "rota timer retry \(job) --reason \(("=" + label).shellQuoted)"
         remedies.append(.init(.look, command, Reasons.remedies.retryTimersFor()))
     }
 

@@ -17,7 +17,7 @@ extension StoreModel {
         let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(
             max(0, claim.limit)
         )
-        let startable = selectStartable(due, by: claim.deadline, &call)
+        let startable = selectStartable(due, for: claim, &call)
         let candidates = match(startable, with: claim)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
@@ -75,10 +75,10 @@ extension StoreModel {
         }
     }
 
-    /// Ends the `due` timers that must not start; returns as many of the rest as fit one commit.
+    /// Ends or postpones the `due` timers that must not start; returns others that fit one commit.
     private mutating func selectStartable(
         _ due: some Sequence<TimerRecord>,
-        by deadline: Duration?,
+        for claim: TimerClaim,
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
@@ -89,10 +89,11 @@ extension StoreModel {
             guard var timer = timer(found.id, call) else { continue }
             bytes += timer.plan.data.byteCount
             let wait = (timer.firstDueTime ?? timer.at).duration(to: now)
-            if let deadline, !timer.hasStarted, wait > deadline {
+            if let deadline = claim.deadline, !timer.hasStarted, wait > deadline {
                 timer.enter(.expired, at: now)
             }
-            if timer.state != .waiting {
+            if let builds = claim.builds { timer.postpone(ifUnrunnableBy: builds, at: now) }
+            if timer.state != .waiting || timer.at > now {
                 save(timer, &call)
             } else if hashes.insert(timer.id.keyHash).inserted {
                 candidates.append(timer)

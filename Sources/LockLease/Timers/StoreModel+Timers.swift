@@ -123,6 +123,9 @@ extension StoreModel {
         if let result = timer?.earlierResult(of: change) {
             return call.outcome.responses.append(TimerResponse(result: result, timer: timer))
         }
+        if let expected = change.expectedState, timer?.state != expected {
+            return call.outcome.responses.append(TimerResponse(result: .wrongState, timer: timer))
+        }
         let result: TimerResponse.Result
         switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry

@@ -93,6 +93,8 @@ package struct TimerChange: Equatable, Sendable {
     package let request: Request
     /// The idempotency token of the request; `set` has its own in ``TimerSetting``.
     package var stamp: UInt64?
+    /// The state that the timer must have for the request to apply; `nil` for any.
+    package var expectedState: TimerState?
 
     package init(_ request: Request, _ key: TimerKey) {
         self.key = key
@@ -150,7 +152,7 @@ package struct TimerResponse: Equatable, Sendable {
         /// No failed or expired timer has this key.
         case nothingToRetry
         case moved
-        /// No timer with this key is in a state from which it can be moved or run again.
+        /// No timer with this key is in the state that the request needs.
         case wrongState
         case overQuota
     }

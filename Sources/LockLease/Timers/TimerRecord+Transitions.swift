@@ -120,11 +120,9 @@ extension TimerRecord {
             firstDueTime = nil
         }
         // Without this, a timer of a build that was withdrawn could only be cancelled.
-        if buildFallback == .exhausted, time <= now {
-            plan.build = 0
-            buildFallback = .allowed
-        }
-        at = max(hasStarted ? time : plan.due, now)
+        if buildFallback == .exhausted { buildFallback = .used }
+        // A timer that is already due keeps its place in the queue.
+        at = max(hasStarted ? time : plan.due, min(at, now))
         return .moved
     }
 
@@ -171,12 +169,21 @@ extension TimerRecord {
 
     /// Fails the timer, unless it was an older build than its own that has failed to run it.
     private mutating func giveUp(after attempt: TimerAttempt, at now: Instant) {
-        guard buildFallback == .used, attempt.state == .failed else {
+        guard buildFallback == .used, [.failed, .timedOut].contains(attempt.state) else {
             return enter(.failed, at: now)
         }
         buildFallback = .exhausted
         retries = 0
         enter(.waiting, at: now)
+    }
+
+    /// Postpones a timer whose own build is missing, so that it does not hold up the job's others.
+    mutating func postpone(ifUnrunnableBy builds: AvailableBuilds, at now: Instant) {
+        guard state == .waiting, buildFallback == .exhausted,
+            builds.hasGivenUp(on: plan.build, after: at.duration(to: now), fallback: buildFallback)
+        else { return }
+        // The hash spreads many such timers over five minutes.
+        at = now + .seconds(30 + id.keyHash.rawValue % 270)
     }
 
     /// Records the `report` of an attempt that other nodes have closed as lost.

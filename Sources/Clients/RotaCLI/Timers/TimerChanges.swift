@@ -40,6 +40,18 @@ struct TimerChanges: CommandHandler {
         let verb: String
         let outcome: String
 
+        fileprivate func item(for timer: TimerView) -> TimerItem {
+            var item = TimerItem(
+                operation,
+                timer.key,
+                operation == .move ? now.request : TimerRequest()
+            )
+            // An application may set a failed timer anew before the user has confirmed. A master
+            // that sends no reasons is too old for this condition.
+            if timer.reason != nil, timer.state != .waiting { item.expectedState = timer.state }
+            return item
+        }
+
         var options: [Option] {
             [Option.state("\(verb) all timers in this state", among: states.map(\.word))]
                 + TimerFilters.options + [RotaTable.confirmed]
@@ -48,9 +60,9 @@ struct TimerChanges: CommandHandler {
 
     /// The timers that have passed the filters.
     private struct Selection {
-        var keys: [String] = []
-        /// The keys of further timers, which may have run before a restore.
-        var mayHaveRun: [String] = []
+        var items: [TimerItem] = []
+        /// The changes to further timers, which may have run before a restore.
+        var mayHaveRun: [TimerItem] = []
         var counts: [TimerState: Int] = [:]
     }
 
@@ -77,10 +89,20 @@ struct TimerChanges: CommandHandler {
             )
         }
         guard keys.isEmpty else { return try await perform(action, onEach: keys) }
-        let found = try await select(for: action)
+        let query = try TimerFilters.query(in: session)
+        guard action.operation != .rerun || query.reason == nil else {
+            throw .usage(
+                "Timers that are done have no --reason. For failed ones, use rota timer retry"
+            )
+        }
+        let found = try await select(by: query, for: action)
         let counts = action.states.compactMap { found.counts[$0]?.counted("\($0.word) timer") }
         if !counts.isEmpty {
-            let timers = "\(counts.joined(separator: " and ")) of job/\(given.job)"
+            let timers = [
+                counts.joined(separator: " and "), "of job/\(given.job)",
+                query.since.map { "from \(times.withWeekday($0))" },
+                query.until.map { "until \(times.withWeekday($0))" },
+            ].compactMap(\.self).joined(separator: " ")
             // Scripts retry without --yes, so a retry only announces its size.
             if action.operation == .retry || given.has(RotaTable.confirmed) {
                 session.printNote("Selected \(timers)")
@@ -92,7 +114,7 @@ struct TimerChanges: CommandHandler {
         do throws(Failure) { try confirmRetry(ofUncertain: found.mayHaveRun.count) } catch {
             refusal = error
         }
-        try await perform(action, onAll: found.keys + (refusal == nil ? found.mayHaveRun : []))
+        try await perform(action, onAll: found.items + (refusal == nil ? found.mayHaveRun : []))
         if let refusal { throw refusal }
     }
 
@@ -104,8 +126,11 @@ struct TimerChanges: CommandHandler {
     }
 
     /// Reads all keys before anything is changed, so that exactly the announced timers are changed.
-    private func select(for action: Action) async throws(Failure) -> Selection {
-        var query = try TimerFilters.query(in: session)
+    private func select(
+        by filters: TimersQuery,
+        for action: Action
+    ) async throws(Failure) -> Selection {
+        var query = filters
         var found = Selection()
         defer { session.showProgress("") }
         for state in query.state?.known.map({ [$0] }) ?? action.states {
@@ -121,25 +146,25 @@ struct TimerChanges: CommandHandler {
                 total = total ?? page.more.counts[state.word]
                 for timer in page.items {
                     found.counts[state, default: 0] += 1
-                    if timer.mayHaveRun, action.operation == .retry {
-                        found.mayHaveRun.append(timer.key)
+                    let item = action.item(for: timer.content)
+                    if timer.content.isUncertain, action.operation == .retry {
+                        found.mayHaveRun.append(item)
                     } else {
-                        found.keys.append(timer.key)
+                        found.items.append(item)
                     }
                 }
-                session.showProgress("\(found.keys.count) found")
+                session.showProgress("\(found.items.count) found")
                 cursor = page.next
             } while cursor != nil && found.counts[state, default: 0] < total ?? 0
         }
         return found
     }
 
-    private func perform(_ action: Action, onAll keys: [String]) async throws(Failure) {
-        let request = action.operation == .move ? Self.now.request : TimerRequest()
+    private func perform(_ action: Action, onAll items: [TimerItem]) async throws(Failure) {
         var results: [String: Int] = [:]
-        for batch in keys.slices(ofAtMost: TimerBatchRequest.limit) {
+        for batch in items.slices(ofAtMost: TimerBatchRequest.limit) {
             let body = TimerBatchRequest {
-                $0.items = batch.map { TimerItem(action.operation, $0, request) }
+                $0.items = Array(batch)
             }
             for item in try await api.changeOnce(Endpoints.changeTimers(given.job, body: body))
                 .response.items
@@ -147,13 +172,13 @@ struct TimerChanges: CommandHandler {
                 results[item.result.text, default: 0] += 1
                 for warning in item.warnings { session.warn(warning.text.sanitized) }
             }
-            session.showProgress("\(results.values.reduce(0, +)) of \(keys.count)")
+            session.showProgress("\(results.values.reduce(0, +)) of \(items.count)")
         }
         session.showProgress("")
         let unchanged = [TimerChangeView.Result.nothingToRetry, .wrongState, .overQuota]
             .compactMap { results[$0.word] }.reduce(0, +)
         let summary = [
-            "\((keys.count - unchanged).counted("timer")) \(action.outcome)",
+            "\((items.count - unchanged).counted("timer")) \(action.outcome)",
             results[TimerChangeView.Result.started.word].map {
                 "\($0) had already started and will not be retried"
             },
@@ -205,10 +230,17 @@ struct TimerChanges: CommandHandler {
                 .content
         case .rerun: return try await api.changeOnce(Endpoints.rerunTimer(path)).response.content
         case .retry:
-            if try await api.get(Endpoints.timer(path)).mayHaveRun {
+            if try await api.get(Endpoints.timer(path)).content.isUncertain {
                 try confirmRetry(ofUncertain: 1)
             }
-            return try await api.change(Endpoints.retryTimer(path)).response.content
+            return try await api.changeOnce(Endpoints.retryTimer(path)).response.content
         }
+    }
+}
+
+extension TimerView {
+    /// Whether the timer may have run before a restore; release 0.3.0 says so only by a reason code.
+    fileprivate var isUncertain: Bool {
+        mayHaveRun || state == .failed && reasons.contains { $0.code == "timer-in-doubt" }
     }
 }

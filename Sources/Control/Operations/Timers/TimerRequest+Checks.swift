@@ -93,7 +93,9 @@ extension TimerItem {
         var change: TimerChange
         // Requests with an empty body and one idempotency key must still differ in their stamps.
         switch operation.known ?? .set {
-        case .set: return TimerChange(.set(try request.setting(in: context, stamp: stamp)), key)
+        case .set:
+            change = TimerChange(.set(try request.setting(in: context, stamp: stamp)), key)
+            unused = TimerRequest()
         case .cancel:
             change = TimerChange(.cancel, key)
             change.stamp = isKeyed ? stamp : nil
@@ -111,6 +113,7 @@ extension TimerItem {
         if let field = unused.value.object?.keys.min() {
             throw .field(field, Problems.timers.fieldOnlyForSet())
         }
+        change.expectedState = expectedState?.known
         return change
     }
 }

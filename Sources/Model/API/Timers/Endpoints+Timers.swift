@@ -211,6 +211,7 @@ package struct TimerItem: PayloadStruct {
 
     package var key = ""
     package var operation = OpenEnum(Operation.set)
+    package var expectedState: OpenEnum<TimerState>?
     package var request = TimerRequest()
 
     package init() {}
@@ -229,6 +230,7 @@ package struct TimerItem: PayloadStruct {
                 \.operation,
                 "What to do with the timer; `move` takes `at` or `in`, and `set` all fields."
             ),
+            .optional("if_state", \.expectedState, "Change the timer only if it is in this state."),
         ],
         .fields(of: \.request)
     )

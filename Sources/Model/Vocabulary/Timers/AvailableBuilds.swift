@@ -45,14 +45,24 @@ package struct AvailableBuilds: Equatable, Sendable {
         deadline: Duration? = nil,
         fallback: BuildFallback = .allowed
     ) -> Int? {
-        let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
-        let hasGivenUp =
-            newestHere < build
-            && (fallback == .used && newest < build
-                || wait >= min(limit, deadline.map { $0 / 2 } ?? limit))
+        let hasGivenUp = hasGivenUp(on: build, after: wait, deadline: deadline, fallback: fallback)
         let lowest = hasGivenUp && fallback != .exhausted ? 0 : build
         guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { return nil }
         free[chosen]? -= 1
         return lowest
+    }
+
+    /// Whether a timer that has been due for `wait` should no longer expect a worker of `build`.
+    package func hasGivenUp(
+        on build: Int,
+        after wait: Duration,
+        deadline: Duration? = nil,
+        fallback: BuildFallback
+    ) -> Bool {
+        guard newestHere < build else { return false }
+        // The timer has already waited before an earlier attempt.
+        if newest < build, fallback != .allowed { return true }
+        let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
+        return wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
     }
 }

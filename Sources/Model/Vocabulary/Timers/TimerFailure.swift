@@ -21,12 +21,18 @@ package struct TimerFailure: Equatable, Sendable {
         let words = message.prefix { !$0.isNewline }.split(separator: " ").map { word in
             word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
         }
-        self.init(String(words.joined(separator: " ").prefix(Self.labelLength)), message: message)
+        self.init(
+            String(words.joined(separator: " ").sanitized.prefix(Self.labelLength)),
+            message: message
+        )
     }
 
     /// Whether the label or the message contains `text` as whole words, ignoring case.
+    ///
+    /// After a leading `=`, the text must be the whole label.
     package func matches(_ text: String) -> Bool {
-        [label, message].contains { $0.lowercased().containsWords(text.lowercased()) }
+        guard !text.hasPrefix("=") else { return label == text.dropFirst() }
+        return [label, message].contains { $0.lowercased().containsWords(text.lowercased()) }
     }
 }
 
@@ -52,6 +58,12 @@ extension TimerRecord {
         let message = last.ending.text.isEmpty ? nil : last.ending.text
         guard last.state == .failed else {
             return TimerFailure(last.state.rawValue, message: message)
+        }
+        // A successful status does not explain a failure, such as a body that did not match.
+        if case .httpStatus(200...299) = last.exit,
+            let detail = last.ending.reason?.omitting(last.exit)
+        {
+            return TimerFailure(message: detail.text, of: id.key)
         }
         if let exit = last.exit { return TimerFailure(exit.description, message: message) }
         return TimerFailure(message: message ?? last.state.rawValue, of: id.key)
