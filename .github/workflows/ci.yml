@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: ./testnet/packages bzip2
-      # It installs Helm and actionlint, which Debian does not have.
+      # It installs Helm, Kubernetes and actionlint, which Debian does not have.
       - if: matrix.targets == 'test-system'
         uses: mamba-org/setup-micromamba@v2
       - run: make ${{ matrix.targets }}

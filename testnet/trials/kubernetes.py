@@ -1,4 +1,4 @@
-"""A Kubernetes 1.34 of one machine, with a real kubelet, in a network without a way out. It needs root, and cgroups of version 1."""
+"""A Kubernetes 1.34 of one machine, with a real kubelet, in a network without a way out. It needs root."""
 
 import json
 import os
@@ -18,7 +18,7 @@ from cluster import ROOT, eventually
 ADDRESS = "10.77.0.1"
 SERVER = f"https://{ADDRESS}:6443"
 IMAGE = "localhost/box:1"
-CGROUP = f"rota-kubernetes-{os.getpid()}"
+CGROUP = f"rota-kubernetes-{secrets.token_hex(4)}"
 PROGRAMS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl", "helm"]
 PACKAGES = ["containerd", "runc", "containernetworking-plugins", "iptables", "iproute2", "busybox-static", "etcd-server", "socat"]
 
@@ -31,6 +31,11 @@ def enter_network() -> None:
         subprocess.run([ROOT / "testnet/packages", "postgresql", *PACKAGES], check=True)
         variables = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", "-u", *sys.argv], variables | {"ROTA_OWN_NETWORK": "yes"})
+    set_up_network()
+
+
+def set_up_network() -> None:
+    """Gives a new network namespace its loopback, and a bridge with ADDRESS."""
     # A bridge without an address of its own takes that of a Pod, and changes it when that goes.
     steps = ["link set lo up", "link add pods address 02:00:00:00:00:01 type bridge", f"address add {ADDRESS}/24 dev pods"]
     for step in [*steps, "link set pods up", "route add default dev pods"]:
@@ -108,6 +113,7 @@ class Kubernetes:
             "authentication": {"anonymous": {"enabled": True}, "webhook": {"enabled": False}},
             "authorization": {"mode": "AlwaysAllow"},
             "cgroupRoot": f"/{CGROUP}",
+            "clusterDNS": [ADDRESS],
             "evictionHard": {"memory.available": "100Mi"},
             "failSwapOn": False,
             "imageGCHighThresholdPercent": 100,
@@ -127,13 +133,13 @@ class Kubernetes:
 
     def make_cgroups(self) -> None:
         root = Path("/sys/fs/cgroup")
-        if not (root / "cpuset").is_dir():
-            sys.exit("This trial needs a machine with cgroups of version 1.")
-        folders = {(controller / CGROUP).resolve() for controller in root.iterdir()}
+        is_version_1 = (root / "cpuset").is_dir()
+        folders = {(hierarchy / CGROUP).resolve() for hierarchy in (root.iterdir() if is_version_1 else [root])}
         for folder in folders:
             folder.mkdir()
-        for name in ("cpuset.cpus", "cpuset.mems"):
-            (root / "cpuset" / CGROUP / name).write_text((root / "cpuset" / name).read_text())
+        if is_version_1:
+            for name in ("cpuset.cpus", "cpuset.mems"):
+                (root / "cpuset" / CGROUP / name).write_text((root / "cpuset" / name).read_text())
 
         def are_removed() -> bool:
             subprocess.run(["find", *folders, "-type", "d", "-delete"], capture_output=True)

@@ -26,6 +26,10 @@ class Page:
         return FENCE.sub("", self.text)
 
     @property
+    def blocks(self) -> list[str]:
+        return [text for _, text in FENCE.findall(self.text)]
+
+    @property
     def spans(self) -> list[str]:
         return [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", self.prose)]
 

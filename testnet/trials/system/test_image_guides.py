@@ -1,0 +1,72 @@
+"""The guides that run Rota from its images, with real Podman and a real Kubernetes. Their steps are in image_guides.py."""
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import conda_tools
+from cluster import PROGRAMS, ROOT
+
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("images")]
+
+# No process and no mount outlives a command that is started with these words.
+ISOLATED = ["unshare", "--mount", "--ipc", "--pid", "--mount-proc", "--kill-child", "catatonit", "--"]
+STEPS = [sys.executable, "-B", "-u", str(ROOT / "testnet/trials/image_guides.py")]
+
+
+def podman_settings(home: Path) -> dict[str, str]:
+    """Writes settings that keep Podman's state in `home`, and returns the variables that name them."""
+    (home / "storage.conf").write_text(f'[storage]\ndriver = "overlay"\ngraphroot = "{home}/storage"\nrunroot = "{home}/run"\n')
+    # The runtime and the limits suit a machine that is a container itself.
+    (home / "containers.conf").write_text(
+        f'[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "none"\nlock_type = "file"\ntmp_dir = "{home}/libpod"\n'
+        '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\nlog_driver = "k8s-file"\n'
+        f'[network]\nnetwork_backend = "netavark"\nnetwork_config_dir = "{home}/networks"\n'
+    )
+    return {"CONTAINERS_STORAGE_CONF": str(home / "storage.conf"), "CONTAINERS_CONF": str(home / "containers.conf")}
+
+
+def build_images(home: Path) -> None:
+    # The guide writes dist/ and .env, so it gets a copy of the repository.
+    shutil.copytree(ROOT, home / "rota", symlinks=True, ignore=shutil.ignore_patterns(".*", "bin", "dist"))
+    (home / "rota/.build").symlink_to(ROOT / ".build")
+    variables = {"ROTA_PROGRAMS": str(PROGRAMS), "XDG_CACHE_HOME": str(home / "cache"), "DPKG_DEB_COMPRESSOR_TYPE": "none"}
+    subprocess.run([*ISOLATED, *STEPS, "build"], cwd=home / "rota", env=os.environ | podman_settings(home) | variables, check=True)
+    shutil.rmtree(home / "cache")
+
+
+@pytest.fixture(scope="module")
+def home(root: None) -> Iterator[Path]:
+    """The home folder of a reader who has built the images from the programs under test."""
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o755)
+        build_images(Path(folder))
+        yield Path(folder)
+
+
+def follow(part: str, home: Path, *tools: str) -> None:
+    """Runs one part of image_guides.py, in a network that has no way out."""
+    path = [PROGRAMS, *(Path(tool).parent for tool in tools), "/usr/sbin", "/usr/bin"]
+    with tempfile.TemporaryDirectory() as scratch:
+        os.chmod(scratch, 0o755)
+        variables = podman_settings(home) | {"PATH": ":".join(map(str, path)), "HOME": scratch, "TMPDIR": scratch, "LANG": "C.UTF-8"}
+        subprocess.run(["unshare", "--net", *ISOLATED, *STEPS, part], cwd=home / "rota", env=variables, check=True)
+
+
+def test_compose_starts_a_cluster(home: Path) -> None:
+    follow("compose", home)
+
+
+def test_a_container_joins_and_runs_a_program_from_the_dockerfile(home: Path) -> None:
+    follow("join", home)
+
+
+def test_the_kubernetes_guide_works_from_install_to_uninstall(home: Path) -> None:
+    kubelet = conda_tools.find("kubelet", "kubernetes-server=1.34", "kubernetes-client=1.34")
+    follow("helm", home, kubelet, conda_tools.find("helm", "kubernetes-helm"))
