@@ -260,8 +260,8 @@ package protocol LeaseStore: Sendable {
     ///
     /// Each timer is linearizable, so cancelling and claiming it are mutually exclusive. Rules 3, 4
     /// and 6 hold for each key. Any order except a claim may be retried after an unknown outcome;
-    /// the timers that such a claim won are found among the running ones by its nonce. etcd splits
-    /// a large order into several commits; if one is blocked, the results cover only the first
+    /// the timers that such a claim won are found among the running ones by its nonce. A large
+    /// order is split into several commits; if one is blocked, the results cover only the first
     /// items.
     ///
     /// - Throws: ``StoreError/sessionLost`` for a claim.
@@ -269,7 +269,8 @@ package protocol LeaseStore: Sendable {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome
-    func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord]
+    /// Reads timers up to about `bytes`, and at least one; a read by hash is never cut.
+    func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage
     /// Summarizes timers, at a cost that grows with their jobs, and on etcd also with the timers.
     func timerSummary() async throws(StoreError) -> TimerSummary
     /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.

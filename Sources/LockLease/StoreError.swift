@@ -33,6 +33,17 @@ package enum StoreError: Error, Equatable, Sendable {
 }
 
 extension StoreError {
+    /// This error for a partly applied call, whose outcome is unknown even if the rest definitely
+    /// failed.
+    package var partlyApplied: Self {
+        switch self {
+        case .unavailable(let why), .full(let why), .tooLarge(let why): .unknown(why)
+        case .unknown, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
+            .historyRegressed, .anotherStore, .corrupt, .incompatible, .ledgerChanged:
+            self
+        }
+    }
+
     /// Returns `error` itself if it is a store error, and otherwise reports it as `unavailable`.
     package init(converting error: any Error) { self = error as? Self ?? .unavailable("\(error)") }
 }

@@ -137,7 +137,9 @@ extension FakeStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
-    package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
+    package func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {
+        TimerPage([], isCut: false)
+    }
     package func timerSummary() async throws(StoreError) -> TimerSummary {
         TimerSummary(at: .epoch)
     }

@@ -48,6 +48,14 @@ import Vocabulary
         #expect(found.allSatisfy(journal.isOfThisBoot))
     }
 
+    @Test func `a run with a large payload is found again, without the payload`() throws {
+        let order = RunOrder.shell("cat")
+        var sent = order
+        sent.grant.inputs[InputName.payload] = String(repeating: "\u{1}", count: 1 << 20)
+        try RunJournal(dataFolder: folder).recordIntent(sent)
+        #expect(try RunJournal(dataFolder: folder).entries.map(\.order) == [order])
+    }
+
     /// The runner of the next release reads them.
     @Test func `the lines keep their form`() throws {
         let journal = try RunJournal(dataFolder: folder)

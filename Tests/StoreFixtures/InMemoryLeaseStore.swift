@@ -200,7 +200,9 @@ package actor InMemoryLeaseStore: LeaseStore {
         }
     }
 
-    package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
+    package func timerPage(_ query: TimerQuery, bytes: Int) -> TimerPage {
+        model.timerPage(query, bytes: bytes)
+    }
     package func timerSummary() -> TimerSummary { model.timerSummary(at: clock()) }
 
     package func steer(

@@ -67,6 +67,17 @@ extension StoreModel {
         }
     }
 
+    func timerPage(_ query: TimerQuery, bytes: Int) -> TimerPage {
+        if case .withHash = query { return TimerPage(timers(query), isCut: false) }
+        var page: [TimerRecord] = []
+        var size = 0
+        for timer in timers(query) where size < bytes {
+            page.append(timer)
+            size += timer.plan.data.byteCount
+        }
+        return TimerPage(page, isCut: size >= bytes)
+    }
+
     func timerSummary(at now: Instant) -> TimerSummary {
         var summary = TimerSummary(at: now)
         // Avoids hashing, because a simulated node calls this every two seconds.

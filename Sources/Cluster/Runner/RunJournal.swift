@@ -31,14 +31,14 @@ package final class RunJournal {
         var report: RunReport?
     }
 
-    /// The journal entry for an order that is about to start, without the order's secrets.
+    /// The journal entry for an order that is about to start, without secrets or a large payload.
     struct Intent: Sendable {
         let run: RunID
         fileprivate let line: String
 
         /// Encodes `order`, on any thread.
         ///
-        /// `request` is the line in which it arrived, reused verbatim unless it contains secrets.
+        /// `request` is the line in which it arrived, reused verbatim if nothing is left out.
         init(_ order: RunOrder, from request: [UInt8]? = nil) {
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID)]
@@ -46,7 +46,11 @@ package final class RunJournal {
             var order = order
             // These hold the executors' access tokens, and a restarted runner calls no executor.
             let executors = order.grant.inputs.removeValue(forKey: ExecutorTask.executorsInput)
-            if let request, request.first == UInt8(ascii: "{"), executors == nil,
+            // A restarted runner starts no task, and the whole journal must fit into memory.
+            let isLarge =
+                order.grant.inputs[InputName.payload]?.utf8.count ?? 0 > TimerData.byteLimit
+            if isLarge { order.grant.inputs[InputName.payload] = nil }
+            if let request, request.first == UInt8(ascii: "{"), executors == nil, !isLarge,
                 order.secrets.values.isEmpty
             {
                 let members = JSON.bytes(step.value).dropLast() + ",".utf8 + request.dropFirst()
@@ -130,7 +134,7 @@ package final class RunJournal {
             let text = line.dropFirst(run.text.count + 1)
             if text == Self.forgotten {
                 found[run] = nil
-            } else if let value = JSON.parseIfValid(Array(text.utf8)) {
+            } else if let value = JSON.parseIfValid(Array(text.utf8), limit: .max) {
                 // A line truncated by a crash or a full disk is ignored.
                 found[run, default: Entry(run: run)].apply(Step(value))
             }

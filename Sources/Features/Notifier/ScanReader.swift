@@ -193,8 +193,7 @@ struct ScanReader: Sendable {
         var runs: [RunRecord] = []
         let busy = summary.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
         for uid in busy.shuffled().prefix(20) {
-            let timers = try await host.store.timers(.page(uid, .running, after: nil, limit: 100))
-            runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }
+            runs += try await host.store.openTimerRuns(of: uid, limit: 100).reversed()
         }
         return runs
     }

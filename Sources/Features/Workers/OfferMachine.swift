@@ -51,7 +51,7 @@ package struct OfferMachine: Sendable {
     ///
     /// Each payload appears twice, escaping can grow it sixfold, and the Swift library reads 128
     /// MiB.
-    private static let payloadBytes = 8 << 20
+    private static let payloadBytes = 2 << 20
 
     private var workers: [WorkerID: Worker] = [:]
     private var tableUsage = WorkerTableUsage()

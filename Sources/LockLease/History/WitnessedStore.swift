@@ -327,8 +327,14 @@ extension WitnessedStore {
         try await writing { try await $0.timers(order, posting: writes) }
     }
 
-    package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] {
-        try await readingNamed { try await $0.timers(query) }
+    package func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {
+        var isCut = false
+        let timers: [TimerRecord] = try await readingNamed { store in
+            let page = try await store.timerPage(query, bytes: bytes)
+            isCut = page.isCut
+            return page.timers
+        }
+        return TimerPage(timers, isCut: isCut)
     }
 
     package func timerSummary() async throws(StoreError) -> TimerSummary {

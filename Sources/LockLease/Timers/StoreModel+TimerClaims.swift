@@ -3,9 +3,6 @@
 internal import Vocabulary
 
 extension StoreModel {
-    /// The limit on timer data in one claim, so that its commit fits every store.
-    private static let claimBytes = 512 << 10
-
     /// Starts due timers of `job` on `node` as limits allow, and reports when to claim again.
     mutating func claim(
         _ claim: TimerClaim,
@@ -54,8 +51,9 @@ extension StoreModel {
         call.outcome.blocker = admission.blocker
         let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
         let claimableTimes = (left + timerFacts.ahead).map(claim.claimableTime)
-        // If the limit was reached, more timers may be due than were loaded.
-        let next = !due.isEmpty && due.count == claim.limit ? now : claimableTimes.min()
+        // If a limit was reached, more timers may be due than were loaded.
+        let isLimited = due.count == claim.limit || timerFacts.isCut
+        let next = !due.isEmpty && isLimited ? now : claimableTimes.min()
         call.outcome.next =
             admission.retry
             ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
@@ -85,7 +83,7 @@ extension StoreModel {
         // Two timers with the same `keyHash` would get the same run id.
         var hashes: Set<TimerHash> = []
         var bytes = 0
-        for found in due where bytes < Self.claimBytes {
+        for found in due where bytes < TimerClaim.byteLimit {
             guard var timer = timer(found.id, call) else { continue }
             bytes += timer.plan.data.byteCount
             let wait = (timer.firstDueTime ?? timer.at).duration(to: now)

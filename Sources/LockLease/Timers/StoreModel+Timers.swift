@@ -10,6 +10,8 @@ package struct TimerFacts {
     ///
     /// They only serve to tell the node when to claim again, so the earliest ones are enough.
     package var ahead: [TimerPosition] = []
+    /// Whether loading ended at the size limit, so that more timers may be due.
+    var isCut = false
 }
 
 /// When an operator last accepted a store that had lost recent writes, which began a new epoch.

@@ -23,19 +23,14 @@ extension LeaseStore {
     package func timerFailures(of job: UID) async throws(StoreError) -> TimerFailureCounts {
         var counts = TimerFailureCounts()
         var (read, bytes) = (0, 0)
-        var after: TimerPosition?
-        while case let page = try await timers(.page(job, .failed, after: after, limit: 200)),
-            !page.isEmpty
-        {
+        try await scanTimers(of: job, .failed) { timer in
             counts.isPartial =
                 read >= TimerFailureCounts.timerLimit || bytes >= TimerFailureCounts.byteLimit
-            if counts.isPartial { break }
-            for timer in page {
-                if let label = timer.failure?.label { counts.failed[label, default: 0] += 1 }
-                bytes += timer.plan.data.byteCount
-            }
-            read += page.count
-            after = page.last?.position
+            if counts.isPartial { return false }
+            if let label = timer.failure?.label { counts.failed[label, default: 0] += 1 }
+            bytes += timer.plan.data.byteCount
+            read += 1
+            return true
         }
         var range = LedgerRange(under: "\(TimerRecord.retryPrefix)\(job)/")
         read = 0

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// One change to timers of one job; the store makes it in one commit.
+/// One change to timers of one job; the store makes it in one commit unless it is too large.
 package struct TimerOrder: Equatable, Sendable {
     package enum Action: Equatable, Sendable {
         /// Applies changes in order; `capacity` is how many more timers may be created.
@@ -47,8 +47,18 @@ package struct TimerOrder: Equatable, Sendable {
 
     package var claim: TimerClaim? { if case .claim(let claim) = action { claim } else { nil } }
 
+    /// Whether the order has several items, and therefore ``halves``.
+    package var isDivisible: Bool {
+        switch action {
+        case .change(let changes, _, _): changes.count > 1
+        case .finish(let ends): ends.count > 1
+        case .restore(let timers): timers.count > 1
+        case .claim, .kill, .purge: false
+        }
+    }
+
     /// The order split in two, if it is too large for a store; `nil` if it has only one item.
-    package var halves: (Self, Self)? {
+    var halves: (Self, Self)? {
         func split<Item>(_ items: [Item], _ action: ([Item]) -> Action) -> (Self, Self)? {
             guard items.count > 1 else { return nil }
             let middle = items.count / 2
@@ -67,7 +77,7 @@ package struct TimerOrder: Equatable, Sendable {
     }
 
     /// Returns the order with its `capacity` reduced by the timers that `outcome` added.
-    package func following(_ outcome: TimerOutcome) -> Self {
+    func following(_ outcome: TimerOutcome) -> Self {
         guard case .change(let changes, let revision, let capacity) = action else { return self }
         return Self(
             .change(changes, revision: revision, capacity: capacity - outcome.added),
@@ -158,14 +168,24 @@ package struct TimerResponse: Equatable, Sendable {
     }
 
     package let result: Result
-    /// The timer's state after the change.
+    /// The timer's state after the change, without payloads, so that a batch's results are small.
     package let timer: TimerRecord?
+
+    init(result: Result, timer: TimerRecord?) {
+        var timer = timer
+        timer?.plan.data.payload = ""
+        timer?.next?.data.payload = ""
+        self.result = result
+        self.timer = timer
+    }
 }
 
 /// A node's request to start the timers that are due.
 package struct TimerClaim: Equatable, Sendable {
     /// How far ahead an outcome reports upcoming timers.
     package static let horizon = Duration.seconds(10)
+    /// The timer data at which a claim ends, so that its commit fits every store.
+    package static let byteLimit = 512 << 10
 
     package var session: SessionID
     /// The job's revision as the node knows it.
@@ -254,7 +274,7 @@ package struct TimerOutcome: Equatable, Sendable {
     }
 
     /// Merges in the outcome of the second half of a split order.
-    package mutating func append(_ other: Self) {
+    mutating func append(_ other: Self) {
         blocker = blocker ?? other.blocker
         responses += other.responses
         ends += other.ends

@@ -105,12 +105,10 @@ extension LeaseStore {
         through: Instant
     ) async throws(StoreError) -> RunningTimers {
         var found = RunningTimers()
-        var after: TimerPosition?
-        repeat {
-            let page = try await timers(.page(job, .running, after: after, limit: 200))
-            found.add(page, through: through)
-            after = page.count == 200 ? page.last?.position : nil
-        } while after.map({ $0.at <= through }) == true
+        try await scanTimers(of: job, .running) { timer in
+            found.add([timer], through: through)
+            return timer.at <= through
+        }
         guard !found.runs.isEmpty else { return found }
         found.liveSessions = Set(try await sessions().filter(\.isLive).map(\.id))
         return found
@@ -124,14 +122,22 @@ extension LeaseStore {
         var runs: [RunRecord] = []
         for (uid, job) in try await timerSummary().jobs where job.counts[.running] != nil {
             if let tenant, let name = job.name, name.tenant != tenant { continue }
-            var after: TimerPosition?
-            repeat {
-                let page = try await timers(.page(uid, .running, after: after, limit: 200))
-                runs += page.compactMap { timer in timer.run.map(timer.record) }
-                after = page.count == 200 ? page.last?.position : nil
-            } while after != nil
+            runs += try await openTimerRuns(of: uid)
         }
         return runs.filter { $0.name.tenant == tenant ?? $0.name.tenant }
+    }
+
+    /// Returns the oldest open runs of the timers of `job`, at most `limit`.
+    package func openTimerRuns(
+        of job: UID,
+        limit: Int = .max
+    ) async throws(StoreError) -> [RunRecord] {
+        var runs: [RunRecord] = []
+        try await scanTimers(of: job, .running, limit: limit) { timer in
+            if let run = timer.run { runs.append(timer.record(of: run)) }
+            return true
+        }
+        return runs
     }
 
     /// Returns the sessions, with timer runs included in their counts of open runs.

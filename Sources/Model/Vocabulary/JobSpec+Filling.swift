@@ -9,7 +9,13 @@ extension JobSpec {
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
     package func checkFilledSize(with values: [String: String]) throws(ValidationError) {
         // A node holds the payloads of many runs, and sends up to a thousand in one response.
-        let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
+        var limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
+        // A large webhook body must fit once, also with its quotes escaped.
+        if task.app != nil, let size = values[InputName.payload]?.utf8.count,
+            size > TimerData.byteLimit
+        {
+            limit += 2 * size
+        }
         var budget = ByteBudget(limit)
         for template in taskTemplates {
             let remaining = budget.remaining

@@ -38,11 +38,16 @@ package struct ListPage<Item> {
     package mutating func skip(bytes: Int, cursor: String) -> Bool {
         // One more for the comma between items.
         guard items.count < limit, budget.spend(bytes + 1) || lastCursor == nil else {
-            next = lastCursor
-            return false
+            return end()
         }
         lastCursor = cursor
         return true
+    }
+
+    /// Ends the page after the last item that was added or skipped, and returns `false`.
+    package mutating func end() -> Bool {
+        next = lastCursor
+        return false
     }
 }
 

@@ -2,7 +2,7 @@
 
 package import LockLease
 internal import Postgres
-package import Vocabulary
+internal import Vocabulary
 
 extension PostgresLeaseStore {
     /// Carries out `order` on a job's timers, and stores the key-value records `writes` with it.
@@ -16,13 +16,15 @@ extension PostgresLeaseStore {
             case .finish: "ends"
             case .change, .kill, .purge, .restore: "changes"
             }
-        return try await inTimerLane(for: kind) { lane throws(StoreError) in
-            try await lane.execute(order, posting: writes)
+        return try await order.inParts(posting: writes) { part, writes throws(StoreError) in
+            try await inTimerLane(for: kind) { lane throws(StoreError) in
+                try await lane.execute(part, posting: writes)
+            }
         }
     }
 
-    package func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
-        try client.read([TimerStatements.step(for: query)])[0].timers()
+    package func timerPage(_ query: TimerQuery, bytes: Int) throws(StoreError) -> TimerPage {
+        try client.read([TimerStatements.step(for: query, bytes: bytes)])[0].timerPage()
     }
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
@@ -71,7 +73,7 @@ extension PostgresLeaseStore {
             .ledger([HistoryAcceptance.key]),
             .plain(Step(Self.limitedTenants, [jobs])),
             SliceRead(step: TimerStatements.lock(for: order, clock: clock)) { slice, rows in
-                for timer in try rows.timers() { slice.model.add(timer) }
+                try slice.model.add(rows.timerPage(), for: order)
             },
             clockRead,
         ]
@@ -95,8 +97,9 @@ extension PostgresLeaseStore {
 }
 
 extension Rows {
-    fileprivate func timers() throws(StoreError) -> [TimerRecord] {
-        try all("a timer") { $0.timer() }
+    fileprivate func timerPage() throws(StoreError) -> TimerPage {
+        let isCut = map { $0.integer(3) == 1 }.contains(true)
+        return TimerPage(try all("a timer") { $0.timer() }, isCut: isCut)
     }
 
     fileprivate func timerPositions() throws(StoreError) -> [TimerPosition] {

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Timer statements, each written to fit only one index, since a plan made on an empty table is
 /// reused.
 enum TimerStatements {
-    private static let select = "SELECT job, key, body FROM timer"
+    private static let select = "SELECT job, key, body, at, mark FROM timer"
     private static let isWaiting = "job=$1 AND state=\(TimerState.waiting.code)"
     /// SQL for whether a timer is in the hash buckets (lanes) in which the node claims first.
     private static let isInLanes = "($2 >> (mark % \(TimerLanes.count))::int4) & 1=1"
@@ -28,20 +28,52 @@ enum TimerStatements {
         LEFT JOIN cursor ON uid=job AND deleted_at IS NULL
         """
 
-    static func step(for query: TimerQuery) -> Step {
+    /// Wraps `sql` so that its rows end with the one that reaches `bytes`, which a 1 marks.
+    ///
+    /// `octet_length` does not fetch a large value, so the other rows cost little.
+    private static func bounded(
+        _ sql: String,
+        _ values: [Parameter],
+        by order: String,
+        bytes: Int
+    ) -> Step {
+        let limit = "$\(values.count + 1)::int8"
+        return Step(
+            """
+            SELECT job, key, body, (total>=\(limit))::int4::int8 FROM (
+                SELECT *, sum(octet_length(body))
+                    OVER (ORDER BY \(order) ROWS UNBOUNDED PRECEDING) AS total
+                FROM (\(sql)) AS found) AS sized
+            WHERE total-octet_length(body)<\(limit) ORDER BY \(order)
+            """,
+            values + [.integer(bytes)]
+        )
+    }
+
+    static func step(for query: TimerQuery, bytes: Int) -> Step {
         switch query {
         case .withHash(let hash):
-            Step("\(select) WHERE mark=$1 ORDER BY job, key", [.integer(hash.rawValue)])
-        case .all(let after, let limit):
             Step(
+                "SELECT job, key, body, 0::int8 FROM timer WHERE mark=$1 ORDER BY job, key",
+                [.integer(hash.rawValue)]
+            )
+        case .all(let after, let limit):
+            bounded(
                 "\(select) WHERE (mark, job, key)>($1, $2, $3) ORDER BY mark, job, key LIMIT $4",
                 [
                     .integer(after?.keyHash.rawValue ?? -1), .text(after?.job.text ?? ""),
                     .text(after?.key.text ?? ""), .integer(max(0, limit)),
-                ]
+                ],
+                by: "mark, job, key",
+                bytes: bytes
             )
         case .page(let job, let state, let after, let limit):
-            Step(page, values(job, state, after: after, limit: limit))
+            bounded(
+                page,
+                values(job, state, after: after, limit: limit),
+                by: "at, mark",
+                bytes: bytes
+            )
         }
     }
 
@@ -49,7 +81,7 @@ enum TimerStatements {
     static func lock(for order: TimerOrder, clock: Parameter) -> Step {
         switch order.action {
         case .claim(let claim):
-            Step(
+            bounded(
                 """
                 \(select) WHERE \(isWaiting) AND at BETWEEN $4 AND \(start)
                 AND (at<=\(start)-$5 OR \(isInLanes))
@@ -59,17 +91,23 @@ enum TimerStatements {
                     .text(order.job), .integer(Int64(claim.lanes.rawValue)), clock,
                     .instant(claim.earliest),
                     .integer(claim.takeoverDelay.milliseconds), .integer(max(0, claim.limit)),
-                ]
+                ],
+                by: "at, mark",
+                bytes: order.readBytes
             )
         case .purge(let state, _, let limit):
-            Step(
+            bounded(
                 page + " FOR UPDATE SKIP LOCKED",
-                values(order.job, state, after: nil, limit: limit)
+                values(order.job, state, after: nil, limit: limit),
+                by: "at, mark",
+                bytes: order.readBytes
             )
         case .change, .finish, .kill, .restore:
-            Step(
+            bounded(
                 "\(select) WHERE mark=ANY($1) AND job||''=$2 ORDER BY mark, job, key FOR UPDATE",
-                [.integers(order.ids.map(\.keyHash.rawValue)), .text(order.job)]
+                [.integers(order.ids.map(\.keyHash.rawValue)), .text(order.job)],
+                by: "mark, job, key",
+                bytes: order.readBytes
             )
         }
     }

@@ -2,11 +2,20 @@
 
 package import LockLease
 internal import SQLite
-package import Vocabulary
+internal import Vocabulary
 
 extension SQLiteLeaseStore {
     /// Executes a command that changes a job's timers, in one transaction with `writes`.
     package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome {
+        try await order.inParts(posting: writes) { part, writes throws(StoreError) in
+            try execute(part, posting: writes)
+        }
+    }
+
+    private func execute(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
@@ -17,8 +26,10 @@ extension SQLiteLeaseStore {
         }
     }
 
-    package func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
-        try file().timers(query)
+    package func timerPage(_ query: TimerQuery, bytes: Int) throws(StoreError) -> TimerPage {
+        var remaining = bytes
+        let timers = try file().timers(query, &remaining)
+        return TimerPage(timers, isCut: remaining <= 0)
     }
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
@@ -57,28 +68,36 @@ extension StoreFile {
         try load(job: order.job, into: &model)
         model.ledger[HistoryAcceptance.key] = try ledger(HistoryAcceptance.key)
         var found: [TimerRecord] = []
-        for id in order.ids { found += try timers(.withHash(id.keyHash)) }
+        var remaining = order.readBytes
+        for id in order.ids where remaining > 0 {
+            found += try timers("WHERE mark=? AND job=? AND key=?", id.values, &remaining)
+        }
         if case .purge(let state, _, let limit) = order.action {
-            found = try timers(.page(order.job, state, after: nil, limit: limit))
+            found = try timers(.page(order.job, state, after: nil, limit: limit), &remaining)
         }
         if let claim = order.claim {
             try load(session: claim.session, into: &model)
             try loadQuotas(into: &model)
-            found = try due(for: claim, of: order.job, at: now)
+            found = try due(for: claim, of: order.job, at: now, &remaining)
             model.timerFacts.ahead = try upcomingTimers(of: claim, order.job, at: now)
             model.timerFacts.number = try meta().writes
         }
-        for timer in found { model.add(timer) }
+        try model.add(TimerPage(found, isCut: remaining <= 0), for: order)
     }
 
-    fileprivate func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
-        switch query {
+    fileprivate func timers(
+        _ query: TimerQuery,
+        _ remaining: inout Int
+    ) throws(StoreError) -> [TimerRecord] {
+        if case .withHash = query { remaining = .max }
+        return switch query {
         case .withHash(let hash):
-            try timers("WHERE mark=? ORDER BY job, key", [.integer(hash.rawValue)])
+            try timers("WHERE mark=? ORDER BY job, key", [.integer(hash.rawValue)], &remaining)
         case .all(let after, let limit):
             try timers(
                 "WHERE (mark, job, key)>(?, ?, ?) ORDER BY mark, job, key LIMIT ?",
-                (after?.values ?? [.integer(-1), .text(""), .text("")]) + [.integer(max(0, limit))]
+                (after?.values ?? [.integer(-1), .text(""), .text("")]) + [.integer(max(0, limit))],
+                &remaining
             )
         case .page(let job, let state, let after, let limit):
             try timers(
@@ -86,14 +105,20 @@ extension StoreFile {
                 [
                     .text(job.text), .integer(state.code), .instant(after?.at ?? .startOfTime),
                     .integer(after?.keyHash.rawValue ?? -1), .integer(max(0, limit)),
-                ]
+                ],
+                &remaining
             )
         }
     }
 
     /// The due timers in the claiming node's lanes, and those in any lane that are overdue by the
     /// takeover delay.
-    private func due(for claim: TimerClaim, of job: UID, at now: Instant) throws -> [TimerRecord] {
+    private func due(
+        for claim: TimerClaim,
+        of job: UID,
+        at now: Instant,
+        _ remaining: inout Int
+    ) throws -> [TimerRecord] {
         try timers(
             """
             \(Self.inOrder) AND at BETWEEN ? AND ? AND (at<=? OR \(Self.isInLanes))
@@ -104,7 +129,8 @@ extension StoreFile {
                 .instant(now),
                 .instant(now - claim.takeoverDelay),
                 .integer(Int64(claim.lanes.rawValue)), .integer(max(0, claim.limit)),
-            ]
+            ],
+            &remaining
         )
     }
 
@@ -132,25 +158,49 @@ extension StoreFile {
         return positions
     }
 
-    private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]
-    {
-        try decodeAll("a timer", "SELECT job, key, body FROM timer \(clause)", values) {
-            $0.timer($1)
+    /// Reads timers, and subtracts their sizes from `remaining`, until that is used up.
+    private func timers(
+        _ clause: String,
+        _ values: [SQLValue],
+        _ remaining: inout Int
+    ) throws(StoreError) -> [TimerRecord] {
+        let sql = "SELECT \(StoreSchema.timerColumns) FROM timer \(clause)"
+        var timers: [TimerRecord] = []
+        var isValid = true
+        try withStoreErrors {
+            try connection.scan(sql, values) { row in
+                let timer = row.decoded { $0.timer($1) }
+                if let timer { timers.append(timer) } else { isValid = false }
+                remaining -= Int(row.integer(3))
+                return remaining > 0
+            }
         }
+        guard isValid else { throw .corrupt("\(path): cannot decode the row of a timer") }
+        return timers
     }
 
     func putTimers(_ delta: StoreDelta, from before: StoreModel) throws {
         guard let job = (delta.timers.put.first?.key ?? delta.timers.removed.first)?.job else {
             return
         }
+        for id in delta.timers.removed + delta.timers.put.map(\.key)
+        where before.timers[id]?.isLarge == true {
+            try run("DELETE FROM large_timer WHERE mark=? AND job=? AND key=?", id.values)
+        }
         for id in delta.timers.removed {
             try run("DELETE FROM timer WHERE mark=? AND job=? AND key=?", id.values)
         }
         for timer in delta.timers.put.map(\.value) {
             let rest: [SQLValue] = [
-                .integer(timer.state.code), .instant(timer.at), .blob(timer.bytes),
+                .integer(timer.state.code), .instant(timer.at),
+                .blob(timer.isLarge ? [] : timer.bytes),
             ]
             try run("REPLACE INTO timer VALUES(?, ?, ?, ?, ?, ?)", timer.id.values + rest)
+            guard timer.isLarge else { continue }
+            try run(
+                "REPLACE INTO large_timer VALUES(?, ?, ?, ?)",
+                timer.id.values + [.blob(timer.bytes)]
+            )
         }
         for (state, change) in delta.timerCounts(from: before) {
             try run(

@@ -106,7 +106,7 @@ extension MovedKind {
         case .runs: ("run", StoredRun.columns, "id")
         case .starts: ("pending", PendingTrigger.columns, "id")
         case .skips: ("skip", "since, through, count, reason, at, uid", "uid")
-        case .timers: ("timer INDEXED BY timer_place", "job, key, body", "job")
+        case .timers: ("timer INDEXED BY timer_place", StoreSchema.timerColumns, "job")
         case .requests: ("request", "id, outcome", "number")
         }
     }

@@ -42,6 +42,9 @@ enum StoreSchema {
         """
 
     /// The table of timers, keyed by hash (`mark`), and their counts per job and state.
+    ///
+    /// A large timer has an empty `body`, and a row in `large_timer`. A search of a table without
+    /// row ids reads the whole of each row that it compares, which would slow down all timers.
     private static let timers = """
         CREATE TABLE IF NOT EXISTS timer(
             mark INTEGER NOT NULL, job TEXT NOT NULL, key TEXT NOT NULL,
@@ -49,11 +52,26 @@ enum StoreSchema {
             PRIMARY KEY(mark, job, key)
         ) STRICT, WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS timer_place ON timer(job, state, at, mark);
+        CREATE TABLE IF NOT EXISTS large_timer(
+            mark INTEGER NOT NULL, job TEXT NOT NULL, key TEXT NOT NULL, body BLOB NOT NULL,
+            PRIMARY KEY(mark, job, key)
+        ) STRICT;
         CREATE TABLE IF NOT EXISTS timer_count(
             job TEXT NOT NULL, state INTEGER NOT NULL, count INTEGER NOT NULL,
             PRIMARY KEY(job, state)
         ) STRICT, WITHOUT ROWID;
         """
+
+    /// The job, the key, the body and the body's size of a row of `timer`.
+    static let timerColumns = "job, key, \(ofTimer("body")), \(ofTimer("length(body)"))"
+
+    /// SQL that evaluates `expression` in the table that has the timer's body.
+    private static func ofTimer(_ expression: String) -> String {
+        """
+        CASE WHEN length(body)>0 THEN \(expression) ELSE (SELECT \(expression) FROM large_timer
+            WHERE mark=timer.mark AND job=timer.job AND key=timer.key) END
+        """
+    }
 
     /// The BLOB columns that a file created by an older release may lack.
     static let addedColumns = [(table: "cursor", name: "flow"), (table: "run", name: "given")]

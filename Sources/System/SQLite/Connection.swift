@@ -77,6 +77,18 @@ package final class Connection {
         return results
     }
 
+    /// Runs one statement with `values` and hands rows to `accept` until it returns `false`.
+    package func scan(
+        _ sql: String,
+        _ values: [SQLValue],
+        while accept: (borrowing Row) -> Bool
+    ) throws(SQLiteError) {
+        let statement = try prepare(sql)
+        defer { statement.reset() }
+        try statement.bind(values)
+        while try statement.step(), accept(statement.row) {}
+    }
+
     /// Reads one more row of `sql` at each call; after `nil` it begins again with the first.
     package func next<Result>(
         _ sql: String,

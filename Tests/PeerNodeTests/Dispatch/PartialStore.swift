@@ -75,7 +75,9 @@ extension PartialStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
-    func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
+    func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {
+        TimerPage([], isCut: false)
+    }
     func timerSummary() async throws(StoreError) -> TimerSummary { TimerSummary(at: .epoch) }
     func steer(
         _ order: FlowOrder,

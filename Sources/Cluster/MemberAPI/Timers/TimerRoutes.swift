@@ -16,6 +16,8 @@ package import Vocabulary
 package struct TimerRoutes: Sendable {
     /// The approximate size of a stored timer without its data, which bounds a filtered listing.
     private static let recordBytes = 200
+    /// The timer data that is read for one page of a list, including the payloads that it omits.
+    private static let listReadBytes = 16 << 20
 
     private let operations: Operations
     private let member: NodeName
@@ -180,6 +182,7 @@ package struct TimerRoutes: Sendable {
         let limit = request.query.page.limit ?? 100
         var page = ListPage<Encoded<TimerView>>(limit: limit)
         let query = request.query
+        var budget = ByteBudget(Self.listReadBytes)
         // Within a state, timers are ordered by time, so the time filters bound what is read.
         let first = query.since.map {
             TimerPosition(at: $0 - .milliseconds(1), keyHash: TimerHash(0))
@@ -195,8 +198,9 @@ package struct TimerRoutes: Sendable {
             ) { timer in
                 guard timer.at <= query.until ?? .endOfTime else { return false }
                 let cursor = TimerCursor(timer).text
+                guard budget.spend(timer.plan.data.byteCount) else { return page.end() }
                 return query.selects(timer)
-                    ? page.add(TimerView(timer, of: key.name, at: now), cursor: cursor)
+                    ? page.add(TimerView(listing: timer, of: key.name, at: now), cursor: cursor)
                     : page.skip(bytes: Self.recordBytes + timer.plan.data.byteCount, cursor: cursor)
             }
         }

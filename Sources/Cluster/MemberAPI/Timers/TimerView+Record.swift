@@ -6,6 +6,18 @@ internal import LockLease
 internal import Vocabulary
 
 extension TimerView {
+    /// Creates the view for a list, which has only the size of a large payload.
+    init(listing timer: TimerRecord, of job: String, at now: Instant) {
+        let size = timer.plan.data.payload.utf8.count
+        let isOmitted = size > TimerData.byteLimit
+        self.init(
+            isOmitted ? modified(timer) { $0.plan.data.payload = "" } : timer,
+            of: job,
+            at: now
+        )
+        if isOmitted { omittedPayloadBytes = size }
+    }
+
     /// Creates the view; `wait` is what blocks the timer on all nodes, now or when it is due.
     init(_ timer: TimerRecord, of job: String, at now: Instant, wait: Reason? = nil) {
         self.init()

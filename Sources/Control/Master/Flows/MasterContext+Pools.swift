@@ -24,8 +24,7 @@ extension MasterContext {
             && runs.count < Self.poolUseLimit
         {
             runs += try await withStore { store in
-                try await store.timers(.page(job, .running, after: nil, limit: Self.poolUseLimit))
-                    .flatMap { $0.attempts.filter(\.state.isOpen).map($0.record) }
+                try await store.openTimerRuns(of: job, limit: Self.poolUseLimit)
             }
         }
         let (starts, due) = try await withStore { store in

@@ -175,17 +175,15 @@ package struct Backup: OperationService {
     package func timers(after last: TimerID?) async throws(Problem) -> [TimerRecord] {
         var page: [TimerRecord] = []
         var budget = ByteBudget(Self.pageBytes)
-        while true {
-            let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
-            let more = try await withStore { try await $0.timers(query) }
-            for timer in more {
-                guard budget.spend(timer.bytes.count + TimerKey.byteLimit) || page.isEmpty else {
-                    return page
-                }
-                page.append(timer)
+        let first = TimerQuery.all(after: last, limit: TimerPage.countLimit)
+        try await withStore { store in
+            try await store.scanTimers(from: first, bytes: Self.pageBytes) { timer in
+                let fits = budget.spend(timer.bytes.count + TimerKey.byteLimit)
+                if fits || page.isEmpty { page.append(timer) }
+                return fits
             }
-            if more.count < 200 { return page }
         }
+        return page
     }
 
     /// A page of the ledger (tenants, users, audit log and so on) after `key`; empty at the end.

@@ -47,15 +47,20 @@ extension Editor {
             old.timers != nil,
             old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload
         else { return }
-        let query = TimerQuery.page(record.uid, .waiting, after: nil, limit: Self.checkedTimers)
-        let next = try await convertingErrors { try await store.timers(query) }
-        for timer in next {
-            let inputs = timer.plan.data.inputs
-            guard let why = new.validationError(of: inputs, fromTimer: true),
-                old.validationError(of: inputs, fromTimer: true) == nil
-            else { continue }
-            throw Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
+        var refusal: Problem?
+        var budget = ByteBudget(Self.checkedTimers * TimerData.byteLimit)
+        try await convertingErrors {
+            try await store.scanTimers(of: record.uid, .waiting, limit: Self.checkedTimers) {
+                timer in
+                let inputs = timer.plan.data.inputs
+                guard let why = new.validationError(of: inputs, fromTimer: true),
+                    old.validationError(of: inputs, fromTimer: true) == nil
+                else { return budget.spend(timer.plan.data.byteCount) }
+                refusal = Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
+                return false
+            }
         }
+        if let refusal { throw refusal }
     }
 
     /// How many timers each job of the cluster has.

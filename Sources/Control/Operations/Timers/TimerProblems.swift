@@ -118,7 +118,10 @@ package final class TimerProblems: Catalogue {
         Tenant {tenant} has reached its timer quota. Finished timers count until their job's \
         timers.keep period has passed.
         """,
-        hint: "Shorten timers.keep, or: rota tenant set {tenant} timers=NUMBER"
+        hint: """
+            Shorten timers.keep, or: rota tenant set {tenant} timers=NUMBER. On etcd, bodies above \
+            64 KiB are also limited by its --quota-backend-bytes
+            """
     )
     package let timerJobChanging = ProblemType<String>(
         "timer-job-changing",

@@ -13,9 +13,6 @@ package struct TimerService: OperationService {
     let rejections: RejectionService
     let timerBatcher: TimerBatcher
 
-    /// The number of timers read from the store per page; each may hold 64 KiB.
-    private static let timerPageSize = 200
-
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
     /// - Parameters:
@@ -103,14 +100,9 @@ package struct TimerService: OperationService {
         accept: (TimerRecord) -> Bool
     ) async throws(Problem) {
         // One more than expected shows whether the list goes on.
-        let pageSize = min(max(count, 0), Self.timerPageSize - 1) + 1
-        var after = start
-        while true {
-            let query = TimerQuery.page(job, state, after: after, limit: pageSize)
-            let page = try await withStore { try await $0.timers(query) }
-            guard page.allSatisfy(accept), page.count == pageSize else { return }
-            after = page.last?.position
-        }
+        let pageSize = min(max(count, 0), TimerPage.countLimit - 1) + 1
+        let first = TimerQuery.page(job, state, after: start, limit: pageSize)
+        try await withStore { try await $0.scanTimers(from: first, while: accept) }
     }
 
     /// Commits `changes`, computed from the job version that is current at the commit.

@@ -32,6 +32,7 @@ package struct TimerView: PayloadStruct {
     package var nextDue: Instant?
     package var payload: Value?
     package var payloadText: String?
+    package var omittedPayloadBytes: Int?
     package var parameters: [String: String] = [:]
     package var attempts = 0
     package var run: RunID?
@@ -68,6 +69,12 @@ package struct TimerView: PayloadStruct {
             \.payloadText,
             "The payload as it was sent, if `payload` is formatted differently.",
             as: #"{"order": 4711.0}"#
+        ),
+        .optional(
+            "omitted_payload_bytes",
+            \.omittedPayloadBytes,
+            "The size of a payload above 64 KiB, which lists omit; read the timer to get it.",
+            as: 250_000
         ),
         .defaulted(
             "parameters",

@@ -73,17 +73,6 @@ extension StoreError {
         .incompatible("request ID \(id) was already used for a different request")
     }
 
-    /// This error for a partly applied call, whose outcome is unknown even if the rest definitely
-    /// failed.
-    var partlyApplied: Self {
-        switch self {
-        case .unavailable(let why), .full(let why), .tooLarge(let why): .unknown(why)
-        case .unknown, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .corrupt, .incompatible, .ledgerChanged:
-            self
-        }
-    }
-
     /// Returns whichever of two failures of one call leaves the outcome less certain.
     func worse(_ other: Self) -> Self {
         if case .unknown = other { other } else { self }

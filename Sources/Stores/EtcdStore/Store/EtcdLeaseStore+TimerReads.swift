@@ -1,32 +1,43 @@
 // Reading timers, the one-off starts of a job at a given time, from etcd.
 
 package import LockLease
-package import Vocabulary
+internal import Vocabulary
 
 extension EtcdLeaseStore {
-    package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] {
+    package func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {
         try await ready()
         let entries: [KeyEntry]
+        var isCut = false
         switch query {
         case .withHash(let hash):
             entries = try await read([.all(under: keys.timers(hash))]).responses[0].entries
         case .all(let after, let limit):
-            guard limit > 0 else { return [] }
+            guard limit > 0 else { return TimerPage([], isCut: false) }
             let start = after.map { keys.timer($0).successor }
-            let range = KeyRange.all(under: keys.timers, from: start, limit: limit)
-            entries = try await read([range]).responses[0].entries
+            var range = KeyRange.all(under: keys.timers, from: start, limit: limit)
+            let indexStart = after.map { keys.largeTimer($0).successor }
+            let index = try await read([
+                .all(under: keys.largeTimers, from: indexStart, limit: limit)
+            ])
+            let large = index.responses[0].entries
+            let count = large.fitting(bytes, size: \.timerBytes).count
+            isCut = count < large.count
+            if isCut { range.end = keys.timer(ofLarge: large[count].key).bytes }
+            entries = try await read([range], at: index.revision).responses[0].entries
         case .page(let job, let state, let after, let limit):
-            guard limit > 0 else { return [] }
+            guard limit > 0 else { return TimerPage([], isCut: false) }
             let start = after.map { EtcdKey(keys.queueKey($0, of: job, state).prefixEnd) }
             let page = try await read([
-                .all(under: keys.timerQueue(of: job, state), from: start, limit: limit, .keysOnly)
+                .all(under: keys.timerQueue(of: job, state), from: start, limit: limit)
             ])
-            let ranges = try queueEntries(page.responses[0], of: job).map {
+            let queued = try queueEntries(page.responses[0], of: job)
+            let ranges = queued.fitting(bytes, size: \.bytes).map {
                 KeyRange.one(keys.timer($0.id))
             }
+            isCut = ranges.count < queued.count
             entries = try await read(ranges, at: page.revision).responses.flatMap(\.entries)
         }
-        return try entries.map(timer)
+        return TimerPage(try entries.map(timer), isCut: isCut)
     }
 
     package func timerSummary() async throws(StoreError) -> TimerSummary {
@@ -67,9 +78,12 @@ extension EtcdLeaseStore {
     func queueEntries(
         _ response: RangeResponse,
         of job: UID
-    ) throws(StoreError) -> [(id: TimerID, at: Instant)] {
+    ) throws(StoreError) -> [QueuedTimer] {
         try decoding("a timer's queue entry") {
-            try response.entries.map { try keys.queueEntry($0.key, of: job) }
+            try response.entries.map { entry in
+                let (id, at) = try keys.queueEntry(entry.key, of: job)
+                return QueuedTimer(id: id, at: at, bytes: entry.timerBytes)
+            }
         }
     }
 }

@@ -4,7 +4,7 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Timers per transaction; each needs one condition and up to three operations.
+    /// Timers per transaction; each needs one condition and up to four operations.
     private static let timersPerWrite = 48
 
     /// The maximum number of timers, since etcd keeps everything in memory (2 GiB by default) and
@@ -19,25 +19,12 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
         try await ready()
-        let halves = order.halves
-        if halves == nil || order.ids.count <= Self.timersPerWrite {
-            do throws(StoreError) {
-                return try await execute(order, posting: writes)
-            } catch {
-                guard case .tooLarge = error, halves != nil else { throw error }
+        return try await order.inParts(posting: writes) { part, writes throws(StoreError) in
+            if part.isDivisible, part.ids.count > Self.timersPerWrite || part.largeBytes > 0 {
+                throw TimerOrder.needsSplitting
             }
+            return try await execute(limitingSpace(of: part), posting: writes)
         }
-        guard let (first, second) = halves else { preconditionFailure("one item is never split") }
-        var outcome = try await timers(first, posting: writes)
-        guard outcome.blocker == nil else { return outcome }
-        // Apply the accompanying key-value writes only once, with the first change.
-        let unposted = outcome.hasChanged ? [] : writes
-        do throws(StoreError) {
-            outcome.append(try await timers(second.following(outcome), posting: unposted))
-        } catch {
-            throw error.partlyApplied
-        }
-        return outcome
     }
 
     private func execute(
@@ -90,7 +77,7 @@ extension EtcdLeaseStore {
         ranges += ([accepted, keys.counters] + ids.map(keys.timer)).map(KeyRange.one)
         if case .purge(let state, _, let most) = order.action {
             let queue = keys.timerQueue(of: order.job, state)
-            ranges.append(.all(under: queue, limit: max(1, min(most, limit)), .keysOnly))
+            ranges.append(.all(under: queue, limit: max(1, min(most, limit))))
         }
         if let claim = order.claim {
             ranges += [
@@ -99,7 +86,7 @@ extension EtcdLeaseStore {
                 waitingRange(for: claim, of: order.job, at: now),
             ]
         }
-        let reading = try await read(ranges)
+        let reading = try await read(ranges, unlessLarge: ids)
         var responses = reading.responses
         var slice = slice()
         slice.revision = reading.revision
@@ -122,7 +109,10 @@ extension EtcdLeaseStore {
             slice.model.timerFacts.ahead = ahead.map { TimerPosition(at: $0, keyHash: $1) }
             slice.model.timerFacts.number = reading.revision
         } else if case .purge = order.action {
-            ids = try queueEntries(responses[3], of: order.job).map(\.id)
+            ids = try queueEntries(responses[3], of: order.job).fitting(
+                order.readBytes,
+                size: \.bytes
+            ).map(\.id)
         }
         responses =
             order.ids.isEmpty
@@ -139,7 +129,7 @@ extension EtcdLeaseStore {
     /// After a lost race, which reduces `limit`, it prefers the claim's lanes: the hash buckets of
     /// timers in which this node goes first.
     private func select(
-        _ page: [(id: TimerID, at: Instant)],
+        _ page: [QueuedTimer],
         for claim: TimerClaim,
         limit: Int,
         at now: Instant
@@ -149,7 +139,9 @@ extension EtcdLeaseStore {
         }
         let own = due.filter { claim.lanes.has($0.id.keyHash) }
         let preferred = limit < Self.timersPerWrite && !own.isEmpty ? own : due
-        return preferred.prefix(max(0, min(limit, claim.limit))).map(\.id).sorted()
+        return preferred.fitting(TimerClaim.byteLimit, size: \.bytes).prefix(
+            max(0, min(limit, claim.limit))
+        ).map(\.id).sorted()
     }
 
     /// The index keys of the job's first waiting timers that are due, or will be due soon.
@@ -161,8 +153,7 @@ extension EtcdLeaseStore {
         return KeyRange(
             start: key(min(claim.earliest, now)),
             end: key(end).bytes,
-            limit: 4 * Self.timersPerWrite,
-            content: .keysOnly
+            limit: 4 * Self.timersPerWrite
         )
     }
 
@@ -176,9 +167,16 @@ extension EtcdLeaseStore {
             steps.append(timer.map { .put(keys.timer(id), $0.bytes) } ?? .delete(keys.timer(id)))
             let old = before.timers[id].map(keys.queueKey)
             let new = timer.map(keys.queueKey)
-            guard old != new else { continue }
-            if let old { steps.append(.delete(old)) }
-            if let new { steps.append(.put(new, [])) }
+            if let old, old != new { steps.append(.delete(old)) }
+            if let new, let size = timer?.sizeValue,
+                old != new || size != before.timers[id]?.sizeValue
+            {
+                steps.append(.put(new, size))
+            }
+            if case let size = timer?.largeValue, size != before.timers[id]?.largeValue {
+                let key = keys.largeTimer(id)
+                steps.append(size.map { .put(key, $0) } ?? .delete(key))
+            }
         }
         return steps.isEmpty
             ? [] : [.nested(EtcdTransaction(success: EtcdTransaction.grouped(steps, width: 48)))]

@@ -33,6 +33,8 @@ package actor EtcdLeaseStore: LeaseStore {
     var backlogs = Backlogs()
     /// The IDs that this process has reserved for new triggers.
     var triggerIDs = TriggerIDBlock()
+    /// The last estimate of the space for large timers, and until when it is used.
+    var largeTimerSpace: (space: LargeTimerSpace, until: MonotonicInstant)?
     private let renewals: EtcdRenewals
 
     /// Creates a store that connects on its first call.

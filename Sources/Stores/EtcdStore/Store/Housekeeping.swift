@@ -63,14 +63,20 @@ extension EtcdLeaseStore {
     package func examine() async throws(StoreError) -> [Reason] {
         try await ready()
         try await runMaintenance()
-        do throws(GatewayError) {
-            housekeeping.measure(try await gateway.status(), quota: settings.quotaBytes)
-        } catch .refused {
-            // Some etcd releases report their size only to root.
-        } catch {
-            throw reachability.recordFailure(error)
+        if let status = try await statusIfAllowed() {
+            housekeeping.measure(status, quota: settings.quotaBytes)
         }
         return housekeeping.warnings
+    }
+
+    /// Reads etcd's size; `nil` if it is refused, since some releases report it only to root.
+    func statusIfAllowed() async throws(StoreError) -> GatewayStatus? {
+        do throws(GatewayError) {
+            return try await gateway.status()
+        } catch {
+            if case .refused = error { return nil }
+            throw reachability.recordFailure(error)
+        }
     }
 
     /// Starts maintenance in the background if it is due.

@@ -156,6 +156,15 @@ struct StoreKeys: Sendable {
         key("z/t/", hex(id.keyHash.rawValue), "/", id.job.text, "/", id.key.text)
     }
 
+    /// The index of large timers, in the same order as ``timers``.
+    var largeTimers: EtcdKey { key("z/l/") }
+    func largeTimer(_ id: TimerID) -> EtcdKey {
+        key("z/l/", hex(id.keyHash.rawValue), "/", id.job.text, "/", id.key.text)
+    }
+    func timer(ofLarge key: EtcdKey) -> EtcdKey {
+        EtcdKey(timers.bytes + key.bytes.dropFirst(largeTimers.bytes.count))
+    }
+
     /// The jobs that have timers, or have had some.
     var timerJobs: EtcdKey { key("z/j/") }
     func timerJob(_ uid: UID) -> EtcdKey { key("z/j/", uid.text) }

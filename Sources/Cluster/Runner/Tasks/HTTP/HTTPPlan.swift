@@ -54,6 +54,7 @@ struct HTTPPlan {
         case nil: break
         }
         if let callback { headers.append((Self.callbackHeader, callback)) }
+        try checkSize(of: headers)
         // By default, only requests without side effects follow redirects.
         let isSafe = ["GET", "HEAD"].contains(task.method)
         redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
@@ -184,4 +185,13 @@ private func mediaType(of payload: String) -> String {
         payload.contains("=")
         && payload.allSatisfy { $0.isASCII && !$0.isWhitespace && !"<>{}\"".contains($0) }
     return isForm ? "application/x-www-form-urlencoded" : "text/plain; charset=utf-8"
+}
+
+/// Refuses headers that exceed libcurl's request buffer, which it reports as a lack of memory.
+private func checkSize(of headers: [(name: String, value: String)]) throws(ValidationError) {
+    let size = headers.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+    guard size > 1_000_000 else { return }
+    throw ValidationError(
+        detail: "the headers total \(size) bytes, too many to send; put long values into the body"
+    )
 }

@@ -1,0 +1,109 @@
+// Keeps large timers within the limits of etcd, which cannot bound a read by its size.
+
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+/// An entry of a job's timer queue, the index that orders its timers by state and time.
+struct QueuedTimer {
+    let id: TimerID
+    let at: Instant
+    /// The size of the timer's data; 0 if it is small, or was written before release 0.4.0.
+    let bytes: Int
+}
+
+extension Array {
+    /// Returns the first elements that fit into `bytes` together, and at least one.
+    func fitting(_ bytes: Int, size: (Element) -> Int) -> ArraySlice<Element> {
+        var budget = ByteBudget(bytes)
+        return prefix(Swift.max(1, firstIndex { !budget.spend(size($0)) } ?? count))
+    }
+}
+
+extension TimerRecord {
+    /// The value of the timer's queue key: the size of its data, unless that is negligible.
+    var sizeValue: [UInt8] {
+        let size = plan.data.byteCount + (next?.data.byteCount ?? 0)
+        return size < 4_096 ? [] : Array("\(size)".utf8)
+    }
+
+    /// The value of the timer's key in the index of large timers; `nil` if it has no such key.
+    var largeValue: [UInt8]? { isLarge ? sizeValue : nil }
+}
+
+extension KeyEntry {
+    /// The size that a queue key, or a key in the index of large timers, holds.
+    var timerBytes: Int { TimerUsage.count(value) }
+}
+
+extension TimerOrder {
+    /// The total size of the large timers that the order sets.
+    var largeBytes: Int {
+        guard case .change(let changes, _, _) = action else { return 0 }
+        var bytes = 0
+        for case .set(let setting) in changes.lazy.map(\.request)
+        where setting.data.isLarge {
+            bytes += setting.data.byteCount
+        }
+        return bytes
+    }
+}
+
+/// How much data etcd can still take in large timers, with a quarter of its quota left free.
+struct LargeTimerSpace {
+    /// A timer is written when it is set, claimed and ended; etcd keeps all three until compaction.
+    private static let copies = 3
+
+    private var free: Int
+
+    /// Creates the estimate from etcd's bytes in use, and the bytes of existing large timers.
+    init(quota: Int, used: Int, large: Int) {
+        free = quota / 4 * 3 - max(used, large) - (Self.copies - 1) * large
+    }
+
+    /// Reserves space for a timer of `bytes`, and returns whether there was enough.
+    mutating func reserve(_ bytes: Int) -> Bool {
+        guard Self.copies * bytes <= free else { return false }
+        free -= Self.copies * bytes
+        return true
+    }
+}
+
+extension EtcdLeaseStore {
+    /// Returns `order` without capacity for new timers if it sets a large one that has no space.
+    func limitingSpace(of order: TimerOrder) async throws(StoreError) -> TimerOrder {
+        guard case let bytes = order.largeBytes, bytes > 0,
+            case .change(let changes, let revision, _) = order.action
+        else { return order }
+        if largeTimerSpace.map({ $0.until <= SystemClock.monotonic }) ?? true {
+            let status = try await statusIfAllowed() ?? GatewayStatus()
+            let index = try await read([.all(under: keys.largeTimers)]).responses[0].entries
+            let space = LargeTimerSpace(
+                quota: Int(status.quota > 0 ? status.quota : settings.quotaBytes),
+                used: Int(status.sizeInUse),
+                large: index.reduce(0) { $0 + $1.timerBytes }
+            )
+            largeTimerSpace = (space, SystemClock.monotonic + .seconds(1))
+        }
+        if largeTimerSpace?.space.reserve(bytes) == true { return order }
+        return TimerOrder(.change(changes, revision: revision, capacity: 0), of: order.job)
+    }
+
+    /// Reads `ranges` in one round trip, unless one of the timers `ids` is large.
+    ///
+    /// - Throws: ``TimerOrder/needsSplitting`` in that case, so that the timer is handled alone.
+    func read(
+        _ ranges: [KeyRange],
+        unlessLarge ids: [TimerID]
+    ) async throws(StoreError) -> ReadResult {
+        guard ids.count > 1 else { return try await read(ranges) }
+        let areSmall = ids.map { KeyCondition.isAbsent(keys.largeTimer($0)) }
+        let response = try await send(
+            EtcdTransaction(conditions: areSmall, success: ranges.map(KeyOperation.read))
+        )
+        guard response.isSuccess, response.ranges.count == ranges.count else {
+            throw TimerOrder.needsSplitting
+        }
+        return ReadResult(responses: response.ranges, revision: response.header.revision ?? 0)
+    }
+}
