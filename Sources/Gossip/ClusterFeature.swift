@@ -85,6 +85,10 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case joinTokens
     /// `sign` and `no_retry` of HTTP tasks.
     case signedRequests
+    /// A hook's newer fields, its `Idempotency-Key`, large bodies, and refused deliveries as timers.
+    case extendedHooks
+    /// Parameters of the type `multiline`.
+    case multilineParameters
 
     package var since: Release {
         switch self {
@@ -95,7 +99,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .signedRequests:
+            .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
+            .multilineParameters:
             Release(0, 4, 0)
         }
     }
@@ -112,7 +117,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .signedRequests:
+            .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
+            .multilineParameters:
             false
         }
     }

@@ -42,6 +42,8 @@ extension ClusterFeature {
         case .flows: job.needsFlows
         case .serialChains: job.flow.isSerial
         case .timers: job.timers != nil
+        case .extendedHooks: job.hasNewerHookFields
+        case .multilineParameters: job.hasMultilineParameters
         case .fallbacks: job.hasFallbacks
         case .signedRequests: job.hasSignatureOrFinalStatuses
         case .boundsAndCooldowns: job.hasBoundsOrCooldown

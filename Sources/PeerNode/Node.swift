@@ -36,7 +36,7 @@ package struct Node: Sendable {
         }
         router.compatHandler = context.compat.respond
         router.tenancy = context.operations.editor.tenancy
-        server.gate.open(router)
+        server.gate.open(router, onOversized: context.operations.recordOversized)
         return Node(context: context, server: server)
     }
 
@@ -96,6 +96,7 @@ extension NodeContext {
             { await maintainStatus() },
             { await doctor.keepChecking { await checkResults() } },
             { await operations.rejections.saveRefusals(under: monitor) },
+            { await operations.deliveries.run(under: monitor) },
             { await publishProfile() },
             { await pruneLogs() },
             { await pruneStore() },

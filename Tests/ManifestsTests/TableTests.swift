@@ -51,7 +51,10 @@ import Vocabulary
     @Test func `writes every field of a job that it reads`() throws {
         // So much must fit together for a hook's header or for choices that chance hardly draws
         // them.
-        let hook: Value = ["verify": "token", "secret": "word", "header": "X-Token"]
+        let hook: Value = [
+            "verify": "token", "secret": "word", "header": "X-Token", "duplicates": "keep",
+            "previous_secret": "old", "only_matching": ["/ref": "v*"],
+        ]
         let parameters: Value = [
             "size": ["choices": ["s", "m"], "default": "s"], "count": ["max": 9, "default": "1"],
         ]

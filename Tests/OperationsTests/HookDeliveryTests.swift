@@ -27,9 +27,8 @@ import Vocabulary
 
     @Test func `is read with numbers of any size, and with halves of characters`() throws {
         let text = #"{"id":12345678901234567890123,"name":"\ud83d"}"#
-        let delivery = HookDelivery(headers: [], body: Array(text.utf8))
         #expect(
-            try delivery.change(by: hook(.stripe), of: spec)?.key.text == "12345678901234567890123"
+            try setting(hook(.stripe), spec, body: text)?.key == "12345678901234567890123"
         )
     }
 
@@ -63,7 +62,7 @@ import Vocabulary
         do throws(Problem) {
             try HookDelivery(headers: headers, body: Array(body.utf8)).verify(
                 by: hook(scheme),
-                secret: secret,
+                secrets: ["a new one", secret],
                 at: Self.now
             )
             return nil
@@ -74,13 +73,15 @@ import Vocabulary
         _ hook: HookSpec,
         _ spec: JobSpec,
         body: String? = nil,
-        headers: [(name: String, value: String)] = []
+        headers: [(name: String, value: String)] = [],
+        hasOldMembers: Bool = false
     ) throws(Problem) -> (key: String, data: TimerData)? {
         let delivery = HookDelivery(headers: headers, body: Array((body ?? self.body).utf8))
-        guard let change = try delivery.change(by: hook, of: spec),
-            case .set(let setting) = change.request
-        else { return nil }
-        return (change.key.text, setting.data)
+        switch delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers) {
+        case .accepted(let setting, let key): return (key.text, setting.data)
+        case .ignored: return nil
+        case .refused(let problem, _): throw problem
+        }
     }
 
     @Test(arguments: HookSpec.Scheme.allCases)
@@ -118,7 +119,7 @@ import Vocabulary
         var spec = spec
         spec.flow.parameters = ["n": JobParameter()]
         hook.parameters = ["n": try #require(HookSelector("/commits/0/a~1b"))]
-        hook.only = [try #require(HookSelector("/ref")): "refs/heads/main"]
+        hook.only = [try #require(HookSelector("/ref")): ["refs/heads/main"]]
         #expect(try setting(hook, spec)?.data.parameters == ["n": "7"])
         #expect(try setting(hook, spec, body: #"{"ref":"other"}"#) == nil)
         #expect(try setting(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
@@ -136,13 +137,72 @@ import Vocabulary
         #expect(try setting(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
     }
 
-    @Test func `is refused if its body is too large for a payload, unless it is to be none`() throws
-    {
-        var hook = hook(.github)
-        let large = String(repeating: "x", count: TimerData.byteLimit + 1)
-        let problem = #expect(throws: Problem.self) { try setting(hook, spec, body: large) }
+    @Test(arguments: [(true, true, 1 << 16), (true, false, 1 << 20), (false, true, 1 << 20)])
+    func `has a limit on its body`(passesBody: Bool, hasOldMembers: Bool, limit: Int) throws {
+        let hook = modified(hook(.github)) { $0.passesBody = passesBody }
+        let largest = String(repeating: "x", count: limit)
+        let data = try setting(hook, spec, body: largest, hasOldMembers: hasOldMembers)?.data
+        #expect(data?.byteCount == (passesBody ? limit : 0))
+        let problem = #expect(throws: Problem.self) {
+            try setting(hook, spec, body: largest + "x", hasOldMembers: hasOldMembers)
+        }
         #expect(problem?.kind == .tooLarge)
-        hook.passesBody = false
-        #expect(try setting(hook, spec, body: large)?.data == TimerData())
+    }
+
+    @Test(
+        arguments: [
+            (nil, "", ["", ""], 2), (nil, "x", ["", ""], 1), (nil, "x", ["a", "b"], 2),
+            (nil, "", ["a", "a"], 1),
+            (.drop, "x", ["", ""], 1), (.drop, "", ["", ""], 2), (.keep, "x", ["", ""], 2),
+            (.keep, "x", ["a", "a"], 1),
+        ] as [(HookSpec.Duplicates?, String, [String], Int)]
+    )
+    func `with a token counts`(
+        choice: HookSpec.Duplicates?,
+        body: String,
+        ids: [String],
+        starts: Int
+    ) throws {
+        let hook = modified(hook(.token)) { $0.duplicates = choice }
+        let keys = try ids.map {
+            try setting(hook, spec, body: body, headers: [("Idempotency-Key", $0)])?.key
+        }
+        #expect(Set(keys).count == starts)
+        let one = HookDelivery(headers: [], body: Array(body.utf8))
+        #expect(one.evaluate(by: hook, of: spec) == one.evaluate(by: hook, of: spec))
+    }
+
+    @Test func `may have the header names of Svix`() throws {
+        let renamed = headers(.standard).map {
+            (name: $0.name.replacing("webhook", with: "svix"), value: $0.value)
+        }
+        #expect(refusal(.standard, renamed, body) == nil)
+        #expect(try setting(hook(.standard), spec, headers: renamed)?.key == "m1")
+    }
+
+    @Test(arguments: [
+        ("*", true), ("refs/*", true), ("*/main", true), ("r*/h**/*n", true),
+        ("refs/heads/main", true),
+        ("refs", false), ("refs/tags/*", false), ("*main*main", false),
+        ("refs/heads/m*main", false),
+    ])
+    func `is filtered by a pattern`(pattern: String, isAccepted: Bool) throws {
+        var hook = hook(.github)
+        hook.onlyMatching = [try #require(HookSelector("/ref")): ["other", pattern]]
+        #expect(try (setting(hook, spec) != nil) == isAccepted)
+        (hook.only, hook.onlyMatching) = (hook.onlyMatching, [:])
+        #expect(try (setting(hook, spec) != nil) == (pattern == "refs/heads/main"))
+    }
+
+    @Test(arguments: [
+        (JobParameter.Kind.text, "a\nb", false), (.multiline, "a\r\n\tb", true),
+        (.multiline, "a\u{1B}[2J", false), (.multiline, "a\0", false),
+    ])
+    func `gives several lines where they are declared`(
+        kind: JobParameter.Kind,
+        text: String,
+        isValid: Bool
+    ) {
+        #expect((modified(JobParameter()) { $0.kind = kind }.advice(on: text) == nil) == isValid)
     }
 }

@@ -42,7 +42,7 @@ import Vocabulary
         #expect(try await operations.rejections.listedRefusals().map(\.count) == [2])
     }
 
-    @Test func `are pruned with their job, and by age only without credentials`() async throws {
+    @Test func `are pruned with their job, and never by age`() async throws {
         let job = try await shop.make("a")
         for source in RefusedRequests.Source.allCases { refuse(source, for: "a") }
         try await operations.rejections.saveRefusals()

@@ -57,10 +57,10 @@ private struct Furnisher {
             _ = try await jobs.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
         case .totals: try await addTotals()
         case .workerCode: try await declareJob()
-        case .timerRetry:
+        case .timerRetry, .deliveries, .deliveryCounts:
             let job = try await operations.editor.job("plain", tenant: tenant).record
             try await post(kind.key("\(job.uid)/1/1"), "1")
-        case .window, .refusedRequests, .unverifiedRequests, .droppedWork:
+        case .window, .refusedRequests, .droppedWork:
             try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
         case .backfilled: break

@@ -26,8 +26,8 @@ export default {
   'For late: how long a start may be overdue.': '用于 late：启动最多可延迟多久。',
   'For too-long: how long a run may take.': '用于 too-long：一次运行最多可持续多久。',
   'Additional Alertmanagers, which receive the same alerts as url.': '其他 Alertmanager，都会收到与 url 相同的内容。',
-  'Headers and JSON pointers with the values that a request must have. Other requests are ignored.':
-    '请求须满足的请求头、JSON 指针及其值。其他请求不会触发启动。',
+  'Headers and JSON pointers, each with its allowed value or a list of them. Other requests are ignored.':
+    '请求须满足的请求头、JSON 指针及其允许的值或值列表。其他请求不会触发启动。',
   'The hours in which no alerts are sent. Incidents still open afterwards are reported then.':
     '不发送通知的时段。时段过后，仍未结束的事件会补发通知。',
   'How requests are authenticated.': '请求如何证明发送方的身份。',
@@ -215,8 +215,7 @@ export default {
     '连接是必须加密还是从不加密。默认：设置了 user 或 authorities 时必须加密，否则在服务器支持时加密。',
   'Whether the message log omits the text.': '是否在消息日志中省略正文。',
   'Whether the statement runs in a transaction.': '是否保证语句要么全部生效，要么完全不生效。',
-  "Whether the task receives the request body. The body's limit is 64 KiB if so, else 1 MiB.":
-    '是否将请求体交给任务。启用时请求体上限为 64 KiB，否则为 1 MiB。',
+  'Whether the task receives the request body.': '是否将请求体交给任务。',
   'Whether the worker waits, or its process ends, if the handler ignores a kill.':
     '处理函数无视终止时，Worker 是等待还是结束自身进程。',
   "Which of the application's executors is tried first.": '优先请求应用的哪个执行器。',
@@ -237,8 +236,12 @@ export default {
     '请求地址。主机之后的部分是模板，但不能使用密钥。',
   'Counts a run as skipped if its statement returns no rows and changes none.':
     '设置后，若语句未查到也未修改任何行，该次运行视为无事可做。',
-  'With token: the header or JSON pointer that identifies a delivery. By default, the whole body.':
-    '用于 token：标识一次投递的请求头或 JSON 指针。默认以请求体标识。',
+  'With token: the header or JSON pointer that identifies a delivery. By default, Idempotency-Key if it is sent.':
+    '用于 token：标识一次投递的请求头或 JSON 指针。默认使用请求中的 Idempotency-Key。',
+  'With token and no key: keep starts the job for every call, and drop only once for equal bodies.':
+    '用于 token 且未设 key：keep 表示每次调用都启动任务，drop 表示请求体相同时只启动一次。',
+  'The name of a second secret that is accepted while you change the secret.': '更换密钥期间同样接受的另一个密钥的名称。',
+  'Like only, but with patterns in which * stands for any text.': '与 only 类似，但使用模式，其中 * 代表任意文本。',
   'With token: the header that carries the token. By default, Authorization: Bearer.':
     '用于 token：携带令牌的请求头。默认取 Authorization 中 Bearer 之后的内容。',
   'Labels for selecting the job in lists and policies.': '用于在列表和告警策略中查找任务的词。',

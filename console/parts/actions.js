@@ -75,6 +75,7 @@ function parameterControl(name, { type, description, choices, min, max, default:
     const options = [...(props.required ? [''] : []), ...words].map(word => [String(word)]);
     return field(label, select({ name, ...props }, options));
   }
+  if (type === 'multiline') return field(label, h('textarea', { name, ...props }));
   if (type === 'date') return input(label, name, { ...props, type });
   if (type !== 'integer' && type !== 'number') return input(label, name, props);
   return input(label, name, { ...props, type: 'number', min, max, step: type === 'number' && 'any' });

@@ -102,6 +102,7 @@ const waitingStarts = triggers =>
 const actions = job => [
   linkButton(t`Why not?`, 'why', job.name),
   (job.spec?.timers || job.spec?.hook) && linkButton(t`Timers`, 'timers', job.name),
+  job.spec?.hook && linkButton(t`Deliveries`, 'deliveries', job.name),
   may('editor') && [
     linkButton(t`Edit`, 'edit', job.name),
     linkButton(t`Copy`, 'edit', '', { copy: job.name }),

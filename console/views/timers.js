@@ -70,7 +70,11 @@ const retryTimers = some =>
     t`Retry`,
     async () => {
       const { items } = await changeTimers(some[0].job, 'retry', some);
-      notify(t`Retried ${items.filter(item => item.result === 'retried').length}`);
+      const refused = items.filter(item => item.result === 'refused').length;
+      notify([
+        t`Retried ${items.filter(item => item.result === 'retried').length}`,
+        refused > 0 && ['. ', t`The job still refuses ${refused}; the list shows why.`],
+      ]);
     },
   );
 

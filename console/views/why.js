@@ -101,6 +101,7 @@ const topicText = topic =>
     quota: t`quota`,
     refused: t`refused`,
     timers: t`timers`,
+    webhook: t`webhook`,
     place: t`placement`,
     next: t`next`,
     more: '',

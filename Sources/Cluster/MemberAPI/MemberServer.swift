@@ -35,6 +35,8 @@ package struct MemberServer: Sendable {
             certificates: certificates
         ) { [gate] in
             await gate.respond($0)
+        } onOversized: { [gate] in
+            await gate.reportOversized($0)
         }
         address = MemberAddress.advertised(by: settings, boundPort: server.port)
     }

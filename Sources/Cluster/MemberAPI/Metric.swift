@@ -10,6 +10,7 @@ package enum Metric: String, CaseIterable, Sendable {
     case troubles = "rota_troubles"
     case timers = "rota_timers"
     case timerDelay = "rota_timer_delay_seconds"
+    case deliveries = "rota_hook_deliveries_total"
     case requests = "rota_http_requests_total"
     case slots = "rota_slots"
     case usedSlots = "rota_slots_used"
@@ -49,6 +50,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .troubles: "Open incidents; omitted if the store does not respond in time."
         case .timers: "Timers of each job, by state."
         case .timerDelay: "How long the oldest of a job's waiting timers has been due."
+        case .deliveries: "Requests to each job's webhook at all members, by result."
         case .requests: "HTTP responses by method and status."
         case .slots: "The maximum number of concurrent runs on this node, besides those in workers."
         case .usedSlots: "The number of runs that take one of this node's slots."
@@ -85,6 +87,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .troubles: ["tenant", "kind"]
         case .timers: ["tenant", "job", "state"]
         case .timerDelay: ["tenant", "job"]
+        case .deliveries: ["tenant", "job", "result"]
         case .requests: ["code", "method"]
         case .endedRuns, .spans: ["outcome"]
         default: []

@@ -84,6 +84,8 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("where_nodes", Limits.nodes),
         Self("parameters", Limits.jobParameters),
         Self("parameter_bytes", JobParameter.valueBytes),
+        Self("multiline_parameters", JobParameter.multilineLimit),
+        Self("multiline_bytes", JobParameter.multilineBytes),
         Self("shards", Sharding.limit),
         Self("secrets", Limits.secrets),
         Self("command_bytes", Limits.commandBytes),
@@ -119,6 +121,8 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("timer_key_bytes", TimerKey.byteLimit),
         Self("timer_bytes", TimerData.byteLimit),
         Self("timer_batch", TimerBatchRequest.limit),
+        Self("hook_bytes", TimerData.hookByteLimit),
+        Self("hook_log_entries", DeliveryLog.entryLimit),
     ]
 
     private static let ofMessages = [

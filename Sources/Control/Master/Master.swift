@@ -41,7 +41,7 @@ package struct Master: Sendable {
         let context = try await make(settings, api, server: server, log: log) { queue.yield($0) }
         // Tokens are in the job list, so sign-in needs an up-to-date replica.
         _ = await context.tailer.catchUp()
-        server.gate.open(MasterAPI.router(context))
+        server.gate.open(MasterAPI.router(context), onOversized: context.operations.recordOversized)
         return Master(context: context, server: server, positions: positions)
     }
 
@@ -149,6 +149,7 @@ package struct Master: Sendable {
             group.addTask {
                 await context.operations.rejections.saveRefusals(under: context.monitor)
             }
+            group.addTask { await context.operations.deliveries.run(under: context.monitor) }
             group.addTask { await pruneLedger() }
             group.addTask { await EphemeralNodeCleanup(master: context).run() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
@@ -200,6 +201,7 @@ package struct Master: Sendable {
                 },
                 { try await context.editor.tenancy.finishRemovals() },
                 { try await context.operations.rejections.pruneRefusals() },
+                { try await context.operations.deliveries.prune() },
             ]
             try await steps.attemptEach { try await $0() }
         }

@@ -16,6 +16,7 @@ package struct Operations: OperationService {
     /// Reads the job list as it currently is in the store.
     package let editor: Editor
     let timerBatcher: TimerBatcher
+    package let deliveries: DeliveryRecorder
     let rejectionTally = RejectionTally()
 
     /// - Parameters:
@@ -43,6 +44,7 @@ package struct Operations: OperationService {
             calendarCache: CalendarCache(replica: replica)
         )
         timerBatcher = TimerBatcher(editor)
+        deliveries = DeliveryRecorder(editor)
     }
 
     /// The calendars in this member's replica.
@@ -69,7 +71,12 @@ package struct Operations: OperationService {
     package var secrets: SecretService { SecretService(editor: editor) }
     package var tenants: TenantService { TenantService(editor: editor) }
     package var timers: TimerService {
-        TimerService(editor: editor, rejections: rejections, timerBatcher: timerBatcher)
+        TimerService(
+            editor: editor,
+            rejections: rejections,
+            timerBatcher: timerBatcher,
+            deliveries: deliveries
+        )
     }
     package var tokens: TokenService { TokenService(editor: editor) }
     package var users: UserService { UserService(editor: editor) }

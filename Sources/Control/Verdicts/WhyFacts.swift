@@ -74,6 +74,8 @@ package struct WhyFacts: Sendable {
     /// Describes the job's oldest timer that is being retried, and how its last attempt ended.
     package var timerRetry: Reason?
     package var timerFailures = TimerFailureCounts()
+    /// The counts of the requests to the job's webhook, followed by the newest reasons.
+    package var deliveries: [Reason] = []
     /// The refused requests to the job's webhook, pings or app.
     package var refusals: [Reason] = []
     /// The time up to which all of the job's scheduled times have been run or skipped.

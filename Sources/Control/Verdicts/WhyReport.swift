@@ -37,6 +37,9 @@ package struct WhyReport: Equatable, Sendable {
             remedies = [facts.removing]
         }
         if let timers = facts.timers { explainTimers(of: timers, facts) }
+        for (index, line) in facts.deliveries.enumerated() {
+            add(index == 0 ? .webhook : .more, line)
+        }
         for refusal in facts.refusals { add(.refused, refusal) }
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { add(.chain, reason) }
         if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { add(.pool, pool) }

@@ -74,7 +74,7 @@ struct XcronTimers {
             case .created: return id.text
             case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
             case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry, .moved,
-                .wrongState:
+                .wrongState, .refused:
                 continue
             }
         }

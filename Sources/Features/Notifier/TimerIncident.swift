@@ -24,6 +24,7 @@ package struct TimerIncident: Equatable, Sendable {
     /// with the most timers, so that the problem is reported once.
     ///
     /// `retried` is the oldest timer being retried, and `failure` the last attempt of a failed one.
+    /// `refusal` takes the place of `failure` if that timer is a refused webhook request.
     /// `wait` says why due timers have not started. They count as late once `lateness` has passed
     /// since both their due time and `rateLimitedUntil`, up to which their pool's rate limit
     /// explains the delay.
@@ -33,6 +34,7 @@ package struct TimerIncident: Equatable, Sendable {
         full: Int? = nil,
         retried: TimerRecord? = nil,
         failure: TimerAttempt? = nil,
+        refusal: Reason? = nil,
         wait: Reason? = nil,
         rateLimitedUntil: Instant = .epoch,
         lateness: Duration = Timings().overdueWork,
@@ -59,7 +61,10 @@ package struct TimerIncident: Equatable, Sendable {
         let found: [(reason: Reason?, since: Instant?)] = [
             (
                 timers.counts[.failed].map {
-                    Reasons.overdue.timersFailed($0, failure?.ending.reason?.truncated(to: 300))
+                    Reasons.overdue.timersFailed(
+                        $0,
+                        (refusal ?? failure?.ending.reason)?.truncated(to: 300)
+                    )
                 },
                 timers.oldest[.failed]
             ),
@@ -73,7 +78,7 @@ package struct TimerIncident: Equatable, Sendable {
         guard let first = reasons.first else { return nil }
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
         causes =
-            reasons.map(\.code)
+            (reasons + [refusal].compactMap(\.self)).map(\.code)
             + (failure.map { [$0.exit?.description ?? $0.ending.reason?.code ?? $0.state.rawValue] }
                 ?? [])
         since = found.first { $0.reason != nil }?.since ?? now
@@ -123,13 +128,16 @@ extension TimerIncident {
                     at: summary.clock
                 )
             }
+            let failed =
+                explained.contains(uid)
+                ? try await host.store.failedTimer(of: uid, at: summary.clock) : nil
             incidents[key] = Self(
                 timers,
                 of: job,
                 full: full[uid],
                 retried: retried[uid],
-                failure: explained.contains(uid)
-                    ? try await host.store.timerFailure(of: uid, at: summary.clock) : nil,
+                failure: failed?.attempts.last,
+                refusal: failed?.refusal?.reason,
                 wait: isBehind ? await blockers.waitReason(ofTimersOf: key, at: nil) : nil,
                 rateLimitedUntil: paced,
                 lateness: lateness,
@@ -141,17 +149,17 @@ extension TimerIncident {
 }
 
 extension LeaseStore {
-    /// The last attempt of a failed timer of `job`: one from the last minute, or else the oldest.
-    fileprivate func timerFailure(
+    /// A failed timer of `job`: one from the last minute, or else the oldest.
+    fileprivate func failedTimer(
         of job: UID,
         at now: Instant
-    ) async throws(StoreError) -> TimerAttempt? {
+    ) async throws(StoreError) -> TimerRecord? {
         guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
             return nil
         }
         let position = TimerPosition(at: now - .seconds(60), keyHash: oldest.id.keyHash)
         let recent = try await timers(.page(job, .failed, after: position, limit: 20))
-        return (recent.last ?? oldest).attempts.last
+        return recent.last ?? oldest
     }
 }
 

@@ -134,6 +134,13 @@ extension StoreModel {
         case .move(let time):
             result = timer?.move(to: time.resolved(from: now), at: now) ?? .wrongState
         case .rerun: result = timer?.rerun(at: now) ?? .wrongState
+        case .resolve(let resolution, let state):
+            if var refused = timer, refused.state == state {
+                result = resolve(&refused, by: resolution, &call)
+                timer = refused
+            } else {
+                result = .nothingToRetry
+            }
         case .set where timer == nil && call.outcome.added >= capacity,
             .cancel where timer == nil && call.outcome.added >= capacity:
             result = .overQuota
@@ -147,6 +154,39 @@ extension StoreModel {
         timer?.remember(result, of: change)
         if let timer { save(timer, &call) }
         call.outcome.responses.append(TimerResponse(result: result, timer: timers[id]))
+    }
+
+    /// Starts a refused delivery under its proper key, or updates the reason why it cannot start.
+    ///
+    /// - Returns: `.kept` if another delivery with that key has been accepted in the meantime.
+    private mutating func resolve(
+        _ refused: inout TimerRecord,
+        by resolution: TimerChange.Resolution,
+        _ call: inout TimerCall
+    ) -> TimerResponse.Result {
+        guard let refusal = refused.refusal, refusal.successor == nil else {
+            return .nothingToRetry
+        }
+        switch resolution {
+        case .refuse(let reason):
+            refused.plan.data.refusal?.reason = reason
+            return .refused
+        case .accept(let setting, refused.id.key):
+            refused = TimerRecord(refused.id, setting, at: now)
+            return .retried
+        case .accept(let setting, let key):
+            let id = TimerID(key, of: refused.id.job)
+            var target = timer(id, call)
+            let result = target?.set(setting, at: now) ?? .created
+            save(target ?? TimerRecord(id, setting, at: now), &call)
+            // Two copies of the body would not fit into one transaction of etcd.
+            refused.plan.data = TimerData()
+            refused.plan.data.refusal = modified(RefusedDelivery(refusal.reason)) {
+                $0.successor = key
+            }
+            refused.enter(.cancelled, at: now)
+            return result == .created ? .retried : .kept
+        }
     }
 
     /// Ends a timer's run and frees its slots, or records a late report if it is already closed.

@@ -36,7 +36,7 @@ package struct TimerOrder: Equatable, Sendable {
     package var ids: [TimerID] {
         let keys: [TimerKey] =
             switch action {
-            case .change(let changes, _, _): changes.map(\.key)
+            case .change(let changes, _, _): changes.flatMap(\.keys)
             case .finish(let ends): ends.map(\.key)
             case .kill(let key, _, _): [key]
             case .restore(let timers): timers.map(\.id.key)
@@ -97,6 +97,15 @@ package struct TimerChange: Equatable, Sendable {
         case move(TimerSetting.Time)
         /// Starts a finished timer again, with the same data.
         case rerun
+        /// Applies a new evaluation of a refused delivery, if its timer is still in the given state.
+        case resolve(Resolution, from: TimerState)
+    }
+
+    /// What the job now makes of a webhook request that it had refused.
+    package enum Resolution: Equatable, Sendable {
+        /// The request is usable, and its duplicates are recognized by this key.
+        case accept(TimerSetting, TimerKey)
+        case refuse(Reason)
     }
 
     package let key: TimerKey
@@ -109,6 +118,11 @@ package struct TimerChange: Equatable, Sendable {
     package init(_ request: Request, _ key: TimerKey) {
         self.key = key
         self.request = request
+    }
+
+    /// The keys of all timers that the change may write.
+    fileprivate var keys: [TimerKey] {
+        if case .resolve(.accept(_, let target), _) = request { [key, target] } else { [key] }
     }
 }
 
@@ -133,6 +147,8 @@ package struct TimerSetting: Equatable, Sendable {
     package var data = TimerData()
     /// Whether to replace an existing timer with the same key.
     package var replaces = false
+    /// Whether this is a webhook request, which takes the place of a refused one with its key.
+    package var isDelivery = false
     /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
     /// An idempotency token: equal for retries of one request, and different otherwise.
@@ -165,6 +181,8 @@ package struct TimerResponse: Equatable, Sendable {
         /// No timer with this key is in the state that the request needs.
         case wrongState
         case overQuota
+        /// The timer is a refused delivery, which starts only after a successful evaluation.
+        case refused
     }
 
     package let result: Result

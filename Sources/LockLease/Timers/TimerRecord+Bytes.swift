@@ -34,7 +34,7 @@ extension TimerRecord: StoreEncodable {
         writer.put(mayHaveRun)
         writer.put(requestStamp)
         writer.put(UInt64(epoch))
-        let hasBuilds = plan.build > 0 || next?.build ?? 0 > 0
+        let hasBuilds = refusal != nil || plan.build > 0 || next?.build ?? 0 > 0
         let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
         let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
         let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
@@ -51,6 +51,7 @@ extension TimerRecord: StoreEncodable {
             for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }
             writer.put(buildFallback.rawValue)
         }
+        if let refusal { writer.put(refusal) }
     }
 
     package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {
@@ -92,6 +93,7 @@ extension TimerRecord: StoreEncodable {
             next?.build = nextBuild
         }
         if !reader.isAtEnd { buildFallback = try reader.choice() }
+        if !reader.isAtEnd { plan.data.refusal = try reader.refusedDelivery() }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()
         }
@@ -99,6 +101,14 @@ extension TimerRecord: StoreEncodable {
 }
 
 extension ByteWriter {
+    fileprivate mutating func put(_ refusal: RefusedDelivery) {
+        put(refusal.reason.text)
+        put(factsOf: RunEnding(refusal.reason))
+        put(named: refusal.headers) { $0.put($1) }
+        put(refusal.binaryBody)
+        put(refusal.successor) { $0.put($1.text) }
+    }
+
     fileprivate mutating func put(link: TraceContext?) {
         put(link) { writer, link in
             for number in [link.trace.high, link.trace.low, link.span] { writer.put(number) }
@@ -132,6 +142,15 @@ extension ByteWriter {
 }
 
 extension ByteReader {
+    fileprivate mutating func refusedDelivery() throws(UnreadableValue) -> RefusedDelivery {
+        let sentence = try text()
+        var refusal = RefusedDelivery(try ending(withText: sentence).reason ?? .relaying(sentence))
+        refusal.headers = try namedTexts()
+        refusal.binaryBody = try data()
+        refusal.successor = try optional { TimerKey(try $0.text()) }
+        return refusal
+    }
+
     fileprivate mutating func link() throws(UnreadableValue) -> TraceContext? {
         guard try flag() else { return nil }
         return try TraceContext(trace: Digest(high: unsigned(), low: unsigned()), span: unsigned())

@@ -12,6 +12,7 @@ extension TimerRecord {
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
         requestStamp = setting.stamp
+        if refusal != nil { state = .failed }
     }
 
     /// Creates the record of a cancellation that arrived before its timer was set.
@@ -23,10 +24,15 @@ extension TimerRecord {
 
     /// Handles a request to set a timer whose key already exists.
     ///
-    /// - Returns: `.created` if the old timer expired at least `setting.keep` ago; `.kept` if the
-    ///   request may not replace it, is a repeat or changes nothing; otherwise `.replaced`. The
-    ///   replacement of a running timer takes effect when the run ends.
+    /// - Returns: `.created` if the old timer expired at least `setting.keep` ago, or is a refused
+    ///   delivery that has arrived again; `.kept` if the request may not replace it, is a repeat or
+    ///   changes nothing; otherwise `.replaced`.
+    ///   The replacement of a running timer takes effect when the run ends.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
+        if setting.isDelivery, let refusal, refusal.successor == nil {
+            self = Self(id, setting, at: now)
+            return .created
+        }
         if state == .expired, let keep = setting.keep, at + keep <= now {
             self = Self(id, setting, at: now)
             return .created
@@ -68,14 +74,16 @@ extension TimerRecord {
         return switch change.request {
         case .set: .kept
         case .cancel: .cancelled
-        case .retry, .rerun: .retried
+        case .retry, .rerun, .resolve: .retried
         case .move: .moved
         }
     }
 
     /// Records the request's stamp; its bits are inverted to flag a cancel that came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
-        guard let request = change.stamp, result != .nothingToRetry, result != .wrongState else {
+        guard let request = change.stamp,
+            ![.nothingToRetry, .wrongState, .refused].contains(result)
+        else {
             return
         }
         remember(result == .started ? ~request : request)
@@ -104,6 +112,7 @@ extension TimerRecord {
     /// Requeues a failed or expired timer and resets its retry counts.
     mutating func retry(at now: Instant) -> TimerResponse.Result {
         guard state == .failed || state == .expired else { return .nothingToRetry }
+        guard refusal == nil else { return .refused }
         retries = 0
         losses = 0
         firstDueTime = nil
@@ -129,6 +138,7 @@ extension TimerRecord {
     /// Begins a new round of a done or cancelled timer, with the same data.
     mutating func rerun(at now: Instant) -> TimerResponse.Result {
         guard state == .done || state == .cancelled, !isPlaceholder else { return .wrongState }
+        guard refusal == nil else { return .refused }
         var again = plan
         again.due = now
         again.latest = nil

@@ -64,7 +64,7 @@ extension JobSpec: ObjectSpec {
             all.append(Reference(.channel, message.channel, to: message.recipients))
             if let name = message.template.string { all.append(Reference(.template, name)) }
         }
-        let secretNames = secrets.storedNames + [hook?.secret].compactMap(\.self)
+        let secretNames = secrets.storedNames + (hook?.secretNames ?? [])
         all += secretNames.withoutDuplicates.map { Reference(.secret, $0) }
         return all + flow.after.keys.sorted().map { Reference(.job, $0) }
     }

@@ -59,6 +59,43 @@ package final class WarningReasons: Catalogue {
         "hook-body-unused",
         "the task never gets the webhook's body; set {field} to false, or use {template}"
     )
+    package let hookDropsEqualBodies = PlainSentence(
+        "hook-drops-equal-bodies",
+        """
+        webhook calls with the same body and no Idempotency-Key start the job only once; set \
+        hook.duplicates to keep to count every call, or to drop to confirm this
+        """
+    )
+    package let hookKeyNotUnique = Sentence<String>(
+        "hook-key-not-unique",
+        """
+        different events can share {header}, and only the first would start the job; set hook.key \
+        to Idempotency-Key
+        """
+    )
+    package let hookPartNotPointer = Sentence<String, String>(
+        "hook-part-not-pointer",
+        "the hook will probably never find {part}; for a field of the body, write {pointer}"
+    )
+    package let hookValueNotPattern = Sentence<String>(
+        "hook-value-not-pattern",
+        "hook.only compares {value} literally; to use * as a wildcard, use hook.only_matching"
+    )
+    package let hookPatternNotRegex = Sentence<String>(
+        "hook-pattern-not-regex",
+        "{value} looks like a regular expression, but hook.only_matching knows only * for any text"
+    )
+    package let hookRefIncomplete = Sentence<String>(
+        "hook-ref-incomplete",
+        "the /ref of a push is never {value}; write refs/heads/{value} or refs/tags/{value}"
+    )
+    package let hookConditionsConflict = Sentence<String>(
+        "hook-conditions-conflict",
+        """
+        no value of {part} satisfies both hook.only and hook.only_matching; list all alternatives \
+        in hook.only_matching
+        """
+    )
     package let cannotDecrypt = Sentence<[String]>(
         "seal-unopened",
         """

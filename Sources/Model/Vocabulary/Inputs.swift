@@ -43,10 +43,13 @@ extension [String: String] {
 /// The type and constraints of a job parameter; every value is stored as a string.
 package struct JobParameter: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable {
-        case text, integer, number, boolean, date
+        case text, integer, number, boolean, date, multiline
     }
 
     package static let valueBytes = 1_024
+    package static let multilineBytes = 16_384
+    /// How many `multiline` parameters a job may have, which bounds the size of its runs' records.
+    package static let multilineLimit = 2
 
     package var kind = Kind.text
     package var description = ""
@@ -62,7 +65,12 @@ package struct JobParameter: Hashable, Sendable {
 
     /// Describes the expected value if `value` is invalid; returns `nil` if it is valid.
     package func advice(on value: String) -> String? {
-        guard value.utf8.count <= Self.valueBytes, value == value.sanitized else {
+        if kind == .multiline {
+            let line = value.withSpacesForBreaks
+            guard line.utf8.count <= Self.multilineBytes, line == line.sanitized else {
+                return "text of at most \(Self.multilineBytes) bytes without control characters"
+            }
+        } else if value.utf8.count > Self.valueBytes || value != value.sanitized {
             return "one line of at most \(Self.valueBytes) bytes"
         }
         let number = Double(value).flatMap { $0.isFinite ? $0 : nil }
@@ -217,6 +225,11 @@ extension TaskSpec {
 }
 
 extension String {
+    /// The string with a space for each line feed, carriage return and tab.
+    package var withSpacesForBreaks: String {
+        replacingScalars { $0 == "\n" || $0 == "\r" || $0 == "\t" ? " " : nil }
+    }
+
     /// Whether the string contains `{{after.` or `{{parameters.`, with or without a `json.` prefix.
     package var namesInput: Bool {
         filter { $0 != " " }.split(separator: "{{", omittingEmptySubsequences: false).dropFirst()
@@ -225,6 +238,10 @@ extension String {
 }
 
 extension JobSpec {
+    package var hasMultilineParameters: Bool {
+        flow.parameters.values.contains { $0.kind == .multiline }
+    }
+
     /// Returns the reason why a run cannot start with `inputs`, or `nil` if it can.
     ///
     /// The values that started a chain have not been validated against this job's rules, and the

@@ -124,10 +124,15 @@ package actor RunnerConnection: EventLoopActor {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
             order.spec.flow.outageGrace = .zero
         }
+        // A runner has no use for the hook, but must be able to read it.
+        if version < 4, order.spec.hasNewerHookFields {
+            order.spec.hook = order.spec.hook?.withoutNewerFields
+        }
         let isTooNew =
             !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
             || version < 4 && (order.spec.hasNewerNames || order.spec.hasSignatureOrFinalStatuses)
+            || version < 4 && order.spec.hasMultilineParameters
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is from an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))

@@ -60,11 +60,16 @@ final class Exchange: Sendable {
         }
         guard let length = head.header("content-length").map({ Int($0) ?? .max }), length > limit
         else { return .YES }
+        reportOversized()
         // Reject at once if the client waits for 100 Continue, or the body is too large to drain.
         let waits = head.header("expect")?.lowercased() == "100-continue"
         if waits || length / Self.discardFactor > limit { return send(.bodyTooLarge(limit: limit)) }
         state.withLock { $0.phase = .discarding(0) }
         return .YES
+    }
+
+    private func reportOversized() {
+        if let report = service.onOversized { Task { [head] in await report(head) } }
     }
 
     func receive(_ bytes: UnsafeRawBufferPointer) -> MHD_Result {
@@ -75,6 +80,7 @@ final class Exchange: Sendable {
             case .reading:
                 state.phase = .discarding(state.body.count + bytes.count)
                 state.body = []
+                reportOversized()
             case .discarding(let dropped) where dropped / Self.discardFactor <= limit:
                 state.phase = .discarding(dropped + bytes.count)
             case .sending: break

@@ -19,16 +19,23 @@ package final class HTTPServer: Sendable {
     /// Starts listening at once, so requests may arrive before this returns.
     ///
     /// `handler` runs concurrently, in one task per request. A response with a control character in
-    /// a header is replaced by a 500.
+    /// a header is replaced by a 500. `onOversized` gets the head of each request that is refused
+    /// for the size of its body.
     package init(
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)? = nil,
-        handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
+        handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse,
+        onOversized: (@Sendable (HTTPRequest) async -> Void)? = nil
     ) throws(HTTPServiceError) {
         let errors = settings.errors
         guard errors.isEmpty else { throw .settings(errors) }
         let listener = try Listener(address: settings.address, port: settings.port)
-        service = Service(settings: settings, certificates: certificates, handler: handler)
+        service = Service(
+            settings: settings,
+            certificates: certificates,
+            handler: handler,
+            onOversized: onOversized
+        )
         guard let started = Daemon(listener: listener, service: service) else {
             close(listener.descriptor)
             throw .cannotListen(

@@ -16,6 +16,7 @@ final class Service: Sendable {
     let settings: HTTPServerSettings
     let certificates: (any CertificateSource)?
     let handler: Handler
+    let onOversized: (@Sendable (HTTPRequest) async -> Void)?
     let watcher = DisconnectWatcher()
     let connections: ConnectionTable
     private let state = Mutex(State())
@@ -25,11 +26,13 @@ final class Service: Sendable {
     init(
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)?,
-        handler: @escaping Handler
+        handler: @escaping Handler,
+        onOversized: (@Sendable (HTTPRequest) async -> Void)? = nil
     ) {
         self.certificates = certificates
         self.settings = settings
         self.handler = handler
+        self.onOversized = onOversized
         connections = ConnectionTable(maximum: settings.maximumConnections)
     }
 

@@ -188,7 +188,7 @@ import Vocabulary
         for action in node.at(60.2, .claimed(id, grants.map { .won([$0]) })) {
             if case .start = action { Issue.record("it has started") }
             guard case .finish(let run) = action else { continue }
-            #expect(run.report.state == .failed && run.report.retry ?? .zero < .zero)
+            #expect(run.report.state == .failed && run.report.retry == .never)
             reasons.append(run.report.reason)
         }
         try #require(reasons.count == 2)

@@ -258,6 +258,7 @@ def timers(api: API) -> None:
     api("POST /v1/jobs/{name}/timers/{key}:rerun", name=name, key="b")
     api("POST /hooks/{owner}/{job}", owner="default", job=name)
     api("GET /v1/jobs/{name}/timers", name=name)
+    api("GET /v1/jobs/{name}/deliveries", name=name)
 
 
 def node(api: API) -> None:

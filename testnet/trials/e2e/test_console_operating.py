@@ -443,6 +443,29 @@ def test_replace_a_secret_retry_a_timer_and_cancel_another(tab: Tab, team: Tenan
     assert team.ask("GET", "jobs/call/timers")["counts"].items() >= {"done": 1, "cancelled": 1}.items()
 
 
+def test_retry_a_refused_delivery_and_run_it_again(tab: Tab, team: Tenant) -> None:
+    team.ask("POST", "apply", {"items": [{"kind": "secret", "name": "word", "spec": {"value": "the right one"}}]})
+    hook = {"verify": "token", "secret": "word", "duplicates": "keep"}
+    team.add({"build": {"shell": "true", "hook": hook | {"only": {"/ref": "main"}}}})
+
+    def deliver(key: str) -> int:
+        headers = {"Authorization": "Bearer the right one", "Idempotency-Key": key}
+        return team.cluster.session.post(f"{team.cluster.url}/hooks/{team.name}/build", "no JSON", headers=headers).status_code
+
+    assert deliver("first") == 415
+    team.add({"build": {"shell": "true", "hook": hook}})
+    assert deliver("second") == 202
+    tab.open(team.page("job/build"))
+    tab.press("Deliveries", "link")
+    tab.sees("The body is not valid JSON")
+    tab.press("Retry")
+    confirm(tab, "first", "Start now")
+    eventually(lambda: team.ask("GET", "jobs/build/timers")["counts"]["done"] == 2)
+    tab.press("Run again")
+    confirm(tab, "second", "Start now")
+    eventually(lambda: len(team.ask("GET", "jobs/build/timers/second")["runs"]) == 2)
+
+
 def test_copy_a_job_with_the_names_that_are_offered(tab: Tab, team: Tenant) -> None:
     team.add({"db-key": {"value": "correct horse"}}, "secret")
     team.add({name: {"shell": "true"} for name in ("extract", "rates")})

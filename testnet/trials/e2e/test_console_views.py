@@ -59,6 +59,7 @@ def test_every_view(tab: Tab, cluster: Cluster, is_full: bool) -> None:
     message = cluster.ask("GET", "messages")["items"][0]["id"]
     addresses = LISTS + [f"job/{job}", f"why/{job}", f"edit/{job}", f"run/{trouble['run']}", "calendar/workdays", "runs?q=error"]
     addresses += [f"incident/{trouble['incident']}", f"message/{message}", "timers/shop/cancel-order", "window?jobs=shop/*"]
+    addresses += ["deliveries/shop/cancel-order"]
     addresses += ["chain/dw/index", "chain/dw/index?as=grid", "chain/dw/index?as=bars"]
     addresses += ["policy/warehouse", "channel/ops", "template/brief", "pool/warehouse"]
     views = re.findall(r"^  '?(\w*)'?: \{", (ROOT / "console/views/menu.js").read_text(), re.M)

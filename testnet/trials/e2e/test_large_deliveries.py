@@ -6,7 +6,7 @@ import threading
 
 import requests
 from cluster import ROOT, Cluster, eventually
-from timer_shop import Shop, counts
+from shop import Shop, counts
 
 sys.path.insert(0, str(ROOT / "clients/python"))
 import rota_worker  # noqa: E402

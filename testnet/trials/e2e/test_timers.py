@@ -1,7 +1,5 @@
-"""Timers and webhooks on real clusters. ROTA_TIMER_SECONDS says how long the faults last on each store."""
+"""Timers on real clusters. ROTA_TIMER_SECONDS says how long the faults last on each store."""
 
-import base64
-import json
 import os
 import random
 import subprocess
@@ -16,10 +14,8 @@ from pathlib import Path
 import java_library
 import pytest
 import requests
-import standardwebhooks
-import stripe
 from cluster import ROOT, STORES, Cluster, eventually
-from timer_shop import Shop, counts
+from shop import Shop, counts
 
 sys.path.insert(0, str(ROOT / "clients/python"))
 import rota_worker  # noqa: E402
@@ -143,33 +139,6 @@ def test_drain() -> None:
         assert eventually(lambda: cluster.ask("GET", f"runs/{run}", tenant="shop")["state"] == "killed"), "a drain's deadline kills it"
         troubles = cluster.rota("status", "--tenant", "shop", codes=(0, 1))
         assert "timers that have failed" in troubles, "which is a failure that people hear of"
-
-
-def test_hooks() -> None:
-    shop = Shop()
-    secret = "whsec_" + base64.b64encode(b"twenty-four random bytes").decode()
-    with Cluster() as cluster:
-        cluster.ask("POST", "apply", {"items": [{"kind": "secret", "name": "hook", "spec": {"value": secret}}]})
-        cluster.add({f"in/{name}": shop.job | {"hook": {"verify": name, "secret": "hook"}} for name in ("standard", "stripe")})
-        body = json.dumps({"id": "evt_1", "amount": 100})
-
-        def standard(moment: int) -> dict[str, str]:
-            signature = standardwebhooks.Webhook(secret).sign("msg_1", datetime.fromtimestamp(moment, timezone.utc), body)
-            return {"webhook-id": "msg_1", "webhook-timestamp": str(moment), "webhook-signature": signature}
-
-        def by_stripe(moment: int) -> dict[str, str]:
-            return {"Stripe-Signature": f"t={moment},v1={stripe.WebhookSignature._compute_signature(f'{moment}.{body}', secret)}"}
-
-        for name, sign in ("standard", standard), ("stripe", by_stripe):
-            url = f"{cluster.url_of('n1')}/hooks/default/in%2F{name}"
-            now = int(time.time())
-            wrong = [requests.post(url, body.replace("100", "900"), headers=sign(now)), requests.post(url, body, headers=sign(now - 300))]
-            assert [answer.status_code for answer in wrong] == [401, 401], f"{name}: refused with a byte changed, or five minutes late"
-            right = [requests.post(url, body, headers=sign(now)) for _ in range(2)]
-            results = [(answer.status_code, answer.json()["result"]) for answer in right]
-            assert results == [(202, "accepted"), (202, "repeated")], f"{name}: accepted, and known when it comes again"
-            eventually(lambda name=name: counts(cluster, f"in%2F{name}") == {"done": 1})
-        assert [call[1:] for call in shop.calls] == [("msg_1", body.encode()), ("evt_1", body.encode())], "each has started once"
 
 
 def test_scene() -> None:

@@ -352,6 +352,11 @@ def test_refused_webhook() -> None:
         assert [deliver(member, "a guess", "{}") for member in ["m1", "n1"] * 2] == [401] * 4
         eventually(lambda: "could not be verified (4)" in tenant.rota("why", "deploy"))
         assert deliver("n1", "the right secret", "no JSON") == 415
+        hold(row("a genuine delivery is kept as a failed timer", tenant, "timers", "deploy"))
+        assert len(Look(tenant.cluster).items) == 1
+        tenant.rota("timer", "cancel", "deploy", "--state", "failed", "--yes")
+        eventually(lambda: "all is well" in tenant.rota("status"))
+        assert deliver("n1", "the right secret", "x" * (2**20 + 1)) == 413
         hold(row("a genuine delivery is refused", tenant, "refused", "deploy"))
         tenant.rota("incident", "ack", "deploy")
         eventually(lambda: "all is well" in tenant.rota("status"))

@@ -77,5 +77,16 @@ extension RotaTable {
             options: TimerChanges.Action.rerun.options,
             examples: [Example("rota timer rerun cancel-order 4711")]
         ).handled(by: TimerChanges.rerun),
+        Command(
+            "hook log",
+            "List the recent requests to a job's webhook",
+            details: """
+                Pass a key from the column TIMER to rota timer rerun to run an accepted request \
+                again, or to rota timer retry to evaluate a refused one again.
+                """,
+            arguments: [jobName],
+            options: [HookLog.result, limit],
+            examples: [Example("rota hook log deploy --result refused")]
+        ).handled(by: HookLog.list),
     ]
 }

@@ -162,6 +162,7 @@ struct TimerChanges: CommandHandler {
 
     private func perform(_ action: Action, onAll items: [TimerItem]) async throws(Failure) {
         var results: [String: Int] = [:]
+        var warned: Set<Reason> = []
         for batch in items.slices(ofAtMost: TimerBatchRequest.limit) {
             let body = TimerBatchRequest {
                 $0.items = Array(batch)
@@ -170,18 +171,22 @@ struct TimerChanges: CommandHandler {
                 .response.items
             {
                 results[item.result.text, default: 0] += 1
-                for warning in item.warnings { session.warn(warning.text.sanitized) }
+                for warning in item.warnings where warned.insert(warning).inserted {
+                    session.warn(warning.text.sanitized)
+                }
             }
             session.showProgress("\(results.values.reduce(0, +)) of \(items.count)")
         }
         session.showProgress("")
-        let unchanged = [TimerChangeView.Result.nothingToRetry, .wrongState, .overQuota]
+        let unchanged = [TimerChangeView.Result.nothingToRetry, .wrongState, .overQuota, .refused]
             .compactMap { results[$0.word] }.reduce(0, +)
+        let duplicates = results[TimerChangeView.Result.kept.word] ?? 0
         let summary = [
-            "\((items.count - unchanged).counted("timer")) \(action.outcome)",
+            "\((items.count - unchanged - duplicates).counted("timer")) \(action.outcome)",
             results[TimerChangeView.Result.started.word].map {
                 "\($0) had already started and will not be retried"
             },
+            duplicates > 0 ? "\(duplicates) had already been delivered again" : nil,
             unchanged > 0 ? "\(unchanged) could not be changed" : nil,
         ].compactMap(\.self).joined(separator: "; ")
         session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
@@ -204,7 +209,9 @@ struct TimerChanges: CommandHandler {
                     view.due == nil
                     ? "does not exist; its key is now blocked, so setting it needs --replace"
                     : "is cancelled, and will never start"
-                let summary = action.operation == .cancel ? cancelled : action.outcome
+                let outcome =
+                    view.result.known == .kept ? "had already been delivered again" : action.outcome
+                let summary = action.operation == .cancel ? cancelled : outcome
                 report.add(
                     "timer \(path.key.sanitized) \(summary)",
                     object: view.value,

@@ -61,6 +61,19 @@ package final class TimerReasons: Catalogue {
         have run
         """
     )
+    package let deliveryRefused = Sentence<Reason>(
+        "delivery-refused",
+        "the job cannot use the webhook request: {why}"
+    )
+    package let deliveryMoved = Sentence<String>(
+        "delivery-moved",
+        "the webhook request now belongs to the timer {key}"
+    )
+    package let deliveryAccepted = PlainSentence("delivery-accepted", "Stored as a new timer.")
+    package let deliveryRepeated = PlainSentence(
+        "delivery-repeated",
+        "A timer with this key already exists."
+    )
     package let timerFollowed = Sentence<Instant>(
         "timer-followed",
         "the timer was set again while running, and is next due at {due}"

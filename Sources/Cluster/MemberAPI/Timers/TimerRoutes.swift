@@ -19,7 +19,7 @@ package struct TimerRoutes: Sendable {
     /// The timer data that is read for one page of a list, including the payloads that it omits.
     private static let listReadBytes = 16 << 20
 
-    private let operations: Operations
+    let operations: Operations
     private let member: NodeName
     private let members: @Sendable () -> [Member]
     private let wait: @Sendable (ObjectKey, Instant?, Int) async -> Reason?
@@ -65,11 +65,12 @@ package struct TimerRoutes: Sendable {
             },
             Route(Endpoints.timer, .roleOrApp(.reader), show),
             Route(Endpoints.timers, .roleOrApp(.reader), list),
+            Route(Endpoints.deliveries, .roleOrApp(.reader), listDeliveries),
             Route(Endpoints.hook, .open, replying: receiveWebhook),
         ]
     }
 
-    private func caller(_ call: Call) -> Caller {
+    func caller(_ call: Call) -> Caller {
         call.principal.caller(in: call.tenant, from: call.request.peer, at: member)
     }
 
@@ -94,6 +95,10 @@ package struct TimerRoutes: Sendable {
         return zip(outcomes, items).map { outcome, item in
             var view = TimerChangeView(outcome, key: item.key)
             view.warnings = overlapWarnings(after: outcome, of: job)
+            if [.retry, .rerun].contains(item.operation.known), let refusal = outcome.timer?.refusal
+            {
+                view.warnings.append(refusal.explanation)
+            }
             if isCompacted(item, in: outcome) {
                 view.warnings.append(Reasons.warnings.payloadCompacted())
             }
@@ -150,6 +155,9 @@ package struct TimerRoutes: Sendable {
             }
             let refusal = operation == .move ? refusals.timerNotWaiting : refusals.timerNotFinished
             throw refusal(path.key, state.text)
+        case .refused:
+            throw view.warnings.last.map { refusals.deliveryNotStarted($0) }
+                ?? refusals.noSuchTimer(path.job, path.key)
         case .overQuota: throw refusals.tooManyTimers(call.tenant)
         case .created, .replaced, .kept, .cancelled, .retried, .moved, nil: return view
         }
@@ -207,25 +215,6 @@ package struct TimerRoutes: Sendable {
         var more = TimerCounts()
         for state in TimerState.allCases { more.counts[state.word] = counts[state] ?? 0 }
         return Listing(page, more: more)
-    }
-
-    /// Sets a timer for the delivery, unless the job ignores it or has already received it.
-    private func receiveWebhook(
-        _ request: APIRequest<HookPath, Nothing, Nothing>
-    ) async throws(Problem) -> Reply<HookView> {
-        let sent = request.call.request
-        let delivery = HookDelivery(headers: sent.headers, body: sent.body)
-        guard let outcome = try await operations.timers.deliver(delivery, to: request.path.job)
-        else {
-            return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
-        }
-        guard let timer = outcome.timer else {
-            throw Problems.timers.tooManyTimers(request.path.job.tenant)
-        }
-        var view = HookView()
-        view.result = OpenEnum(outcome.result == .created ? .accepted : .repeated)
-        view.key = timer.id.key.text
-        return .json(view)
     }
 }
 

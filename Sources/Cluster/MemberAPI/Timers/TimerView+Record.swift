@@ -45,7 +45,7 @@ extension TimerRecord {
     /// The sentences that explain the timer's last attempt and its current state.
     fileprivate func reasons(at now: Instant, wait: Reason?) -> [Reason] {
         let messages = Reasons.timers
-        var past: [Reason] = []
+        var past = refusal.map { [$0.explanation] } ?? []
         if let run, run.state.isOpen {
             past.append(messages.timerRunning(run.number, run.node))
         } else if let run {
@@ -76,6 +76,14 @@ extension TimerRecord {
     }
 }
 
+extension RefusedDelivery {
+    /// Why the timer that stands for this request does not start.
+    var explanation: Reason {
+        successor.map { Reasons.timers.deliveryMoved($0.text) }
+            ?? Reasons.timers.deliveryRefused(reason)
+    }
+}
+
 extension TimerChangeView {
     init(_ answer: TimerResponse, key: String) {
         self.init()
@@ -92,6 +100,7 @@ extension TimerChangeView {
             case .moved: .moved
             case .wrongState: .wrongState
             case .overQuota: .overQuota
+            case .refused: .refused
             }
         result = OpenEnum(outcome)
         guard let timer = answer.timer else { return }

@@ -1,5 +1,6 @@
 // Counts of the current problems, for metrics.
 
+internal import API
 internal import LockLease
 internal import MemberAPI
 internal import Messages
@@ -10,11 +11,13 @@ internal import Vocabulary
 struct IncidentCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
     private var timers: TimerSummary
+    private let deliveries: [ObjectKey: [DeliveryResult: Int]]
 
     /// Counts for `tenant`, or for all tenants if it is `nil`.
     ///
     /// - Throws: If the store does not respond.
     init(_ master: MasterContext, of tenant: String?) async throws(Problem) {
+        deliveries = try await master.operations.deliveries.counts(in: tenant)
         timers = try await master.editor.timerSummary()
         timers.jobs = timers.jobs.filter {
             $1.name != nil && $1.name?.tenant == tenant ?? $1.name?.tenant
@@ -30,6 +33,11 @@ struct IncidentCounts: Sendable {
         for (tenant, counts) in byTenant.sorted(by: { $0.key < $1.key }) {
             for kind in Incident.Kind.allCases where kind.needsAction {
                 page.add(.troubles, count: counts[kind] ?? 0, tenant, kind.rawValue)
+            }
+        }
+        for (key, counts) in deliveries.sorted(by: { $0.key < $1.key }) {
+            for result in DeliveryResult.allCases {
+                page.add(.deliveries, count: counts[result] ?? 0, key.tenant, key.name, result.word)
             }
         }
         let jobs = timers.jobs.values.compactMap { job in job.name.map { ($0, job) } }.sorted {

@@ -173,6 +173,10 @@ struct WhyRoutes: RouteGroup {
         var finder = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
+        if facts.job.spec.hook != nil {
+            let log = try await master.operations.deliveries.log(of: record.uid)
+            facts.deliveries = log.summary(of: record.key.name)
+        }
         facts.timerFailures = try await master.withStore {
             try await $0.timerFailures(of: record.uid)
         }

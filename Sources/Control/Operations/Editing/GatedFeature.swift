@@ -28,6 +28,10 @@ struct GatedFeature: Sendable {
         job(.containers, "a container or a Pod") { $0.hasContainer || $0.pod != nil },
         job(.outageGrace, FlowSpec.name(of: \.outageGrace), ClusterFeature.outageGrace.isNeeded),
         job(.signedRequests, "sign or no_retry", ClusterFeature.signedRequests.isNeeded),
+        job(.extendedHooks, "previous_secret, duplicates, only_matching or a list in only") {
+            $0.hasNewerHookFields
+        },
+        job(.multilineParameters, "a multiline parameter") { $0.hasMultilineParameters },
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

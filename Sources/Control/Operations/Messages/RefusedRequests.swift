@@ -8,9 +8,8 @@ internal import Synchronization
 /// The sender may never try again, so they are listed until somebody acknowledges them.
 package struct RefusedRequests: Equatable, Sendable {
     package enum Source: String, CaseIterable, Sendable {
+        /// A webhook request with valid credentials that could not be kept as a failed timer.
         case webhook
-        /// A webhook request without valid credentials; anyone can send one, so it never alerts.
-        case unverifiedWebhook = "unverified-webhook"
         /// A request in which an externally run job reports its start or result.
         case ping
         /// A request in which an application's code defines its jobs.
@@ -78,8 +77,7 @@ extension RefusedRequests.Source {
     var subjectLimit: Int? { self == .declaration ? TenantLimit.apps.count : nil }
 
     func key(of subject: String, in tenant: String) -> String {
-        let kind: LedgerKind = self == .unverifiedWebhook ? .unverifiedRequests : .refusedRequests
-        return kind.key("\(tenant) \(rawValue) \(subject)")
+        LedgerKind.refusedRequests.key("\(tenant) \(rawValue) \(subject)")
     }
 }
 

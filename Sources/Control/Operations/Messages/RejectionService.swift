@@ -23,10 +23,9 @@ package struct RejectionService: OperationService {
         // A worker retries after a store failure, and a missed ping is reported by its job.
         let isTransient = problem.kind.status >= 500 || problem == .concurrentChange
         if isTransient, source == .ping || source == .declaration { return }
-        // A webhook's content must not be shown to every reader and channel.
-        let fieldError = problem.errors.first.map { error in
-            let detail = source == .webhook ? nil : error.reason
-            return Reasons.overdue.valueRefused(error.pointer.truncated(to: 100), detail)
+        // A webhook's field errors quote its content, which must not be shown to every channel.
+        let fieldError = (source == .webhook ? nil : problem.errors.first).map {
+            Reasons.overdue.valueRefused($0.pointer.truncated(to: 100), $0.reason)
         }
         let reason = (fieldError ?? problem.reason).truncated(to: 400)
         rejectionTally.add(RefusedRequests(source, for: subject, in: tenant, reason, at: clock.now))
@@ -98,9 +97,11 @@ package struct RejectionService: OperationService {
         if !writes.isEmpty { try await ledger.post(writes) }
     }
 
-    /// The refusal counts of all tenants, except those of webhooks without valid credentials.
+    /// The refusal counts of all tenants.
     package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
-        try await refusals(of: .refusedRequests)
+        try await ledger.values(under: LedgerKind.refusedRequests.prefix).compactMap {
+            RefusedRequests($0.value)
+        }
     }
 
     /// The refused requests of `job` and its `app` since the job was created.
@@ -122,21 +123,14 @@ package struct RejectionService: OperationService {
         return log.reports(job.key.name) ? all : all.filter { !$0.isAboutSomeJobs }
     }
 
-    /// Deletes the refusal counts of deleted jobs, and those of unverified requests after a week.
+    /// Deletes the refusal counts of deleted jobs.
     package func pruneRefusals() async throws {
-        for refused in try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
-        {
+        for refused in try await listedRefusals() {
             // A refused worker may have stopped, so an app's silence does not mean that it is fine.
             guard let job = refused.job else { continue }
-            let isOld = refused.at.duration(to: clock.now) >= .seconds(7 * 86_400)
             let created = try await editor.current(job)?.createdAt ?? .endOfTime
-            let isKept = created <= refused.at && !(isOld && refused.source == .unverifiedWebhook)
-            if !isKept { try await store.post([.remove(refused.key)]) }
+            if created > refused.at { try await store.post([.remove(refused.key)]) }
         }
-    }
-
-    private func refusals(of kind: LedgerKind) async throws(Problem) -> [RefusedRequests] {
-        try await ledger.values(under: kind.prefix).compactMap { RefusedRequests($0.value) }
     }
 }
 
@@ -155,7 +149,6 @@ extension RefusedRequests {
     package var summary: Reason {
         switch source {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
-        case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
         case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
         case .declaration
         where [Problems.apps.jobContested.code, Problems.apps.workersDisagree.code].contains(

@@ -26,8 +26,10 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     /// A range of times that a backfill covered; unlike `backfill`, it is included in backups.
     case backfilled = "backfilled/"
     case refusedRequests = "local/refused/"
-    /// A count of webhook requests that were refused for lack of valid credentials.
-    case unverifiedRequests = "local/unverified/"
+    /// Recent requests to a job's webhook.
+    case deliveries = "local/deliveries/"
+    /// The numbers of requests to a job's webhook, by result.
+    case deliveryCounts = "local/delivery-counts/"
     /// The jobs that lost work in a restore.
     case droppedWork = "dropped/"
     /// A maintenance window.
@@ -143,13 +145,13 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .incident, .silence, .pingUUID: .namedInValue
         case .inbox, .outbox: .message
         case .message: .messageAndSuffix
-        case .version, .flowStep, .timerRetry: .jobAndSuffix
+        case .version, .flowStep, .timerRetry, .deliveries, .deliveryCounts: .jobAndSuffix
         case .ping: .job
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolEdit, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
             .quotaReceipt, .backfill, .backfilled, .window, .savedGroup, .refusedRequests,
-            .unverifiedRequests, .droppedWork, .workerLog, .workerRenames:
+            .droppedWork, .workerLog, .workerRenames:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

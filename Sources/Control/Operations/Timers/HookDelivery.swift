@@ -9,52 +9,88 @@ internal import Vocabulary
 
 /// A raw webhook request.
 package struct HookDelivery: Sendable {
-    /// How far a signature's timestamp may be from the current time.
-    private static let tolerance = Duration.seconds(300)
-    private static let bodyBytes = 1 << 20
-
-    /// The headers, keyed by lowercased name.
-    private let headers: [String: String]
-    private let body: [UInt8]
-
-    package init(headers: [(name: String, value: String)], body: [UInt8]) {
-        let lowercased = headers.map { ($0.name.lowercased(), $0.value) }
-        self.headers = Dictionary(lowercased) { first, _ in first }
-        self.body = body
+    /// What a job makes of an authenticated request.
+    enum Evaluation: Equatable {
+        case accepted(TimerSetting, TimerKey)
+        case ignored(Reason)
+        /// The request is unusable; the key is its proper one if that could be found.
+        case refused(Problem, TimerKey)
     }
 
-    /// Throws unless the request is authenticated by `secret` and, if it is timestamped, is recent.
+    /// How far a signature's timestamp may be from the current time.
+    private static let tolerance = Duration.seconds(300)
+    /// The words by which a header's name shows that it may carry a credential.
+    private static let credentialWords: Set<Substring> = [
+        "apikey", "assertion", "auth", "authorization", "cookie", "hmac", "jwt", "key", "password",
+        "secret", "signature", "token",
+    ]
+    private static let idempotencyHeader = "idempotency-key"
+
+    /// The headers, keyed by lowercased name; the HTTP server bounds their size.
+    private let headers: [String: String]
+    private let body: [UInt8]
+    /// The timer key to use if nothing identifies the request.
+    private let ownKey: TimerKey
+    /// Tells the timer that this request has set from that of a duplicate.
+    let stamp = SecureRandom.seed()
+
+    package init(headers: [(name: String, value: String)], body: [UInt8]) {
+        var named = Dictionary(headers.map { ($0.name.lowercased(), $0.value) }) { first, _ in first
+        }
+        // Svix follows Standard Webhooks under its own header names.
+        if named["webhook-signature"] == nil, named["svix-signature"] != nil {
+            for name in ["id", "timestamp", "signature"] {
+                named["webhook-\(name)"] = named["svix-\(name)"]
+            }
+        }
+        self.headers = named
+        self.body = body
+        ownKey = TimerKey("call-\(RequestID.random.text)")
+    }
+
+    /// Restores the refused request that `timer` holds; `nil` if it holds none.
+    init?(keptIn timer: TimerRecord) {
+        guard let refusal = timer.refusal, refusal.successor == nil else { return nil }
+        headers = refusal.headers
+        body = refusal.binaryBody + timer.plan.data.payload.utf8
+        ownKey = timer.id.key
+    }
+
+    /// Throws unless the request is authenticated by one of `secrets` and, if timestamped, is recent.
     ///
     /// - SeeAlso: GitHub, "Validating webhook deliveries"; Stripe, "Receive Stripe events in your
     ///   webhook endpoint"; Standard Webhooks 1.0.0.
-    func verify(by hook: HookSpec, secret: String, at now: Instant) throws(Problem) {
+    func verify(by hook: HookSpec, secrets: [String], at now: Instant) throws(Problem) {
         let name = hook.signatureHeader
         let given = headers[name.lowercased()] ?? ""
         var offered = [given]
         var time: String?
-        func signature(of bytes: [UInt8]) -> String {
-            Hashing.hmacSHA256(bytes, key: Array(secret.utf8)).hexadecimal
+        let secrets = secrets.filter { !$0.isEmpty }
+        func signatures(_ prefix: String, of bytes: [UInt8]) -> [String] {
+            secrets.map { prefix + Hashing.hmacSHA256(bytes, key: Array($0.utf8)).hexadecimal }
         }
         let expected: [String]
         switch hook.scheme {
-        case .github: expected = ["sha256=" + signature(of: body)]
+        case .github: expected = signatures("sha256=", of: body)
         case .stripe:
             offered = given.split(separator: ",").map(String.init)
             let stamp = offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? ""
             time = String(stamp)
-            expected = ["v1=" + signature(of: Array("\(stamp).".utf8) + body)]
+            expected = signatures("v1=", of: Array("\(stamp).".utf8) + body)
         case .standard:
             offered = given.split(separator: " ").map(String.init)
             let stamp = headers["webhook-timestamp"] ?? ""
             time = stamp
             let id = headers["webhook-id"] ?? ""
-            expected = WebhookSignature.all(by: secret, id: id, time: stamp, body: body)
-        case .token: expected = [hook.header == nil ? "Bearer " + secret : secret]
+            expected = secrets.flatMap {
+                WebhookSignature.all(by: $0, id: id, time: stamp, body: body)
+            }
+        case .token: expected = secrets.map { hook.header == nil ? "Bearer " + $0 : $0 }
         }
         let isAuthentic = offered.contains { one in
             expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
         }
-        guard isAuthentic, !secret.isEmpty else { throw Problems.timers.hookSignatureWrong(name) }
+        guard isAuthentic else { throw Problems.timers.hookSignatureWrong(name) }
         guard let time else { return }
         let slack = Self.tolerance.milliseconds / 1_000 - 1
         guard let seconds = Int64(time),
@@ -62,39 +98,113 @@ package struct HookDelivery: Sendable {
         else { throw Problems.timers.hookTooOld(Self.tolerance) }
     }
 
-    /// The timer that the request sets, or `nil` if `hook` filters the request out.
-    func change(by hook: HookSpec, of spec: JobSpec) throws(Problem) -> TimerChange? {
-        guard body.count <= Self.bodyBytes else {
-            throw Problems.timers.hookBodyTooLarge(body.count, Self.bodyBytes)
+    /// Decides what the request does; with `hasOldMembers`, by the keys and sizes of release 0.3.0.
+    func evaluate(by hook: HookSpec, of spec: JobSpec, hasOldMembers: Bool = false) -> Evaluation {
+        let problems = Problems.timers
+        guard body.count <= TimerData.hookByteLimit else {
+            return .refused(problems.hookBodyTooLarge(body.count, TimerData.hookByteLimit), ownKey)
         }
         // GitHub sends this once, when the webhook is made.
-        if hook.scheme == .github, headers["x-github-event"] == "ping" { return nil }
-        let parts =
-            Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
-        let readsBody = parts.contains { $0.path != nil }
-        guard let document = readsBody ? JSON.parseLeniently(json) : Value.null else {
-            throw Problems.timers.hookBodyNotJSON()
+        if hook.scheme == .github, headers["x-github-event"] == "ping" {
+            return .ignored(problems.hookPing())
         }
-        guard hook.only.allSatisfy({ text(of: $0.key, document) == $0.value }) else { return nil }
-        var setting = TimerSetting(.after(.zero), stamp: 0)
+        let readsBody = hook.parts.contains { $0.path != nil }
+        let document = readsBody ? JSON.parseLeniently(json) : Value.null
+        let key = key(by: hook, document ?? .null, hasOldMembers: hasOldMembers)
+        if let reason = failedCondition(of: hook, document) { return .ignored(reason) }
+        do throws(Problem) {
+            guard let document else { throw problems.hookBodyNotJSON() }
+            var data = TimerData(parameters: try parameters(by: hook, of: spec, document))
+            if hook.passesBody, spec.takesPayload {
+                guard let text = String(validating: body, as: UTF8.self) else {
+                    throw problems.hookBodyNotText()
+                }
+                let capacity = TimerData.byteLimit - data.byteCount
+                if hasOldMembers, body.count > capacity {
+                    throw problems.hookBodyNeedsUpgrade(body.count, capacity)
+                }
+                data.payload = text
+            }
+            guard let key else { throw problems.hookValueMissing(hook.keyPart?.text ?? "") }
+            return .accepted(setting(data, of: spec), key)
+        } catch { return .refused(error, key ?? ownKey) }
+    }
+
+    /// The failed timer that keeps the request, without credentials; `nil` if it is too large.
+    func kept(because reason: Reason, by hook: HookSpec, of spec: JobSpec) -> TimerSetting? {
+        guard body.count <= TimerData.hookByteLimit else { return nil }
+        let needed = hook.parts.map { $0.text.lowercased() } + [Self.idempotencyHeader]
+        let text = String(validating: body, as: UTF8.self)
+        var refusal = RefusedDelivery(reason)
+        refusal.binaryBody = text == nil ? body : []
+        refusal.headers = headers.filter { name, _ in
+            let words = name.split { !$0.isLetter }
+            return name != hook.signatureHeader.lowercased()
+                && (needed.contains(name) || Self.credentialWords.isDisjoint(with: words))
+        }
+        return setting(modified(TimerData(payload: text ?? "")) { $0.refusal = refusal }, of: spec)
+    }
+
+    private func setting(_ data: TimerData, of spec: JobSpec) -> TimerSetting {
+        var setting = TimerSetting(.after(.zero), stamp: stamp)
+        setting.isDelivery = true
         setting.keep = spec.timers?.keep
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
+        setting.data = data
+        return setting
+    }
+
+    /// The first condition that the request fails; without a `document`, only headers are checked.
+    private func failedCondition(of hook: HookSpec, _ document: Value?) -> Reason? {
+        for (conditions, hasPatterns) in [(hook.only, false), (hook.onlyMatching, true)] {
+            for (part, allowed) in conditions.sorted(by: { $0.key < $1.key })
+            where document != nil || part.path == nil {
+                let found = text(of: part, document ?? .null)
+                if let found,
+                    allowed.contains(where: {
+                        hasPatterns ? found.matches(wildcards: $0) : found == $0
+                    })
+                {
+                    continue
+                }
+                let wanted = allowed.joined(separator: ", ").truncated(to: 200)
+                let texts = Problems.timers
+                return (found == nil ? texts.hookConditionMissing : texts.hookConditionFailed)(
+                    part.text,
+                    wanted
+                )
+            }
+        }
+        return nil
+    }
+
+    private func parameters(
+        by hook: HookSpec,
+        of spec: JobSpec,
+        _ document: Value
+    ) throws(Problem) -> [String: String] {
+        let problems = Problems.timers
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
         let missing = spec.flow.missingParameters(in: given).compactMap { hook.parameters[$0] }
-        if let part = missing.min() { throw Problems.timers.hookValueMissing(part.text) }
-        let inputs = try spec.inputs(ofParameters: .object(given.mapValues(Value.string)))
-        setting.data.parameters = inputs.under(InputName.parameterPrefix)
-        if hook.passesBody, spec.takesPayload {
-            guard let text = String(validating: body, as: UTF8.self) else {
-                throw Problems.timers.hookBodyNotText()
+        if let part = missing.min() { throw problems.hookValueMissing(part.text) }
+        do throws(Problem) {
+            _ = try spec.inputs(ofParameters: .object(given.mapValues(Value.string)))
+        } catch {
+            // Only the field errors, which go to the sender alone, may quote a value.
+            for (name, value) in given.sorted(by: { $0.key < $1.key }) {
+                guard let parameter = spec.flow.parameters[name],
+                    let advice = parameter.advice(on: value)
+                else { continue }
+                let wider = modified(parameter) { if $0.kind == .text { $0.kind = .multiline } }
+                let problem =
+                    wider.advice(on: value) == nil
+                    ? problems.hookParameterNotOneLine(name)
+                    : problems.hookParameterInvalid(name, advice)
+                throw problem.with(errors: error.errors)
             }
-            let capacity = TimerData.byteLimit - setting.data.byteCount
-            guard body.count <= capacity else {
-                throw Problems.timers.hookBodyTooLarge(body.count, capacity)
-            }
-            setting.data.payload = text
+            throw error
         }
-        return TimerChange(.set(setting), try key(at: hook.keyPart, document))
+        return given
     }
 
     /// The JSON body, which GitHub can also send as the only field of a form.
@@ -105,13 +215,20 @@ package struct HookDelivery: Sendable {
         return Array(PercentCoding.decode(text.replacing("+", with: " ")).utf8)
     }
 
-    /// The timer key that deduplicates redeliveries: the value at `part`, or else the body's hash.
-    private func key(at part: HookSelector?, _ document: Value) throws(Problem) -> TimerKey {
-        guard let part else { return TimerKey(Hashing.sha256(body).hexadecimal) }
-        guard let name = text(of: part, document), !name.isEmpty else {
-            throw Problems.timers.hookValueMissing(part.text)
+    /// The timer key that deduplicates redeliveries; `nil` if the request lacks the hook's key.
+    private func key(by hook: HookSpec, _ document: Value, hasOldMembers: Bool) -> TimerKey? {
+        func key(named name: String?) -> TimerKey? {
+            guard let name, !name.isEmpty else { return nil }
+            return TimerKey(checking: name)
+                ?? TimerKey(Hashing.sha256(Array(name.utf8)).hexadecimal)
         }
-        return TimerKey(checking: name) ?? TimerKey(Hashing.sha256(Array(name.utf8)).hexadecimal)
+        if let part = hook.keyPart { return key(named: text(of: part, document)) }
+        // Members must agree on the key, or a redelivery to another member would run again.
+        if hook.scheme == .token, !hasOldMembers || hook.duplicates != nil {
+            if let key = key(named: headers[Self.idempotencyHeader]) { return key }
+            if body.isEmpty || hook.duplicates == .keep { return ownKey }
+        }
+        return TimerKey(Hashing.sha256(body).hexadecimal)
     }
 
     private func text(of part: HookSelector, _ document: Value) -> String? {
@@ -135,6 +252,12 @@ package struct HookDelivery: Sendable {
 }
 
 extension HookSpec {
+    /// All parts of a request that the hook reads.
+    fileprivate var parts: [HookSelector] {
+        [Array(only.keys), Array(onlyMatching.keys), Array(parameters.values)].flatMap(\.self)
+            + [keyPart].compactMap(\.self)
+    }
+
     fileprivate var signatureHeader: String {
         switch scheme {
         case .github: "X-Hub-Signature-256"
@@ -144,7 +267,7 @@ extension HookSpec {
         }
     }
 
-    /// The part of a request that identifies the delivery, or `nil` to use the body.
+    /// The part of a request that identifies the delivery, if the hook has one.
     ///
     /// GitHub's delivery id is not used because it is not signed.
     fileprivate var keyPart: HookSelector? {

@@ -200,7 +200,7 @@ package final class TimerProblems: Catalogue {
         "hook-body-too-large",
         .tooLarge,
         "The body is {count} bytes; the limit for this webhook is {limit}.",
-        hint: "Send a smaller body. A hook with payload: false accepts up to 1 MiB"
+        hint: "Send a smaller body"
     )
     package let hookBodyNotText = PlainProblemType(
         "hook-body-not-text",
@@ -218,5 +218,59 @@ package final class TimerProblems: Catalogue {
         "hook-value-missing",
         .fieldInvalid,
         "The request has no {part}, which this webhook needs."
+    )
+    package let hookBodyNeedsUpgrade = ProblemType<Int, Int>(
+        "hook-body-needs-upgrade",
+        .tooLarge,
+        "The body is {count} bytes; the limit is {limit} while any member is older than 0.4.0.",
+        hint: "Upgrade all members, or set payload: false in the hook"
+    )
+    package let hookBodyNotRead = ProblemType<Int>(
+        "hook-body-not-read",
+        .tooLarge,
+        "The body was too large to be read; the limit for a webhook is {limit} bytes."
+    )
+    package let hookParameterInvalid = ProblemType<String, String>(
+        "hook-parameter-invalid",
+        .fieldInvalid,
+        "The request's value for the parameter {name} must be {expected}."
+    )
+    package let hookParameterNotOneLine = ProblemType<String>(
+        "hook-parameter-not-one-line",
+        .fieldInvalid,
+        "The parameter {name} needs type: multiline, because its value is not one short line."
+    )
+    package let hookPing = PlainSentence("hook-ping", "GitHub's ping event only tests the webhook.")
+    package let hookRemoved = PlainSentence("hook-removed", "The job no longer has a hook.")
+    package let hookConditionFailed = Sentence<String, String>(
+        "hook-condition-failed",
+        "{part} does not match the hook's condition: {allowed}."
+    )
+    package let hookConditionMissing = Sentence<String, String>(
+        "hook-condition-missing",
+        "{part} is missing, and the hook requires: {allowed}."
+    )
+    package let deliveryKept = Sentence<String, String>(
+        "delivery-kept",
+        "The request was kept as a failed timer. Correct the job, then: rota timer retry {job} {key}"
+    )
+    package let deliveryNotStarted = ProblemType<Reason>(
+        "delivery-not-started",
+        .conflict,
+        "Nothing was started, because {why}",
+        hint: "If the timer is still failed, correct the job and retry, or use rota timer cancel"
+    )
+    package let noDeliveries = PlainSentence("no-deliveries", "no request has been logged")
+    package let deliveriesWithResult = Sentence<Int, String>(
+        "deliveries-with-result",
+        "{count} {result}"
+    )
+    package let deliveriesCounted = Sentence<[Reason], String>(
+        "deliveries-counted",
+        "{counts}; see rota hook log {job}"
+    )
+    package let lastDelivery = Sentence<String, Instant, Reason>(
+        "last-delivery",
+        "last {result} at {at}: {why}"
     )
 }

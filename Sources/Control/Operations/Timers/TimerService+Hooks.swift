@@ -1,39 +1,187 @@
 // Turns a signed webhook request into a timer, a one-off start of the job that is due at once.
 
-package import LockLease
+package import API
+internal import Gossip
+internal import JobList
+internal import LockLease
 package import Vocabulary
 
 extension TimerService {
-    /// Commits the timer for `delivery`, or returns `nil` if the hook filters it out.
+    /// How far a request has come with the newest version of its job.
+    private struct Progress {
+        let job: UID
+        /// `nil` until the request is authenticated.
+        var evaluation: HookDelivery.Evaluation?
+    }
+
+    /// The number of refused deliveries that one commit resolves.
+    private static let resolutionsPerCommit = 16
+
+    private var hasOldMembers: Bool { !fleet.lacking(.extendedHooks).isEmpty }
+
+    /// Commits the timer for `delivery` unless the hook filters it out, and logs the result.
     ///
     /// - Throws: If the job is missing or has no hook, with the same error for both; if the
-    ///   signature is wrong or too old; if the request lacks a value that the hook reads.
+    ///   signature is wrong or too old; if the request is unusable, even though it has been kept.
     package func deliver(
         _ delivery: HookDelivery,
         to address: ObjectKey
-    ) async throws(Problem) -> TimerResponse? {
-        let job = try await timerBatcher.formerNames.presentKey(of: address, editor)
-        var source: RefusedRequests.Source?
-        func report(_ problem: Problem, from source: RefusedRequests.Source) {
-            rejections.recordRefusal(problem, from: source, for: job.name, in: job.tenant)
-        }
+    ) async throws(Problem) -> HookView {
+        let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
+        var progress: Progress?
+        let timer: TimerRecord?
         do throws(Problem) {
-            let response = try await changeTimers(of: job) { spec in
-                guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
-                source = .unverifiedWebhook
-                guard let secret = try await editor.secret(hook.secret, of: job.tenant)
-                else { throw Problems.timers.hookSecretMissing() }
-                try delivery.verify(by: hook, secret: secret, at: clock.now)
-                source = .webhook
-                return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
-            }.first
-            if response?.result == .overQuota {
-                report(Problems.timers.tooManyTimers(job.tenant), from: .webhook)
-            }
-            return response
+            timer = try await commit(delivery, to: name, &progress)
         } catch {
-            if let source { report(error, from: source) }
+            if let progress {
+                await recordLoss(
+                    error,
+                    of: progress.job,
+                    name,
+                    isVerified: progress.evaluation != nil
+                )
+            }
             throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
+        }
+        guard let progress else { throw Problems.timers.noSuchHook() }
+        var view = HookView { $0.key = timer?.id.key.text }
+        switch progress.evaluation {
+        case .ignored(let reason):
+            await deliveries.record(.ignored, of: progress.job, reason)
+            (view.result, view.reason) = (OpenEnum(.ignored), reason.text)
+        case _ where timer?.requestStamp != delivery.stamp:
+            await deliveries.record(.repeated, of: progress.job, key: timer?.id.key, nil)
+            view.result = OpenEnum(.repeated)
+        case .refused(let problem, let key):
+            await deliveries.record(.refused, of: progress.job, key: key, problem.reason)
+            let kept = Problems.timers.deliveryKept(name.name, key.text.shellQuoted).text
+            let hint = problem.hint.isEmpty ? kept : "\(problem.hint). \(kept)"
+            throw Problem(
+                problem.kind,
+                problem.reason,
+                hint: hint,
+                errors: problem.errors,
+                extra: ["timer": .string(key.text)]
+            )
+        case .accepted, nil:
+            await deliveries.record(.accepted, of: progress.job, key: timer?.id.key, nil)
+        }
+        return view
+    }
+
+    /// Returns the timer with the delivery's key, or `nil` if the delivery is ignored.
+    private func commit(
+        _ delivery: HookDelivery,
+        to name: ObjectKey,
+        _ progress: inout Progress?
+    ) async throws(Problem) -> TimerRecord? {
+        let response = try await changeTimers(of: name) { spec, job in
+            guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
+            progress = Progress(job: job)
+            try await verify(delivery, by: hook, in: name.tenant)
+            let hasOldMembers = hasOldMembers
+            let evaluation = delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers)
+            progress?.evaluation = evaluation
+            switch evaluation {
+            case .ignored: return []
+            case .accepted(let setting, let key): return [TimerChange(.set(setting), key)]
+            case .refused(let problem, let key):
+                // An old member would retry the timer without evaluating it.
+                guard !hasOldMembers,
+                    let kept = delivery.kept(because: problem.reason, by: hook, of: spec)
+                else { throw problem }
+                return [TimerChange(.set(kept), key)]
+            }
+        }.first
+        guard response?.result != .overQuota else {
+            throw Problems.timers.tooManyTimers(name.tenant)
+        }
+        return response?.timer
+    }
+
+    private func verify(
+        _ delivery: HookDelivery,
+        by hook: HookSpec,
+        in tenant: String
+    ) async throws(Problem) {
+        var secrets: [String?] = []
+        for name in hook.secretNames { secrets.append(try await editor.secret(name, of: tenant)) }
+        do throws(Problem) {
+            try delivery.verify(by: hook, secrets: secrets.compactMap(\.self), at: clock.now)
+        } catch { throw secrets[0] == nil ? Problems.timers.hookSecretMissing() : error }
+    }
+
+    /// Logs a request that no timer holds; with valid credentials, it also opens an incident.
+    private func recordLoss(
+        _ problem: Problem,
+        of job: UID,
+        _ name: ObjectKey,
+        isVerified: Bool
+    ) async {
+        if isVerified {
+            rejections.recordRefusal(problem, from: .webhook, for: name.name, in: name.tenant)
+        }
+        await deliveries.record(isVerified ? .refused : .unverified, of: job, problem.reason)
+    }
+
+    /// Logs a request whose body the HTTP server has not read, so that only a token can be verified.
+    package func recordOversized(_ head: HookDelivery, to address: ObjectKey) async throws(Problem)
+    {
+        let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
+        guard let record = try await editor.replica.object(name), !record.isDeleted,
+            let hook = try timerBatcher.job(of: record).spec.hook
+        else { return }
+        let isVerified =
+            await ifSuccessful { try await verify(head, by: hook, in: name.tenant) } != nil
+        let problem = Problems.timers.hookBodyNotRead(TimerData.hookByteLimit)
+        await recordLoss(problem, of: record.uid, name, isVerified: isVerified)
+    }
+
+    /// Evaluates again the refused deliveries that `changes` have tried to retry or rerun.
+    ///
+    /// - Returns: `responses`, with the new result for each of those deliveries.
+    func resolveRefusals(
+        in responses: [TimerResponse],
+        to changes: [TimerChange],
+        of job: ObjectKey,
+        as caller: Caller,
+        posting writes: [LedgerWrite]
+    ) async throws(Problem) -> [TimerResponse] {
+        var responses = responses
+        let refused = responses.indices.filter {
+            responses[$0].result == .refused && responses[$0].timer?.refusal?.successor == nil
+        }
+        for indices in refused.slices(ofAtMost: Self.resolutionsPerCommit) {
+            // The store writes the audit entry only with a change.
+            let unposted = responses.contains { $0.result == .retried } ? [] : writes
+            let resolved = try await changeTimers(of: job, as: caller, posting: unposted) {
+                spec,
+                _ in
+                indices.map { resolution(of: responses[$0].timer, for: changes[$0], by: spec) }
+            }
+            for (index, response) in zip(indices, resolved) { responses[index] = response }
+        }
+        return responses
+    }
+
+    private func resolution(
+        of timer: TimerRecord?,
+        for change: TimerChange,
+        by spec: JobSpec
+    ) -> TimerChange {
+        guard let timer, let delivery = HookDelivery(keptIn: timer) else { return change }
+        let evaluation = spec.hook.map {
+            delivery.evaluate(by: $0, of: spec, hasOldMembers: hasOldMembers)
+        }
+        let resolution: TimerChange.Resolution =
+            switch evaluation {
+            case .accepted(let setting, let key): .accept(setting, key)
+            case .ignored(let reason): .refuse(reason)
+            case .refused(let problem, _): .refuse(problem.reason)
+            case nil: .refuse(Problems.timers.hookRemoved())
+            }
+        return modified(TimerChange(.resolve(resolution, from: timer.state), change.key)) {
+            $0.stamp = change.stamp ?? delivery.stamp
         }
     }
 }

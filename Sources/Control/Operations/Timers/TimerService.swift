@@ -12,6 +12,7 @@ package struct TimerService: OperationService {
     package let editor: Editor
     let rejections: RejectionService
     let timerBatcher: TimerBatcher
+    let deliveries: DeliveryRecorder
 
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
@@ -57,15 +58,25 @@ package struct TimerService: OperationService {
         }
         let now = clock.now
         let firstStamp = stamp ?? SecureRandom.seed()
-        return try await changeTimers(of: caller.job(name), as: caller, posting: writes) { spec in
+        let job = caller.job(name)
+        var changes: [TimerChange] = []
+        let responses = try await changeTimers(of: job, as: caller, posting: writes) { spec, _ in
             let context = TimerContext(job: name, spec: spec, now: now, link: link, builds: builds)
-            return try items.enumerated().map { index, item in
+            changes = try items.enumerated().map { index, item in
                 let own = firstStamp &+ UInt64(index)
                 do throws(Problem) {
                     return try item.change(in: context, stamp: own, isKeyed: stamp != nil)
                 } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
             }
+            return changes
         }
+        return try await resolveRefusals(
+            in: responses,
+            to: changes,
+            of: job,
+            as: caller,
+            posting: writes
+        )
     }
 
     /// The UID of the job `name`, for accessing its timers.
@@ -113,7 +124,7 @@ package struct TimerService: OperationService {
         of key: ObjectKey,
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
-        _ changes: (JobSpec) async throws -> [TimerChange]
+        _ changes: (JobSpec, UID) async throws -> [TimerChange]
     ) async throws(Problem) -> [TimerResponse] {
         var responses: [TimerResponse] = []
         for attempt in 0..<4 {
@@ -124,7 +135,7 @@ package struct TimerService: OperationService {
                 record = try await accessibleJob(key, as: caller, fromReplica: attempt == 0)
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
-                let all = try await convertingErrors { try await changes(spec) }
+                let all = try await convertingErrors { try await changes(spec, record.uid) }
                 wanted = Array(all.dropFirst(responses.count))
                 guard try await editor.restoreProblem() == nil else {
                     throw Problems.timers.timersBeingRestored()

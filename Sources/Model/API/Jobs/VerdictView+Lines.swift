@@ -14,6 +14,7 @@ extension VerdictView {
             case due, era, calendar, paused, attempt, ran, approval, turn, skipped, missed
             case notRun = "not-run"
             case deleted, pending, pruned, waiting, chain, pool, quota, refused, timers, place, next
+            case webhook
             /// Continues the previous line.
             case more
         }

@@ -110,7 +110,7 @@ package struct TimerView: PayloadStruct {
 package struct TimerChangeView: PayloadStruct {
     /// What the store has done.
     package enum Result: String, WireEnum {
-        case created, replaced, kept, cancelled, started, retried, moved
+        case created, replaced, kept, cancelled, started, retried, moved, refused
         case wrongState = "wrong-state"
         case nothingToRetry = "nothing-to-retry"
         case overQuota = "over-quota"
@@ -130,7 +130,7 @@ package struct TimerChangeView: PayloadStruct {
             "result",
             \.result,
             "What happened to the timer; `started` means that a cancellation came too late "
-                + "to prevent its run."
+                + "to prevent its run, and `refused` that a webhook delivery is still unusable."
         ),
         .always("state", \.state, "The timer's current state; null if it does not exist."),
         .always("due", \.due, "The time that the timer is set for."),
@@ -143,8 +143,8 @@ package struct TimerChangeView: PayloadStruct {
         .defaulted(
             "warnings",
             \.warnings,
-            "Warnings that an earlier run may still be running, or that the payload's JSON "
-                + "was reformatted."
+            "Warnings that an earlier run may still be running or that the payload's JSON "
+                + "was reformatted, and what became of a refused webhook delivery."
         ),
     ])
 }
@@ -169,6 +169,7 @@ package struct HookView: PayloadStruct {
 
     package var result = OpenEnum(Result.accepted)
     package var key: String?
+    package var reason: String?
 
     package static let table = FieldTable<Self>([
         .always(
@@ -178,5 +179,6 @@ package struct HookView: PayloadStruct {
                 + "a duplicate, and `ignored` was filtered out."
         ),
         .always("timer", \.key, "The key of the timer that starts the job.", as: "evt_1"),
+        .optional("reason", \.reason, "Why the request was ignored.", as: "/ref is missing"),
     ])
 }

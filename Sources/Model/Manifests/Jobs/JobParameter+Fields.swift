@@ -103,6 +103,11 @@ extension Format<[String: JobParameter]> {
                 let written = member == .null ? nil : parameter.read(member, location[name])
                 parameters[name] = written ?? JobParameter()
             }
+            if parameters.values.count(where: { $0.kind == .multiline })
+                > JobParameter.multilineLimit
+            {
+                location.report(Reasons.jobs.tooManyMultiline(JobParameter.multilineLimit))
+            }
             return parameters
         } write: {
             .object($0.mapValues(parameter.write))
@@ -121,7 +126,7 @@ extension Format<[String: String]> {
             var values: [String: String] = [:]
             for (name, member) in location.sortedMembers(of: value) ?? []
             where member != .null && location.context.collectsErrors {
-                let parameter = declared?[name] ?? .blank
+                let parameter = declared?[name] ?? modified(JobParameter()) { $0.kind = .multiline }
                 values[name] = parameter.values.read(member, location[name])
             }
             return values

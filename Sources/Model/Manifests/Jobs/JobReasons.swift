@@ -212,6 +212,14 @@ package final class JobReasons: Catalogue {
         write timers.deadline
         """
     )
+    package let hookDuplicatesUnused = PlainSentence(
+        "hook-duplicates-unused",
+        "this only applies with verify: token and without key; remove it"
+    )
+    package let tooManyMultiline = Sentence<Int>(
+        "too-many-multiline",
+        "at most {limit} parameters can have the type multiline; use text for the others"
+    )
     package let hookFieldNeedsToken = PlainSentence(
         "hook-field-needs-token",
         "a webhook's header and key only apply with verify: token; remove them"

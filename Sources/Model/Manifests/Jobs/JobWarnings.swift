@@ -25,6 +25,7 @@ extension JobSpec {
         var all =
             jsonWarnings + (nameWarnings + plainTextWarnings).prefix(Self.nameWarningLimit)
             + commandWarnings
+        all += hook?.warnings ?? []
         // A hook that picks parameters from the body has made use of it.
         if let hook, hook.passesBody, hook.parameters.isEmpty, !takesPayload {
             let field = "\(Self.name(of: \.hook)).\(HookSpec.name(of: \.passesBody))"
@@ -103,7 +104,8 @@ extension JobSpec {
     private func warning(_ position: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
         let name = position.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
-        let isFreeText = parameter.map { $0.kind == .text && $0.choices.isEmpty } ?? false
+        let isFreeText =
+            parameter.map { [.text, .multiline].contains($0.kind) && $0.choices.isEmpty } ?? false
         let escaped = "{{\(TaskTemplate.jsonPrefix)\(name)}}"
         let isExternal =
             name.hasPrefix(InputName.resultPrefix)

@@ -50,6 +50,14 @@ extension HookSpec: Document {
         )
         .required(write: "the name of a secret"),
         Field(
+            "previous_secret",
+            \.previousSecret,
+            .objectName(advice: "the name of a secret, as in rota secret list")
+                .described(as: .scalar(bytes: 127)),
+            help: "The name of a second secret that is accepted while you change the secret.",
+            example: "github-hook-old"
+        ),
+        Field(
             "header",
             \.header,
             .parsed(.scalar(bytes: 200), advice: "the name of a header") {
@@ -66,17 +74,34 @@ extension HookSpec: Document {
             .headerOrPointer,
             help:
                 "With `token`: the header or JSON pointer that identifies a delivery. By default, "
-                + "the whole body.",
-            example: "X-Gitlab-Event-UUID"
+                + "`Idempotency-Key` if it is sent.",
+            example: "/event/id"
+        ),
+        Field(
+            "duplicates",
+            \.duplicates,
+            .oneOfCases,
+            help: """
+                With `token` and no `key`: `keep` starts the job for every call, and `drop` only \
+                once for equal bodies.
+                """,
+            example: "keep"
         ),
         Field(
             "only",
             \.only,
             .conditions,
             help:
-                "Headers and JSON pointers with the values that a request must have. Other "
+                "Headers and JSON pointers, each with its allowed value or a list of them. Other "
                 + "requests are ignored.",
             example: ["/ref": "refs/heads/main"]
+        ),
+        Field(
+            "only_matching",
+            \.onlyMatching,
+            .conditions,
+            help: "Like `only`, but with patterns in which `*` stands for any text.",
+            example: ["/ref": "refs/tags/*"]
         ),
         Field(
             "parameters",
@@ -89,10 +114,7 @@ extension HookSpec: Document {
             "payload",
             \.passesBody,
             .flag,
-            help: """
-                Whether the task receives the request body. The body's limit is 64 KiB if so, else \
-                1 MiB.
-                """,
+            help: "Whether the task receives the request body.",
             example: false
         ),
     ])
@@ -106,9 +128,19 @@ extension Format<HookSelector> {
     }
 }
 
-extension Format<[HookSelector: String]> {
+extension Format<[HookSelector: [String]]> {
     fileprivate static var conditions: Self {
-        let texts = Format<[String: String]>.map(of: .looseText(bytes: 1_024), count: 16) {
+        let text = Format<String>.looseText(bytes: 1_024)
+        let values = Format<[String]>.list(of: text, count: 32)
+            .only("at least one value") { !$0.isEmpty }
+            .or(text) {
+                $0.array == nil
+            } expand: {
+                [$0]
+            } shorten: {
+                $0.count == 1 ? $0.first : nil
+            }
+        let texts = Format<[String: [String]]>.map(of: values, count: 16) {
             name,
             _ in
             HookSelector(name) == nil ? "write " + Format<HookSelector>.advice : nil
@@ -160,6 +192,9 @@ extension JobSpec {
     private func check(_ hook: HookSpec, at location: Place) {
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
             location.report(Reasons.jobs.hookFieldNeedsToken())
+        }
+        if hook.duplicates != nil, hook.scheme != .token || hook.key != nil {
+            location[HookSpec.name(of: \.duplicates)].report(Reasons.jobs.hookDuplicatesUnused())
         }
         let parameters = location[HookSpec.name(of: \.parameters)]
         let field = FlowSpec.name(of: \.parameters)

@@ -2,7 +2,7 @@
 
 /// The reason why a timer has failed, has expired, or is being retried.
 package struct TimerFailure: Equatable, Sendable {
-    private static let labelLength = 100
+    fileprivate static let labelLength = 100
 
     /// A short text that timers with the same problem share, such as `HTTP 429`.
     package let label: String
@@ -49,6 +49,10 @@ extension TimerRecord {
         case .done, .cancelled: return nil
         case .expired: return TimerFailure("expired")
         case .waiting, .running, .failed: break
+        }
+        if let text = refusal?.reason.text {
+            let label = "refused: \(text)".prefix(TimerFailure.labelLength)
+            return TimerFailure(String(label), message: text)
         }
         let last = attempts.suffix(started).last { !$0.state.isOpen }
         if mayHaveCompleted, last?.finishedAt != at || last?.state == .lost {

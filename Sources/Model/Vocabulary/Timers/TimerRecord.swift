@@ -25,17 +25,23 @@ package enum TimerState: String, CaseIterable, Hashable, Sendable {
 package struct TimerData: Equatable, Sendable {
     /// The size limit in bytes for payload and parameters together.
     package static let byteLimit = 65_536
+    /// The size limit in bytes for a webhook's body; its parameters may add ``byteLimit``.
+    package static let hookByteLimit = 1 << 20
 
     /// JSON, or the body of a webhook; empty: none.
     package var payload: String
     package var parameters: [String: String]
+    /// Present if this is a webhook request that the job could not use; such a timer never starts.
+    package var refusal: RefusedDelivery?
 
     package init(payload: String = "", parameters: [String: String] = [:]) {
         self.payload = payload
         self.parameters = parameters
     }
 
-    package var byteCount: Int { payload.utf8.count + parameters.byteCount }
+    package var byteCount: Int {
+        payload.utf8.count + parameters.byteCount + (refusal?.byteCount ?? 0)
+    }
 
     /// The payload and parameters as run inputs, keyed by ``InputName``.
     package var inputs: [String: String] {

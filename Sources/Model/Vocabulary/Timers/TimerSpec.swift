@@ -19,22 +19,44 @@ package struct HookSpec: Hashable, Sendable {
         case github, stripe, standard, token
     }
 
+    /// What happens to a call with a token whose body equals that of an earlier call.
+    package enum Duplicates: String, CaseIterable, Sendable {
+        case drop, keep
+    }
+
     package var scheme = Scheme.standard
     /// The name of the tenant's secret with which requests are authenticated.
     package var secret = ""
+    /// The name of a second secret that is accepted while senders change to ``secret``.
+    package var previousSecret: String?
     /// The header for the `token` scheme; `nil` for a `Bearer` token in `Authorization`.
     package var header: String?
     /// For the `token` scheme, the part of the request whose value identifies a repeated delivery;
-    /// `nil` to use the body's digest.
+    /// `nil` to use `Idempotency-Key`, and without that header ``duplicates``.
     package var key: HookSelector?
-    /// The values that a request must have to start a run.
-    package var only: [HookSelector: String] = [:]
+    /// `nil` acts as `drop`, and causes a warning.
+    package var duplicates: Duplicates?
+    /// For each part of a request, the values of which it must have one to start a run.
+    package var only: [HookSelector: [String]] = [:]
+    /// Like ``only``, with patterns in which `*` stands for any text.
+    package var onlyMatching: [HookSelector: [String]] = [:]
     /// For each job parameter, the part of the request that supplies its value.
     package var parameters: [String: HookSelector] = [:]
     /// Whether the task gets the body.
     package var passesBody = true
 
     package init() {}
+
+    /// The names of the secrets that authenticate a request.
+    package var secretNames: [String] { [secret, previousSecret].compactMap(\.self) }
+
+    /// The hook without the settings that release 0.3.0 cannot read.
+    package var withoutNewerFields: Self {
+        modified(self) {
+            ($0.previousSecret, $0.duplicates, $0.onlyMatching) = (nil, nil, [:])
+            $0.only = only.filter { $1.count == 1 }
+        }
+    }
 }
 
 /// A piece of a request: a header by its name, or a value in its JSON body by a pointer.
@@ -64,6 +86,8 @@ package struct HookSelector: Hashable, Comparable, Sendable {
 }
 
 extension JobSpec {
+    package var hasNewerHookFields: Bool { hook != hook?.withoutNewerFields }
+
     /// Whether a timer's payload would reach its task.
     package var takesPayload: Bool {
         let isTaken =
@@ -83,6 +107,22 @@ extension HTTPTask {
 }
 
 extension String {
+    /// Whether the whole string matches `pattern`, in which each `*` stands for any text.
+    package func matches(wildcards pattern: String) -> Bool {
+        let parts = Array(pattern.utf8)
+            .split(separator: UInt8(ascii: "*"), omittingEmptySubsequences: false)
+        guard parts.count > 1, let first = parts.first, let last = parts.last else {
+            return self == pattern
+        }
+        guard utf8.starts(with: first) else { return false }
+        var rest = Array(utf8).dropFirst(first.count)
+        for part in parts.dropFirst().dropLast() where !part.isEmpty {
+            guard let found = rest.firstRange(of: part) else { return false }
+            rest = rest[found.upperBound...]
+        }
+        return rest.suffix(last.count) == last
+    }
+
     /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
         TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain

@@ -35,9 +35,11 @@ struct HTTPPlan {
             try TaskTemplate(text).filled(with: values)
         }
         var task = task
+        let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
             task.headers[name] = try TaskTemplate(text).filled(with: values) {
-                $0 == order.payload ? JSON.oneLine($0) : $0
+                $0 == order.payload
+                    ? JSON.oneLine($0) : parameters.contains($0) ? $0.withSpacesForBreaks : $0
             }
         }
         var headers = TaskVariables.headers(for: order, task: task)

@@ -1,4 +1,4 @@
-"""A server that timers call, and the counts of a job's timers."""
+"""A server that the jobs of timers and webhooks call, and the counts of a job's timers."""
 
 import threading
 import time

@@ -1,0 +1,62 @@
+// The routes that receive webhook requests and list them.
+
+internal import API
+package import HTTPService
+package import Operations
+internal import Vocabulary
+
+extension TimerRoutes {
+    /// Sets a timer for the delivery, unless the job ignores it or has already received it.
+    func receiveWebhook(
+        _ request: APIRequest<HookPath, Nothing, Nothing>
+    ) async throws(Problem) -> Reply<HookView> {
+        let sent = request.call.request
+        let delivery = HookDelivery(headers: sent.headers, body: sent.body)
+        let view = try await operations.timers.deliver(delivery, to: request.path.job)
+        return .json(view, status: view.result.known == .ignored ? 200 : 202)
+    }
+
+    func listDeliveries(
+        _ request: APIRequest<String, DeliveriesQuery, Nothing>
+    ) async throws(Problem) -> DeliveryListing {
+        let job = try await operations.timers.jobOfTimers(request.path, as: caller(request.call))
+        let log = try await operations.deliveries.log(of: job)
+        var more = DeliveryCounts()
+        var items: [DeliveryView] = []
+        for result in DeliveryResult.allCases {
+            more.counts[result.word] = log.counts[result] ?? 0
+            guard result == request.query.result?.known ?? result else { continue }
+            items += log.entries[result, default: []].map { DeliveryView($0, result) }
+        }
+        return Listing(all: items.sorted { $0.at < $1.at }.reversed(), more: more)
+    }
+}
+
+extension DeliveryView {
+    fileprivate init(_ entry: DeliveryLog.Entry, _ result: DeliveryResult) {
+        self.init()
+        let texts = Reasons.timers
+        let why =
+            entry.reason
+            ?? (result == .accepted ? texts.deliveryAccepted() : texts.deliveryRepeated())
+        self.result = OpenEnum(result)
+        (at, count, key) = (entry.at, entry.count, entry.key?.text)
+        (reason, reasons) = (why.text, [why])
+    }
+}
+
+extension Operations {
+    /// Logs a request that the HTTP server has refused for its size, if it was meant for a webhook.
+    package func recordOversized(_ head: HTTPRequest) async {
+        guard head.method == "POST",
+            let names = PathPattern(Endpoints.hook.descriptor.pattern).match(
+                PathPattern(head.path)
+            ),
+            let tenant = names["owner"], let name = names["job"]
+        else { return }
+        let job = ObjectKey(tenant: tenant, kind: .job, name: name)
+        await bestEffort {
+            try await timers.recordOversized(HookDelivery(headers: head.headers, body: []), to: job)
+        }
+    }
+}

@@ -1,0 +1,211 @@
+// Writes, reads and prunes the logs of the requests to jobs' webhooks.
+
+package import API
+internal import Documents
+internal import JobList
+internal import LockLease
+package import Platform
+package import Vocabulary
+
+/// Collects entries in memory, and keeps one commit per job in flight.
+///
+/// A job's log is stored in several parts, which readers add up. A member writes to one part, and
+/// changes to another when it meets a second writer there.
+package actor DeliveryRecorder {
+    /// Entries that are sent unchanged, to the same part, until the store confirms them.
+    struct Batch {
+        let log: DeliveryLog
+        let part: Int
+        let id = Value.integer(.random(in: 0..<1 << 50))
+    }
+
+    private struct Queue {
+        var unsent = DeliveryLog()
+        var sent: Batch?
+        /// The newest write, and whether it has yet to begin, so that callers can still share it.
+        var write: Task<Void, any Error>?
+        var isWriteWaiting = false
+    }
+
+    private static let partCount = 16
+    /// The number of writers whose last batch a part remembers.
+    private static let writerLimit = 16
+    /// How long an answer waits for the log; GitHub gives up on a request after ten seconds.
+    private static let timeout = Duration.seconds(5)
+
+    private let editor: Editor
+    private let writer = Value.integer(.random(in: 0..<1 << 50))
+    private var part = Int.random(in: 0..<partCount)
+    private var queues: [UID: Queue] = [:]
+
+    init(_ editor: Editor) { self.editor = editor }
+
+    private nonisolated var ledger: Ledger { Ledger(editor.store) }
+
+    /// Logs a request and, unless it is unverified, waits until the store has the entry.
+    func record(
+        _ result: DeliveryResult,
+        of job: UID,
+        key: TimerKey? = nil,
+        _ reason: Reason?
+    ) async {
+        let short = reason?.mappingTexts { $0.truncated(to: 400) }
+        let entry = DeliveryLog.Entry(at: editor.clock.now, key: key, reason: short)
+        queues[job, default: Queue()].unsent.add(entry, as: result)
+        guard result != .unverified else { return }
+        // After a failure the entry stays queued, and `run` saves it or reports the error.
+        await bestEffort { try await flush(job) }
+    }
+
+    /// Saves the queued entries every few seconds, and once more when it is cancelled.
+    package nonisolated func run(under monitor: ActivityMonitor) async {
+        await monitor.loop("deliveries", every: .seconds(3)) { try await flushAll() }
+        let failure = await RejectionService.failure(within: .seconds(2)) {
+            try await self.flushAll()
+        }
+        if let failure { monitor.log.warning("deliveries.unsaved", ["error": failure]) }
+    }
+
+    nonisolated func flushAll() async throws {
+        try await Array(queues.keys).attemptEach { try await flush($0) }
+    }
+
+    private func flush(_ job: UID) async throws(Problem) {
+        if let queue = queues[job], !queue.isWriteWaiting {
+            queues[job]?.isWriteWaiting = true
+            queues[job]?.write = Task { [previous = queue.write] in
+                _ = await previous?.result
+                try await write(job)
+            }
+        }
+        guard let write = queues[job]?.write else { return }
+        let failure = await RejectionService.failure(within: Self.timeout) { try await write.value }
+        if let failure { throw Problem(.unavailable, .relaying(failure)) }
+    }
+
+    private func write(_ job: UID) async throws(Problem) {
+        queues[job]?.isWriteWaiting = false
+        try await sendBatch(of: job)
+        if let log = queues[job]?.unsent, !log.counts.isEmpty {
+            queues[job]?.sent = Batch(log: log, part: part)
+            queues[job]?.unsent = DeliveryLog()
+            try await sendBatch(of: job)
+        }
+        if let queue = queues[job], !queue.isWriteWaiting, queue.unsent.counts.isEmpty {
+            queues[job] = nil
+        }
+    }
+
+    private func sendBatch(of job: UID) async throws(Problem) {
+        guard let batch = queues[job]?.sent else { return }
+        if try await save(batch, of: job) > 1 { part = .random(in: 0..<Self.partCount) }
+        queues[job]?.sent = nil
+    }
+
+    /// Adds `batch` to its part unless that has it already; returns the number of attempts.
+    nonisolated func save(_ batch: Batch, of job: UID) async throws(Problem) -> Int {
+        let key = LedgerKind.deliveryCounts.key("\(job)/\(batch.part)")
+        let lists = batch.log.entries.map { result, entries in
+            (key: Self.prefix(of: job, result) + "\(batch.part)", result: result, entries: entries)
+        }
+        var attempts = 0
+        return try await Ledger.retrying {
+            attempts += 1
+            let bytes = try await editor.store.ledger(keys: [key] + lists.map(\.key))
+            let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
+            let mark = Value.array([writer, batch.id])
+            let marks = stored[key]?.items("batches") ?? []
+            guard !marks.contains(mark) else { return attempts }
+            let kept = (marks.filter { $0.array?.first != writer } + [mark]).suffix(
+                Self.writerLimit
+            )
+            var counts = ["batches": Value.array(Array(kept))]
+            for (result, count) in batch.log.counts.adding(stored: stored[key] ?? .null) {
+                counts[result.rawValue] = .of(count)
+            }
+            var writes: [LedgerWrite] = [
+                .expect(key, bytes[key]), .setting(key, to: .object(counts)),
+            ]
+            for (key, result, entries) in lists {
+                var log = DeliveryLog()
+                log.list(Self.entries(in: stored[key]) + entries, as: result)
+                writes.append(
+                    .setting(key, to: .array(log.entries[result, default: []].map(\.value)))
+                )
+            }
+            try await ledger.post(writes)
+            return attempts
+        }
+    }
+
+    /// Reads the log of `job`.
+    package nonisolated func log(of job: UID) async throws(Problem) -> DeliveryLog {
+        var log = DeliveryLog()
+        for part in try await ledger.values(under: LedgerKind.deliveryCounts.key("\(job)/")) {
+            log.counts = log.counts.adding(stored: part.value)
+        }
+        for result in log.counts.keys {
+            let parts = try await ledger.values(under: Self.prefix(of: job, result))
+            log.list(parts.flatMap { Self.entries(in: $0.value) }, as: result)
+        }
+        return log
+    }
+
+    /// Reads the counts of the jobs of `tenant`, or of all tenants if it is `nil`.
+    package nonisolated func counts(
+        in tenant: String?
+    ) async throws(Problem) -> [ObjectKey: [DeliveryResult: Int]] {
+        var found: [ObjectKey: [DeliveryResult: Int]] = [:]
+        for (job, counts) in try await allCounts() {
+            guard let key = try await name(of: job), key.tenant == tenant ?? key.tenant else {
+                continue
+            }
+            found[key] = counts
+        }
+        return found
+    }
+
+    /// Deletes the logs of deleted jobs.
+    package nonisolated func prune() async throws(Problem) {
+        let jobs = try await allCounts().keys
+        guard !jobs.isEmpty else { return }
+        try await editor.catchUp()
+        for job in jobs where try await name(of: job) == nil {
+            // The counts go last, because a log is found by them.
+            for kind in [LedgerKind.deliveries, .deliveryCounts] {
+                let prefix = kind.key("\(job)/")
+                let names = try await ledger.values(under: prefix).map(\.name)
+                if !names.isEmpty { try await ledger.post(names.map { .remove(prefix + $0) }) }
+            }
+        }
+    }
+
+    private nonisolated func allCounts() async throws(Problem) -> [UID: [DeliveryResult: Int]] {
+        try await ledger.values(under: LedgerKind.deliveryCounts.prefix).reduce(into: [:]) {
+            all,
+            part in
+            let job = UID(String(part.name.prefix { $0 != "/" }))
+            all[job] = all[job, default: [:]].adding(stored: part.value)
+        }
+    }
+
+    private nonisolated func name(of job: UID) async throws(Problem) -> ObjectKey? {
+        try await editor.replica.object(uid: job).flatMap { $0.isDeleted ? nil : $0.key }
+    }
+
+    private static func prefix(of job: UID, _ result: DeliveryResult) -> String {
+        LedgerKind.deliveries.key("\(job)/\(result.rawValue)/")
+    }
+
+    private static func entries(in stored: Value?) -> [DeliveryLog.Entry] {
+        (stored?.array ?? []).compactMap { DeliveryLog.Entry($0) }
+    }
+}
+
+extension [DeliveryResult: Int] {
+    fileprivate func adding(stored: Vocabulary.Value) -> Self {
+        DeliveryResult.allCases.reduce(into: self) { sum, result in
+            if let count = stored.count(result.rawValue) { sum[result, default: 0] += count }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// Warnings about a webhook that would drop deliveries, or whose conditions cannot match.
+
+internal import Vocabulary
+
+extension HookSpec {
+    private static let warningLimit = 10
+
+    var warnings: [Reason] {
+        let texts = Reasons.warnings
+        var found: [Reason] = []
+        if scheme == .token, key == nil, duplicates == nil {
+            found.append(texts.hookDropsEqualBodies())
+        }
+        if let key, key.text.lowercased() == "x-gitlab-event-uuid" {
+            found.append(texts.hookKeyNotUnique(key.text))
+        }
+        for part in Set(only.keys).union(onlyMatching.keys).sorted() {
+            found += warnings(aboutConditionOn: part)
+        }
+        return Array(found.prefix(Self.warningLimit))
+    }
+
+    private func warnings(aboutConditionOn part: HookSelector) -> [Reason] {
+        let texts = Reasons.warnings
+        let (values, patterns) = (only[part] ?? [], onlyMatching[part] ?? [])
+        var found =
+            part.intendedPointer.map {
+                [texts.hookPartNotPointer(part.text.forDisplay, $0.forDisplay)]
+            } ?? []
+        for value in values where value.contains("*") {
+            found.append(texts.hookValueNotPattern(value.forDisplay))
+        }
+        for text in patterns
+        where text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*") {
+            found.append(texts.hookPatternNotRegex(text.forDisplay))
+        }
+        if part.text == "/ref", expectsGitHubPushes {
+            for text in values + patterns
+            where !text.hasPrefix("refs") && !text.hasPrefix("*") && !text.hasPrefix("^") {
+                found.append(texts.hookRefIncomplete(text.forDisplay))
+            }
+        }
+        if !values.isEmpty, !patterns.isEmpty,
+            !values.contains(where: { patterns.contains(where: $0.matches(wildcards:)) })
+        {
+            found.append(texts.hookConditionsConflict(part.text.forDisplay))
+        }
+        return found
+    }
+
+    /// Whether the hook names no other event of GitHub, some of which have a short `ref`.
+    private var expectsGitHubPushes: Bool {
+        scheme == .github
+            && [only, onlyMatching].joined().allSatisfy {
+                $0.key.text.lowercased() != "x-github-event" || $0.value == ["push"]
+            }
+    }
+}
+
+extension HookSelector {
+    /// The common request headers whose names have no hyphen.
+    private static let oneWordHeaders: Set = [
+        "accept", "authorization", "cookie", "date", "forwarded", "from", "host", "origin",
+        "referer", "traceparent", "via",
+    ]
+
+    /// The JSON pointer that the author probably meant, as `/ref` for `ref` or `/a/b` for `/a.b`.
+    fileprivate var intendedPointer: String? {
+        if let path {
+            return path.count == 1 && text.contains(".") ? text.replacing(".", with: "/") : nil
+        }
+        return text.contains("-") || Self.oneWordHeaders.contains(text.lowercased())
+            ? nil : "/" + text
+    }
+}

@@ -1,0 +1,24 @@
+// A webhook request with valid credentials that its job could not use.
+
+/// What a failed timer keeps of a refused webhook request, so that it can be evaluated again.
+///
+/// The body is the timer's payload, unless it is not UTF-8.
+package struct RefusedDelivery: Equatable, Sendable {
+    /// Why the request was refused; it quotes nothing of the request, because alerts show it.
+    package var reason: Reason
+    /// The headers without credentials, by lowercased name.
+    package var headers: [String: String] = [:]
+    /// The body, if it is not UTF-8.
+    package var binaryBody: [UInt8] = []
+    /// The key under which a retry has filed the request; this timer then no longer holds it.
+    package var successor: TimerKey?
+
+    package init(_ reason: Reason) { self.reason = reason }
+
+    var byteCount: Int { headers.byteCount + binaryBody.count }
+}
+
+extension TimerRecord {
+    /// The refused webhook request that this timer stands for, if any.
+    package var refusal: RefusedDelivery? { plan.data.refusal }
+}
