@@ -85,7 +85,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case joinTokens
     /// `sign` and `no_retry` of HTTP tasks.
     case signedRequests
-    /// A hook's newer fields, its `Idempotency-Key`, large bodies, and refused deliveries as timers.
+    /// A hook's newer fields, its `Idempotency-Key`, large bodies, and kept refusals.
     case extendedHooks
     /// Parameters of the type `multiline`.
     case multilineParameters

@@ -1,4 +1,5 @@
 import API
+import Fields
 import LockLease
 import Manifests
 import StoreFixtures

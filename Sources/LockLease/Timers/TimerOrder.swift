@@ -97,7 +97,7 @@ package struct TimerChange: Equatable, Sendable {
         case move(TimerSetting.Time)
         /// Starts a finished timer again, with the same data.
         case rerun
-        /// Applies a new evaluation of a refused delivery, if its timer is still in the given state.
+        /// Applies a new evaluation of a refused delivery, if its timer is still in that state.
         case resolve(Resolution, from: TimerState)
     }
 

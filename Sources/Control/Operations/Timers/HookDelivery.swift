@@ -56,7 +56,7 @@ package struct HookDelivery: Sendable {
         ownKey = timer.id.key
     }
 
-    /// Throws unless the request is authenticated by one of `secrets` and, if timestamped, is recent.
+    /// Throws unless one of `secrets` authenticates the request and any timestamp is recent.
     ///
     /// - SeeAlso: GitHub, "Validating webhook deliveries"; Stripe, "Receive Stripe events in your
     ///   webhook endpoint"; Standard Webhooks 1.0.0.

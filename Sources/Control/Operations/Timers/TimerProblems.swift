@@ -252,7 +252,7 @@ package final class TimerProblems: Catalogue {
     )
     package let deliveryKept = Sentence<String, String>(
         "delivery-kept",
-        "The request was kept as a failed timer. Correct the job, then: rota timer retry {job} {key}"
+        "The request was kept as a failed timer. Fix the job, then: rota timer retry {job} {key}"
     )
     package let deliveryNotStarted = ProblemType<Reason>(
         "delivery-not-started",

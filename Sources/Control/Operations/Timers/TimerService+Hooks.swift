@@ -124,7 +124,7 @@ extension TimerService {
         await deliveries.record(isVerified ? .refused : .unverified, of: job, problem.reason)
     }
 
-    /// Logs a request whose body the HTTP server has not read, so that only a token can be verified.
+    /// Logs a request whose body the HTTP server has not read; only a token can be verified.
     package func recordOversized(_ head: HookDelivery, to address: ObjectKey) async throws(Problem)
     {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)

@@ -75,7 +75,7 @@ extension TimerRecord {
 }
 
 extension String {
-    /// Whether `text` occurs with no letter or digit next to it, so that `exit 1` is not in `exit 12`.
+    /// Whether `text` occurs with no letter or digit next to it: `exit 1` is not in `exit 12`.
     fileprivate func containsWords(_ text: String) -> Bool {
         // Only ASCII counts, because Chinese has no spaces between its words.
         func isInWord(_ character: Character?) -> Bool {
