@@ -105,19 +105,19 @@ package enum ClusterFeature: CaseIterable, Sendable {
         }
     }
 
-    /// Whether using the feature makes the job list unreadable to an old member.
+    /// Whether using the feature makes the job list or timers unreadable to an old member.
     ///
     /// Such a member would continue with its stale jobs and tokens.
     package var breaksOldMembers: Bool {
         switch self {
-        case .storedSecrets: true
+        case .storedSecrets, .extendedHooks: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
             .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains,
             .scheduledPauses,
             .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
+            .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters:
             false
         }
@@ -128,7 +128,7 @@ extension [Member] {
     /// The members that must be updated before the cluster can use `feature`.
     ///
     /// Members that advertise no release count as current. Members that are down count only if the
-    /// feature would make the job list unreadable to them.
+    /// feature would make stored data unreadable to them.
     package func lacking(_ feature: ClusterFeature) -> [Member] {
         filter { member in
             (member.isPresent || feature.breaksOldMembers)

@@ -37,7 +37,9 @@ import Vocabulary
         _ body: some Sequence<UInt8>,
         token: String = "the right one"
     ) async -> (result: String, key: String) {
-        let headers = [("Authorization", "Bearer \(token)"), ("X-Api-Key", "k"), ("X-Event", "e")]
+        let headers = [
+            ("Authorization", "Bearer \(token)"), ("X-AuthToken", "k"), ("X-Event", "e"),
+        ]
         do throws(Problem) {
             let view = try await operations.timers.deliver(
                 HookDelivery(headers: headers, body: Array(body)),
@@ -78,6 +80,8 @@ import Vocabulary
         #expect(try await change(.rerun, key) == .refused)
         #expect(await send(body) == ("repeated", "e1"))
         #expect(try await states() == [.waiting: 1, .cancelled: 1])
+        let started = try await operations.timers.timer("e1", of: "a", as: .editor)
+        #expect(started.plan.data.payload == String(body))
         try await operations.rejections.saveRefusals()
         #expect(try await operations.rejections.listedRefusals().isEmpty)
     }
@@ -96,8 +100,8 @@ import Vocabulary
         #expect(try await change(.cancel, key) == .cancelled)
         #expect(try await change(.rerun, key) == .refused)
         try await Self.apply(["payload": false], in: shop)
-        if isResent { #expect(await send([0xFF, 0]) == ("accepted", key)) }
-        #expect(try await change(.rerun, key) == (isResent ? .wrongState : .retried))
+        if isResent { #expect(await send([0xFF, 0]) == ("repeated", key)) }
+        #expect(try await change(.rerun, key) == .retried)
         #expect(try await states() == [.waiting: 1])
     }
 

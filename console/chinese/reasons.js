@@ -1233,6 +1233,7 @@ export default {
   'no-such-hook': ['此地址没有 Webhook。', '请写 /hooks/TENANT/JOB，任务名中的斜杠写作 %2F；任务须有 hook'],
   'hook-signature-wrong': '缺少请求头 {header}，或它与请求体和密钥不符。',
   'hook-too-old': '请求的签名时间与此成员的时间相差 {limit:length}或更多。',
+  'delivery-unconfirmed': '该请求可能已被保存，请先检查定时器 {key} 是否存在。{why}',
   'hook-secret-missing': '此成员无法读取 Webhook 的密钥。',
   'hook-body-too-large': ['请求体有 {count} 字节，而此 Webhook 最多接受 {limit}。', '请发送较小的请求体'],
   'hook-body-needs-upgrade': [

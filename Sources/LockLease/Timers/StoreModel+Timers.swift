@@ -134,8 +134,8 @@ extension StoreModel {
         case .move(let time):
             result = timer?.move(to: time.resolved(from: now), at: now) ?? .wrongState
         case .rerun: result = timer?.rerun(at: now) ?? .wrongState
-        case .resolve(let resolution, let state):
-            if var refused = timer, refused.state == state {
+        case .resolve(let resolution, let stamp):
+            if var refused = timer, refused.requestStamp == stamp {
                 result = resolve(&refused, by: resolution, &call)
                 timer = refused
             } else {

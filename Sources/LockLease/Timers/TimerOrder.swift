@@ -97,8 +97,8 @@ package struct TimerChange: Equatable, Sendable {
         case move(TimerSetting.Time)
         /// Starts a finished timer again, with the same data.
         case rerun
-        /// Applies a new evaluation of a refused delivery, if its timer is still in that state.
-        case resolve(Resolution, from: TimerState)
+        /// Applies a new evaluation of a refused delivery, if no other request has replaced it.
+        case resolve(Resolution, requestStamp: UInt64)
     }
 
     /// What the job now makes of a webhook request that it had refused.
@@ -118,6 +118,19 @@ package struct TimerChange: Equatable, Sendable {
     package init(_ request: Request, _ key: TimerKey) {
         self.key = key
         self.request = request
+    }
+
+    /// The data that the change stores, if any.
+    package var data: TimerData? {
+        switch request {
+        case .set(let setting), .resolve(.accept(let setting, _), _): setting.data
+        case .cancel, .retry, .move, .rerun, .resolve(.refuse, _): nil
+        }
+    }
+
+    /// Whether the change stores a webhook request, which the store recognizes if it is repeated.
+    package var isDelivery: Bool {
+        if case .set(let setting) = request { setting.isDelivery } else { false }
     }
 
     /// The keys of all timers that the change may write.
@@ -193,6 +206,8 @@ package struct TimerResponse: Equatable, Sendable {
         var timer = timer
         timer?.plan.data.payload = ""
         timer?.next?.data.payload = ""
+        timer?.plan.data.refusal?.binaryBody = []
+        timer?.plan.data.refusal?.headers = [:]
         self.result = result
         self.timer = timer
     }

@@ -29,7 +29,7 @@ extension TimerRecord {
     ///   changes nothing; otherwise `.replaced`.
     ///   The replacement of a running timer takes effect when the run ends.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
-        if setting.isDelivery, let refusal, refusal.successor == nil {
+        if setting.isDelivery, refusal != nil, state == .failed {
             self = Self(id, setting, at: now)
             return .created
         }

@@ -20,9 +20,9 @@ package struct HookDelivery: Sendable {
     /// How far a signature's timestamp may be from the current time.
     private static let tolerance = Duration.seconds(300)
     /// The words by which a header's name shows that it may carry a credential.
-    private static let credentialWords: Set<Substring> = [
-        "apikey", "assertion", "auth", "authorization", "cookie", "hmac", "jwt", "key", "password",
-        "secret", "signature", "token",
+    private static let credentialWords = [
+        "assertion", "auth", "cookie", "credential", "hmac", "jwt", "key", "password", "secret",
+        "session", "signature", "token",
     ]
     private static let idempotencyHeader = "idempotency-key"
 
@@ -138,9 +138,8 @@ package struct HookDelivery: Sendable {
         var refusal = RefusedDelivery(reason)
         refusal.binaryBody = text == nil ? body : []
         refusal.headers = headers.filter { name, _ in
-            let words = name.split { !$0.isLetter }
-            return name != hook.signatureHeader.lowercased()
-                && (needed.contains(name) || Self.credentialWords.isDisjoint(with: words))
+            name != hook.signatureHeader.lowercased()
+                && (needed.contains(name) || !Self.credentialWords.contains { name.contains($0) })
         }
         return setting(modified(TimerData(payload: text ?? "")) { $0.refusal = refusal }, of: spec)
     }

@@ -109,9 +109,7 @@ final class TimerBatcher: OperationService {
                 guard count == 0 || fits && bytes < Self.batchBytes else { break }
                 batch.append(request)
                 count += request.changes.count
-                for case .set(let setting) in request.changes.map(\.request) {
-                    bytes += setting.data.byteCount
-                }
+                bytes += request.changes.reduce(0) { $0 + ($1.data?.byteCount ?? 0) }
             }
             queues[key]?.removeFirst(batch.count)
             if batch.isEmpty { queues[key] = nil }
@@ -129,7 +127,11 @@ final class TimerBatcher: OperationService {
             .change(changes, revision: key.revision, capacity: capacity),
             of: key.job
         )
-        let outcome = try await withStore { try await $0.timers(order, posting: writes) }
+        let outcome =
+            // A sender that is told to try again cannot always be recognized when it does.
+            changes.allSatisfy(\.isDelivery)
+            ? try await retryingUnknownOutcome { try await store.timers(order, posting: writes) }
+            : try await withStore { try await $0.timers(order, posting: writes) }
         capacities.withLock { $0[key.tenant]?.count -= outcome.added }
         if let hint = TimerHint(outcome.dueSoon, of: key.job) { await fleet.announce(hint) }
         return outcome.responses

@@ -190,6 +190,11 @@ package final class TimerProblems: Catalogue {
         more.
         """
     )
+    package let deliveryUnconfirmed = ProblemType<String, Reason>(
+        "delivery-unconfirmed",
+        .unavailable,
+        "The request may have been stored, so first check whether the timer {key} exists. {why}"
+    )
     package let hookSecretMissing = PlainProblemType(
         "hook-secret-missing",
         .unavailable,

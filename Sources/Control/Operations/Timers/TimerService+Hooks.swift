@@ -34,8 +34,12 @@ extension TimerService {
             timer = try await commit(delivery, to: name, &progress)
         } catch {
             if let progress {
+                var problem = error
+                if error.kind == .unavailable, case .accepted(_, let key) = progress.evaluation {
+                    problem = Problems.timers.deliveryUnconfirmed(key.text, error.reason)
+                }
                 await recordLoss(
-                    error,
+                    problem,
                     of: progress.job,
                     name,
                     isVerified: progress.evaluation != nil
@@ -154,10 +158,16 @@ extension TimerService {
         for indices in refused.slices(ofAtMost: Self.resolutionsPerCommit) {
             // The store writes the audit entry only with a change.
             let unposted = responses.contains { $0.result == .retried } ? [] : writes
+            // Responses have no bodies.
+            var kept: [TimerRecord?] = []
+            for found in indices.compactMap({ responses[$0].timer }) {
+                let timer = try await withStore { try await $0.timer(found.id) }
+                kept.append(timer?.state == found.state ? timer : nil)
+            }
             let resolved = try await changeTimers(of: job, as: caller, posting: unposted) {
                 spec,
                 _ in
-                indices.map { resolution(of: responses[$0].timer, for: changes[$0], by: spec) }
+                zip(kept, indices).map { resolution(of: $0, for: changes[$1], by: spec) }
             }
             for (index, response) in zip(indices, resolved) { responses[index] = response }
         }
@@ -171,7 +181,7 @@ extension TimerService {
     ) -> TimerChange {
         guard let timer, let delivery = HookDelivery(keptIn: timer) else { return change }
         let evaluation = spec.hook.map {
-            delivery.evaluate(by: $0, of: spec, hasOldMembers: hasOldMembers)
+            delivery.evaluate(by: $0, of: spec, hasOldMembers: false)
         }
         let resolution: TimerChange.Resolution =
             switch evaluation {
@@ -180,7 +190,10 @@ extension TimerService {
             case .refused(let problem, _): .refuse(problem.reason)
             case nil: .refuse(Problems.timers.hookRemoved())
             }
-        return modified(TimerChange(.resolve(resolution, from: timer.state), change.key)) {
+        return modified(
+            TimerChange(.resolve(resolution, requestStamp: timer.requestStamp), change.key)
+        ) {
+            $0.expectedState = timer.state
             $0.stamp = change.stamp ?? delivery.stamp
         }
     }

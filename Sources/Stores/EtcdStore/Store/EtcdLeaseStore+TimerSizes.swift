@@ -40,12 +40,7 @@ extension TimerOrder {
     /// The total size of the large timers that the order sets.
     var largeBytes: Int {
         guard case .change(let changes, _, _) = action else { return 0 }
-        var bytes = 0
-        for case .set(let setting) in changes.lazy.map(\.request)
-        where setting.data.isLarge {
-            bytes += setting.data.byteCount
-        }
-        return bytes
+        return changes.compactMap(\.data).filter(\.isLarge).reduce(0) { $0 + $1.byteCount }
     }
 }
 

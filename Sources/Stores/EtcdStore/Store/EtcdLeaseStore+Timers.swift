@@ -86,7 +86,7 @@ extension EtcdLeaseStore {
                 waitingRange(for: claim, of: order.job, at: now),
             ]
         }
-        let reading = try await read(ranges, unlessLarge: ids)
+        let reading = try await read(ranges, unlessLarge: order.isDivisible ? ids : [])
         var responses = reading.responses
         var slice = slice()
         slice.revision = reading.revision
