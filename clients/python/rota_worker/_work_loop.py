@@ -21,7 +21,7 @@ from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
 from ._run import Run
 from ._subtasks import TASK_CLEANUP_SECONDS, cancel_tasks
-from ._threads import IMPLICIT_DAEMON, running_threads, track_threads
+from ._threads import IMPLICIT_DAEMON, THREAD_WAIT_SECONDS, running_threads, track_threads
 from ._values import Object, clock, json_text
 
 # JSON may take six bytes for one, and a report has at most 1 MiB.
@@ -376,7 +376,12 @@ class WorkLoop:
             advice = "start a thread with daemon=True if it is meant to outlive the run"
             run.log(f"rota worker: this run stays open for the threads of its handler ({', '.join(threads)}); {advice}")
         cancel_at = run._grace_end - TASK_CLEANUP_SECONDS if is_returned else math.inf
+        # A client that the handler has opened may have a thread that never ends, and must not hide a failure.
+        give_up_at = math.inf if is_returned else clock() + THREAD_WAIT_SECONDS
         while (is_returned and run._subtasks) or running_threads(run):
+            if not is_returned and (give_up_at < clock() or run._is_stopped):
+                run.log(f"rota worker: the run ends although threads are still running ({', '.join(running_threads(run))})")
+                break
             if cancel_at < clock():
                 cancel_at = math.inf
                 cancel_tasks(run)

@@ -217,6 +217,18 @@ class OnTheCallersLoop(EmbeddedCase):
 
         self.assert_waits_for(start)
 
+    def test_a_thread_that_never_ends_does_not_hide_a_failure(self) -> None:
+        self.addCleanup(self.gate.set)
+
+        @self.worker.on("client")
+        def fail(run: Run) -> None:
+            threading.Thread(target=self.gate.wait).start()
+            run.log("waiting")
+            raise Failed("no")
+
+        with mock.patch("rota_worker._work_loop.THREAD_WAIT_SECONDS", 0):
+            self.serve(lambda: self.assertEqual(self.waiting("client").wait_for_end()["state"], "failed"))
+
     def test_a_failure_waits_for_threads_and_pool_calls_but_not_for_daemons_and_idle_pools(self) -> None:
         pool, test_end = ThreadPoolExecutor(), threading.Event()
         self.addCleanup(pool.shutdown)
