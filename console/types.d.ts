@@ -599,6 +599,28 @@ declare namespace API {
     /** True if this was a dry run, and nothing was changed. */
     dry_run?: boolean;
   }
+  interface Delivery {
+    /** When the newest of these requests was handled. */
+    at: string;
+    /** How it was handled; `refused` had valid credentials, and `unverified` had none. */
+    result: 'accepted' | 'repeated' | 'ignored' | 'refused' | 'unverified';
+    /** The number of requests that this entry stands for. */
+    count: number;
+    /** The key of the timer that holds the request. */
+    timer: string | null;
+    /** Why the request had this result. */
+    reason: string;
+    /** The messages in `reason` as machine-readable reason codes with values. */
+    reason_coded?: Array<Reason>;
+  }
+  interface DeliveryPageWithDeliveryCounts {
+    /** The items on this page. */
+    items: Array<Delivery>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** The number of requests with each result, including those that are no longer listed. */
+    counts: Record<string, number>;
+  }
   interface Drain {
     /** The member's name, which is unique in its cluster. */
     name: string;
@@ -730,6 +752,8 @@ declare namespace API {
     result: 'accepted' | 'repeated' | 'ignored';
     /** The key of the timer that starts the job. */
     timer: string | null;
+    /** Why the request was ignored. */
+    reason?: string;
   }
   interface ICalendar {
     /** A calendar spec that lists the file's days in `include` and `exclude`. */
@@ -2060,12 +2084,18 @@ declare namespace API {
     payload?: any;
     /** The payload as it was sent, if `payload` is formatted differently. */
     payload_text?: string;
+    /** The size of a payload above 64 KiB, which lists omit; read the timer to get it. */
+    omitted_payload_bytes?: number;
     /** The parameters set on the timer. */
     parameters?: Record<string, string>;
     /** The number of attempts since the timer was set. */
     attempts: number;
     /** The timer's latest run. */
     run: string | null;
+    /** Why the timer has failed or is being retried; timers with the same problem share it. */
+    reason?: string;
+    /** Whether the failed timer may have run before a restore, so that a retry repeats it. */
+    may_have_run?: boolean;
     /** The timer's outcome, or what it is waiting for. */
     verdict: string;
     /** The messages in `verdict` as machine-readable reason codes with values. */
@@ -2080,15 +2110,17 @@ declare namespace API {
   interface TimerChange {
     /** The timer's key. */
     key: string;
-    /** What happened to the timer; `started` means that a cancellation came too late to prevent its run. */
-    result: 'created' | 'replaced' | 'kept' | 'cancelled' | 'started' | 'retried' | 'nothing-to-retry' | 'over-quota';
+    /** What happened to the timer; `started` means that a cancellation came too late to prevent its run, and `refused` that a webhook delivery is still unusable. */
+    result: 'created' | 'replaced' | 'kept' | 'cancelled' | 'started' | 'retried' | 'moved' | 'refused' | 'wrong-state' | 'nothing-to-retry' | 'over-quota';
     /** The timer's current state; null if it does not exist. */
     state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed' | null;
     /** The time that the timer is set for. */
     due: string | null;
     /** The timer's latest run, if it has started. */
     run: string | null;
-    /** Warnings that an earlier run may still be running, or that the payload's JSON was reformatted. */
+    /** Whether there was no timer with this key; a cancellation then only blocks the key. */
+    unknown?: boolean;
+    /** Warnings that an earlier run may still be running or that the payload's JSON was reformatted, and what became of a refused webhook delivery. */
     warnings?: Array<Reason>;
   }
   interface TimerPageWithTimerCounts {
@@ -2305,7 +2337,7 @@ declare namespace API {
   }
   interface VerdictLine {
     /** The line's topic; `more` continues the previous line. */
-    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'refused' | 'timers' | 'place' | 'next' | 'more';
+    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'refused' | 'timers' | 'place' | 'next' | 'webhook' | 'more';
     /** The line's text and reason code. */
     reason: Reason;
   }
