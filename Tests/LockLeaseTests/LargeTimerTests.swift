@@ -45,9 +45,17 @@ import Vocabulary
 
     @Test(arguments: [(0, 0, 10), (150, 0, 5), (0, 50, 5), (150, 50, 1), (300, 0, 0)])
     func `leave a quarter of etcd free`(used: Int, large: Int, expected: Int) {
-        var space = LargeTimerSpace(quota: 400, used: used, large: large)
+        var space = LargeTimerSpace(quota: 400, used: used, large: ["old": large])
         var count = 0
-        while space.reserve(10) { count += 1 }
+        while space.reserve(10, for: "t\(count)") { count += 1 }
         #expect(count == expected)
+    }
+
+    @Test func `of one tenant leave space for another`() {
+        var space = LargeTimerSpace(quota: 400, used: 0, large: ["a": 10])
+        let counts = ["a", "b"].map { tenant in
+            (1...10).count { _ in space.reserve(10, for: tenant) }
+        }
+        #expect(counts == [4, 3])
     }
 }

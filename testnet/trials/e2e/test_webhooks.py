@@ -169,6 +169,7 @@ def test_deliveries_while_members_are_killed(store: str, is_full: bool) -> None:
         with ThreadPoolExecutor(8) as pool:
             results += pool.map(deliver, range(13, total))
         answers, log = Counter(results), logged(cluster, "in")
+        print(f"answers: {answers}; log: {log}")
         del answers["unknown"]
         assert answers.keys() == {"accepted", "repeated", "ignored", "refused"}
         assert answers <= log and log.total() <= total, "each answered request is counted, and none twice"
@@ -207,5 +208,6 @@ def test_wrong_signatures_cost_nothing(is_full: bool) -> None:
         assert len(cluster.ask("GET", "jobs/in/deliveries")["items"]) == 3
         with closing(sqlite3.connect(cluster.folder / "store.db", timeout=30)) as database:
             stored = repr(database.execute("SELECT * FROM ledger WHERE key LIKE 'local/deliver%'").fetchall())
+        print(f"memory: {memory} kB; stored: {len(stored)} bytes")
         assert 100 < len(stored) < 4_000 and "untrusted" not in stored
         assert "all is well" in cluster.rota("status")

@@ -50,16 +50,22 @@ struct LargeTimerSpace {
     private static let copies = 3
 
     private var free: Int
+    private var large: [String?: Int]
 
-    /// Creates the estimate from etcd's bytes in use, and the bytes of existing large timers.
-    init(quota: Int, used: Int, large: Int) {
-        free = quota / 4 * 3 - max(used, large) - (Self.copies - 1) * large
+    /// Creates the estimate from etcd's bytes in use, and each tenant's bytes in large timers.
+    init(quota: Int, used: Int, large: [String?: Int]) {
+        let total = large.values.reduce(0, +)
+        free = quota / 4 * 3 - max(used, total) - (Self.copies - 1) * total
+        self.large = large
     }
 
     /// Reserves space for a timer of `bytes`, and returns whether there was enough.
-    mutating func reserve(_ bytes: Int) -> Bool {
-        guard Self.copies * bytes <= free else { return false }
+    ///
+    /// A tenant must leave as much free as it already uses, so that it cannot shut out the others.
+    mutating func reserve(_ bytes: Int, for tenant: String?) -> Bool {
+        guard Self.copies * (large[tenant, default: 0] + bytes) <= free else { return false }
         free -= Self.copies * bytes
+        large[tenant, default: 0] += bytes
         return true
     }
 }
@@ -71,17 +77,35 @@ extension EtcdLeaseStore {
             case .change(let changes, let revision, _) = order.action
         else { return order }
         if largeTimerSpace.map({ $0.until <= SystemClock.monotonic }) ?? true {
-            let status = try await statusIfAllowed() ?? GatewayStatus()
-            let index = try await read([.all(under: keys.largeTimers)]).responses[0].entries
-            let space = LargeTimerSpace(
-                quota: Int(status.quota > 0 ? status.quota : settings.quotaBytes),
-                used: Int(status.sizeInUse),
-                large: index.reduce(0) { $0 + $1.timerBytes }
-            )
-            largeTimerSpace = (space, SystemClock.monotonic + .seconds(1))
+            largeTimerSpace = (try await measureSpace(), SystemClock.monotonic + .seconds(1))
         }
-        if largeTimerSpace?.space.reserve(bytes) == true { return order }
+        let tenant = try await tenants(of: [order.job])[order.job]
+        if largeTimerSpace?.space.reserve(bytes, for: tenant) == true { return order }
         return TimerOrder(.change(changes, revision: revision, capacity: 0), of: order.job)
+    }
+
+    private func measureSpace() async throws(StoreError) -> LargeTimerSpace {
+        let status = try await statusIfAllowed() ?? GatewayStatus()
+        var bytes: [UID: Int] = [:]
+        for entry in try await read([.all(under: keys.largeTimers)]).responses[0].entries {
+            let id = try decoding("a timer's key") {
+                try keys.timerID(keys.timer(ofLarge: entry.key))
+            }
+            bytes[id.job, default: 0] += entry.timerBytes
+        }
+        let tenants = try await tenants(of: Array(bytes.keys))
+        return LargeTimerSpace(
+            quota: Int(status.quota > 0 ? status.quota : settings.quotaBytes),
+            used: Int(status.sizeInUse),
+            large: Dictionary(bytes.map { (tenants[$0], $1) }, uniquingKeysWith: +)
+        )
+    }
+
+    private func tenants(of jobs: [UID]) async throws(StoreError) -> [UID: String] {
+        let responses = try await read(jobs.map { .all(under: keys.job($0)) }).responses
+        var slice = slice()
+        try add(jobs, responses, in: &slice)
+        return jobs.reduce(into: [:]) { $0[$1] = slice.model.jobs[$1]?.cursor.name.tenant }
     }
 
     /// Reads `ranges` in one round trip, unless one of the timers `ids` is large.
