@@ -44,6 +44,8 @@ import Vocabulary
             #expect(await keys("--state waiting") == ["eu-1", "eu-2"])
             let unconfirmed = await desk.rota("timer cancel order --prefix eu")
             #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
+            #expect(await desk.rota("timer cancel order --since 1h --yes").code == .usage)
+            #expect(await desk.done("timer list order --until now -n 1").errors.contains("More"))
             #expect(await desk.rota("timer cancel order --prefix= --yes").code == .usage)
             _ = try await timers.batch([["key": "eu-1", "op": "cancel", "if_state": "failed"]])
             #expect(await keys("--state cancelled") == [])

@@ -101,6 +101,8 @@ import Vocabulary
         #expect(try await change(.rerun, key) == .refused)
         try await Self.apply(["payload": false], in: shop)
         if isResent { #expect(await send([0xFF, 0]) == ("repeated", key)) }
+        let repeated = try await operations.deliveries.log(of: job.uid).entries[.repeated]
+        #expect(repeated?.first?.reason?.code == (isResent ? "delivery-cancelled" : nil))
         #expect(try await change(.rerun, key) == .retried)
         #expect(try await states() == [.waiting: 1])
     }
@@ -145,6 +147,7 @@ import Vocabulary
     @Test(
         arguments: [
             ([:], "hook-drops-equal-bodies"), (["duplicates": "drop"], nil),
+            (["verify": "github", "only": ["X-GitHub-Event": "Push"]], "hook-event-impossible"),
             (["key": "X-Gitlab-Event-UUID"], "hook-key-not-unique"),
             (["verify": "github", "only": ["/ref": "refs/tags/*"]], "hook-value-not-pattern"),
             (["verify": "github", "only": ["ref": "refs/heads/main"]], "hook-part-not-pointer"),

@@ -6,7 +6,10 @@ import Vocabulary
 @Suite struct `ISO 8601 text` {
     @Test func `is read as a time only with an offset`() {
         let expected = Instant(rfc3339: "2027-01-01T02:00:00Z")
-        for time in ["10:00+08:00", "02:00Z", "10:00+08:00[Asia/Shanghai]", "02:00:00.000000001Z"] {
+        for time in [
+            "10:00+08:00", "02:00Z", "10:00:00.000+0800", "10:00+08:00[Asia/Shanghai]",
+            "02:00:00.000000001Z",
+        ] {
             #expect(Instant(iso8601: "2027-01-01T" + time) == expected, "\(time)")
         }
         for time in ["10:00", "10:00:00", "10:00[Asia/Shanghai]", "10:00.5Z", "10Z"] {

@@ -406,6 +406,7 @@ export default {
   'hook-part-not-pointer': 'hook 很可能永远找不到 {part}；若指请求体中的字段，请写 {pointer}',
   'hook-value-not-pattern': 'hook.only 按字面比较 {value}；若要将 * 用作通配符，请使用 hook.only_matching',
   'hook-pattern-not-regex': '{value} 看起来像正则表达式，但 hook.only_matching 只支持用 * 代表任意文本',
+  'hook-event-impossible': 'GitHub 事件 {value} 不会启动任务；请写成小写的列表，例如 [push, create]',
   'hook-ref-incomplete': '推送的 /ref 不可能是 {value}；请写 refs/heads/{value} 或 refs/tags/{value}',
   'hook-conditions-conflict':
     '{part} 的任何值都无法同时满足 hook.only 和 hook.only_matching；请在 hook.only_matching 中列出所有可选值',
@@ -1234,6 +1235,7 @@ export default {
   'hook-signature-wrong': '缺少请求头 {header}，或它与请求体和密钥不符。',
   'hook-too-old': '请求的签名时间与此成员的时间相差 {limit:length}或更多。',
   'delivery-unconfirmed': '该请求可能已被保存，请先检查定时器 {key} 是否存在。{why}',
+  'delivery-cancelled': '具有此键的定时器已被取消。如仍需运行，请使用 rota timer rerun。',
   'hook-secret-missing': '此成员无法读取 Webhook 的密钥。',
   'hook-body-too-large': ['请求体有 {count} 字节，而此 Webhook 最多接受 {limit}。', '请发送较小的请求体'],
   'hook-body-needs-upgrade': [

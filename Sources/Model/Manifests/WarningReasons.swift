@@ -85,6 +85,10 @@ package final class WarningReasons: Catalogue {
         "hook-pattern-not-regex",
         "{value} looks like a regular expression, but hook.only_matching knows only * for any text"
     )
+    package let hookEventImpossible = Sentence<String>(
+        "hook-event-impossible",
+        "no GitHub event {value} starts a job; write a list in lower case, such as [push, create]"
+    )
     package let hookRefIncomplete = Sentence<String>(
         "hook-ref-incomplete",
         "the /ref of a push is never {value}; write refs/heads/{value} or refs/tags/{value}"

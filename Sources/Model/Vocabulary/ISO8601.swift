@@ -7,7 +7,10 @@ extension Instant {
     package init?(iso8601 text: String) {
         let time = text.hasSuffix("]") ? text.prefix { $0 != "[" } : text[...]
         let minutes = time.prefix("2027-01-01T10:00".count)
-        let rest = time[minutes.endIndex...]
+        var rest = time[minutes.endIndex...]
+        if rest.dropLast(4).last.map("+-".contains) == true {
+            rest = rest.dropLast(2) + ":" + rest.suffix(2)
+        }
         let lacksSeconds = rest.first.map("Zz+-".contains) == true
         self.init(rfc3339: "\(minutes)\(lacksSeconds ? ":00" : "")\(rest)")
     }

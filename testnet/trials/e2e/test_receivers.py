@@ -113,6 +113,7 @@ def test_three_commands_retry_the_timers_of_one_cause(store: str, is_full: bool)
         print(why)
         assert f"{after} failed: HTTP 429" in why and re.search(f"{during} failed: .*connect", why)
         assert "early" not in cluster.rota("timer", "list", "call", "--reason", "HTTP 429")
+        assert "early" not in cluster.rota("timer", "list", "call", "--reason", "7"), "a number is not looked for in the URL"
         cluster.rota("timer", "retry", "call", "--reason", "HTTP 429")
         eventually(lambda: counts(cluster) == {"failed": during, "done": after}, 60 + seconds)
         assert sorted(call.timer for call in receiver.calls if call.status == 204) == sorted(f"late-{number}" for number in range(after))

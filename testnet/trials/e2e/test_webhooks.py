@@ -120,6 +120,7 @@ def test_a_form_with_a_commit_message_is_retried_after_a_restore(fleet: Cluster)
         add_secrets(new)
         new.rota("timer", "retry", "tag", key, codes=(5,))
         assert "multiline" in new.notes
+        new.rota("timer", "retry", "tag", "--state", "failed", codes=(5,))
         save(new, "tag", spec | {"parameters": {"text": {"type": "multiline"}}})
         assert "1 timer will" in new.rota("timer", "retry", "tag", "--reason", "refused")
         assert post(new, "tag", tag, signed("github", NEW, tag) | form).json()["result"] == "repeated"

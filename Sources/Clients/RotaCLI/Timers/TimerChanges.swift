@@ -95,6 +95,12 @@ struct TimerChanges: CommandHandler {
                 "Timers that are done have no --reason. For failed ones, use rota timer retry"
             )
         }
+        let hasWaiting = query.state.map { $0 == .waiting } ?? action.states.contains(.waiting)
+        if hasWaiting, query.since != nil, query.until == nil, query.reason == nil {
+            throw .usage(
+                "--since alone would select every timer that is due in the future. Add --until now"
+            )
+        }
         let found = try await select(by: query, for: action)
         let counts = action.states.compactMap { found.counts[$0]?.counted("\($0.word) timer") }
         if !counts.isEmpty {
@@ -184,12 +190,18 @@ struct TimerChanges: CommandHandler {
         let summary = [
             "\((items.count - unchanged - duplicates).counted("timer")) \(action.outcome)",
             results[TimerChangeView.Result.started.word].map {
-                "\($0) had already started and will not be retried"
+                "\($0) of them had already started and will not be retried"
             },
             duplicates > 0 ? "\(duplicates) had already been delivered again" : nil,
             unchanged > 0 ? "\(unchanged) could not be changed" : nil,
         ].compactMap(\.self).joined(separator: "; ")
         session.report(summary, object: ["counts": .object(results.mapValues(Value.of))], as: [])
+        guard let refused = results[TimerChangeView.Result.refused.word] else { return }
+        throw Failure(
+            .conflict,
+            "The job still cannot use \(refused.counted("webhook request"))",
+            next: "rota timer list \(given.job) --reason refused"
+        )
     }
 
     /// Changes the timers one by one; a conflict is thrown only after all keys have been tried.

@@ -107,14 +107,22 @@ struct Timers: CommandHandler {
     func list() async throws(Failure) {
         let query = try TimerFilters.query(in: session)
         let request = Endpoints.timers(given.value(Self.job), query: query)
-        let timers = try await api.list(request, limit: given.number(RotaTable.limit) ?? 50)
-        try session.list(timers, in: columns(times.relative), ifEmpty: "There are no such timers.")
+        let limit = given.number(RotaTable.limit) ?? 50
+        let timers = try await api.list(request, limit: min(limit, .max - 1) + 1)
+        try session.list(
+            Array(timers.prefix(limit)),
+            in: columns(times.relative),
+            ifEmpty: "There are no such timers."
+        )
         guard format.isForPeople, !timers.isEmpty else { return }
         let counts = try await counts(of: given.job)
         let summary = TimerState.words.compactMap { word in
             counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
         }
-        session.printNote("Total: " + summary.joined(separator: ", "))
+        if timers.count > limit {
+            session.printNote("More timers match; raise --limit to see them.")
+        }
+        session.printNote("All timers of the job: " + summary.joined(separator: ", "))
     }
 
     /// Warns if deleting `job` would discard waiting, running or failed timers.

@@ -195,6 +195,10 @@ package final class TimerProblems: Catalogue {
         .unavailable,
         "The request may have been stored, so first check whether the timer {key} exists. {why}"
     )
+    package let deliveryCancelled = PlainSentence(
+        "delivery-cancelled",
+        "The timer with this key was cancelled. To run it after all, use rota timer rerun."
+    )
     package let hookSecretMissing = PlainProblemType(
         "hook-secret-missing",
         .unavailable,

@@ -54,8 +54,10 @@ extension TimerService {
             await deliveries.record(.ignored, of: progress.job, reason)
             (view.result, view.reason) = (OpenEnum(.ignored), reason.text)
         case _ where timer?.requestStamp != delivery.stamp:
-            await deliveries.record(.repeated, of: progress.job, key: timer?.id.key, nil)
-            view.result = OpenEnum(.repeated)
+            let isCancelled = timer?.state == .cancelled && timer?.refusal?.successor == nil
+            let reason = isCancelled ? Problems.timers.deliveryCancelled() : nil
+            await deliveries.record(.repeated, of: progress.job, key: timer?.id.key, reason)
+            (view.result, view.reason) = (OpenEnum(.repeated), reason?.text)
         case .refused(let problem, let key):
             await deliveries.record(.refused, of: progress.job, key: key, problem.reason)
             let kept = Problems.timers.deliveryKept(name.name, key.text.shellQuoted).text

@@ -31,13 +31,23 @@ extension HookSpec {
             found.append(texts.hookValueNotPattern(value.forDisplay))
         }
         for text in patterns
-        where text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*") {
+        where text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*")
+            || text.contains("]*") || text.contains("]+")
+        {
             found.append(texts.hookPatternNotRegex(text.forDisplay))
         }
         if part.text == "/ref", expectsGitHubPushes {
             for text in values + patterns
             where !text.hasPrefix("refs") && !text.hasPrefix("*") && !text.hasPrefix("^") {
                 found.append(texts.hookRefIncomplete(text.forDisplay))
+            }
+        }
+        if scheme == .github, part.text.lowercased() == "x-github-event" {
+            for event in values
+            where event == "ping"
+                || !event.allSatisfy({ $0.isLowercase || $0.isNumber || $0 == "_" })
+            {
+                found.append(texts.hookEventImpossible(event.forDisplay))
             }
         }
         if !values.isEmpty, !patterns.isEmpty,

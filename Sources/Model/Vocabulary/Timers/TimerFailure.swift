@@ -22,7 +22,11 @@ package struct TimerFailure: Equatable, Sendable {
             word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
         }
         self.init(
-            String(words.joined(separator: " ").sanitized.prefix(Self.labelLength)),
+            String(
+                (words.allSatisfy { $0 == "*" } ? words[...] : words.drop { $0 == "*" }).joined(
+                    separator: " "
+                ).sanitized.prefix(Self.labelLength)
+            ),
             message: message
         )
     }
@@ -32,6 +36,8 @@ package struct TimerFailure: Equatable, Sendable {
     /// After a leading `=`, the text must be the whole label.
     package func matches(_ text: String) -> Bool {
         guard !text.hasPrefix("=") else { return label == text.dropFirst() }
+        // A number means a status, and not the same digits in a key or URL.
+        guard !text.allSatisfy(\.isNumber) else { return label.containsWords(text) }
         return [label, message].contains { $0.lowercased().containsWords(text.lowercased()) }
     }
 }

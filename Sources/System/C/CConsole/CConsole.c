@@ -208,6 +208,9 @@ static const struct {
     {"views/checks.js", (text){
 #embed "../../../../console/views/checks.js" suffix(, 0)
     }},
+    {"views/deliveries.js", (text){
+#embed "../../../../console/views/deliveries.js" suffix(, 0)
+    }},
     {"views/edit.js", (text){
 #embed "../../../../console/views/edit.js" suffix(, 0)
     }},
