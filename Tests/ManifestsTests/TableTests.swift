@@ -57,6 +57,7 @@ import Vocabulary
         ]
         let parameters: Value = [
             "size": ["choices": ["s", "m"], "default": "s"], "count": ["max": 9, "default": "1"],
+            "code": ["pattern": "[a-z]+", "default": "a"],
         ]
         let hooked: Value = [
             "shell": "true", "timers": [:], "hook": hook, "parameters": parameters,

@@ -69,9 +69,10 @@ struct ManifestCommands: CommandHandler {
             $0.codedWarnings.contains { $0.code == Reasons.warnings.timersAlsoDeleted.code }
         }
         guard !jobs.isEmpty, !given.has(Self.deleteTimers) else { return }
+        let titles = jobs.map(\.title).joined(separator: ", ")
         throw Failure(
             .refused,
-            "Nothing was applied: pruning would delete timers of \(jobs.map(\.title).joined(separator: ", "))",
+            "Nothing was applied: pruning would delete timers of \(titles)",
             why: "If you have renamed a job, add renamed_from to its manifest to keep the timers.",
             next: "to delete them, the same command with --delete-timers"
         )

@@ -82,6 +82,7 @@ struct TimerChanges: CommandHandler {
 
     private func perform(_ action: Action) async throws(Failure) {
         let keys = given.values(Self.keys)
+        let query = try TimerFilters.query(in: session)
         guard keys.isEmpty == (TimerFilters.options + [Timers.state]).contains(where: given.has)
         else {
             throw .usage(
@@ -89,7 +90,6 @@ struct TimerChanges: CommandHandler {
             )
         }
         guard keys.isEmpty else { return try await perform(action, onEach: keys) }
-        let query = try TimerFilters.query(in: session)
         guard action.operation != .rerun || query.reason == nil else {
             throw .usage(
                 "Timers that are done have no --reason. For failed ones, use rota timer retry"
@@ -258,7 +258,7 @@ struct TimerChanges: CommandHandler {
 }
 
 extension TimerView {
-    /// Whether the timer may have run before a restore; release 0.3.0 says so only by a reason code.
+    /// Whether the timer may have run before a restore; release 0.3.0 sends only a reason code.
     fileprivate var isUncertain: Bool {
         mayHaveRun || state == .failed && reasons.contains { $0.code == "timer-in-doubt" }
     }

@@ -138,7 +138,8 @@ package struct TimerChangeView: PayloadStruct {
         .defaulted(
             "unknown",
             \.isUnknown,
-            "Whether there was no timer with this key; a cancellation then only blocks the key."
+            "Whether there was no timer with this key; a cancellation then only blocks the key.",
+            as: true
         ),
         .defaulted(
             "warnings",
