@@ -1220,7 +1220,7 @@ export default {
   'timers-being-restored': ['恢复尚未完成，可能还会带来此定时器。', '请在 rota cluster restore 结束后重新发送请求'],
   'too-many-timers': [
     '租户 {tenant} 的定时器已达上限。已结束的在任务的 timers.keep 之内仍计入。',
-    '请缩短 timers.keep，或：rota tenant set {tenant} timers=NUMBER。在 etcd 上，超过 64 KiB 的请求体还受其 --quota-backend-bytes 限制',
+    '请缩短 timers.keep，或：rota tenant set {tenant} timers=NUMBER。在 etcd 上，超过 64 KiB 的请求体还受其存储配额限制',
   ],
   'timer-job-changing': ['{job} 正在被修改。', '请重新发送请求'],
   'timer-key-invalid': '请写 1 到 {limit} 字节，不含控制字符，且不能全是句点',

@@ -120,7 +120,7 @@ package final class TimerProblems: Catalogue {
         """,
         hint: """
             Shorten timers.keep, or: rota tenant set {tenant} timers=NUMBER. On etcd, bodies above \
-            64 KiB are also limited by its --quota-backend-bytes
+            64 KiB are also limited by its storage quota
             """
     )
     package let timerJobChanging = ProblemType<String>(
