@@ -94,5 +94,5 @@ ACTIONS: dict[str, Callable[[Judge], None]] = {
     "restore(past:)": restore_backup,
     "skips(of:from:through:limit:)": ask_why_skipped,
     "steer(_:posting:)": approve_run,
-    "timers(_:)": list_timers,
+    "timerPage(_:bytes:)": list_timers,
 }
