@@ -52,9 +52,9 @@ import Vocabulary
         }
         _ = node.at(3, .put([mail, pinned]))
         let placement = node.machine.workerPlacement
-        #expect(placement.belongsElsewhere(Self.app, ["close", "unused"]) == isSent)
-        #expect(!placement.belongsElsewhere(Self.app, ["close", "mail"]))
-        #expect(!placement.belongsElsewhere(Self.app, ["unused"]))
+        #expect(placement.coverage(Self.app, ["close", "unused"]) == (isSent ? .empty : .complete))
+        #expect(placement.coverage(Self.app, ["close", "mail"]) == (isSent ? .partial : .complete))
+        #expect(placement.coverage(Self.app, ["unused"]) == .complete)
     }
 
     @Test func `needs no slot of the node, but its consent`() {

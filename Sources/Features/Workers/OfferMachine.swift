@@ -89,25 +89,32 @@ package struct OfferMachine: Sendable {
         for id in workers.keys where !apps.contains(id.app) { respond(id, with: []) }
     }
 
-    /// Sets where jobs may run, and ends the polls of workers that no longer belong at `node`.
+    /// Sets where jobs may run, and ends the polls of the workers that this affects.
     package mutating func place(
         _ jobs: WorkerPlacement,
         as node: NodeName,
         at now: MonotonicInstant
     ) {
-        redirects.expire(at: now)
+        redirects.expire(at: now) { [workers] in workers[$0] != nil }
         let former = placement?.jobs ?? WorkerPlacement()
         guard jobs != former else { return }
         placement = (jobs, node)
-        for (id, worker) in workers where jobs.belongsElsewhere(id.app, worker.handlers) {
-            if !former.belongsElsewhere(id.app, worker.handlers) { respond(id, with: []) }
+        for (id, worker) in workers {
+            let coverage = jobs.coverage(id.app, worker.handlers)
+            if coverage != .complete, coverage != former.coverage(id.app, worker.handlers) {
+                respond(id, with: [])
+            }
         }
+    }
+
+    private func coverage(of poll: WorkPoll) -> WorkerPlacement.Coverage {
+        placement?.jobs.coverage(poll.worker.app, poll.slots.handlers) ?? .complete
     }
 
     /// Returns the refusal of `poll`, if its worker should look for a node that may run its jobs.
     package mutating func redirect(_ poll: WorkPoll, at now: MonotonicInstant) -> Problem? {
-        guard let placement, placement.jobs.belongsElsewhere(poll.worker.app, poll.slots.handlers),
-            !isBound(poll), redirects.refuses(poll.worker, at: now)
+        guard let placement, !isBound(poll),
+            redirects.refuses(poll.worker, coverage(of: poll), at: now)
         else { return nil }
         return Problems.workers.jobsExcludeNode(placement.node)
     }
@@ -125,7 +132,8 @@ package struct OfferMachine: Sendable {
         worker.seen = now
         worker.capacity = poll.capacity
         worker.handlers = poll.slots.handlers
-        worker.poll = (number, poll.slots, now + poll.wait)
+        let longestWait = coverage(of: poll) == .partial ? WorkerRedirects.visitTime : poll.wait
+        worker.poll = (number, poll.slots, now + min(poll.wait, longestWait))
         workers[poll.worker] = worker
     }
 

@@ -11,8 +11,8 @@ package final class WorkerProblems: Catalogue {
     package let jobsExcludeNode = ProblemType<NodeName>(
         "jobs-exclude-node",
         .unavailable,
-        "All jobs of this worker exclude node {node} by their where or route.",
-        hint: "List a node that they allow in ROTA_URL"
+        "This worker has jobs that exclude node {node} by their where or route.",
+        hint: "List a node that all of its jobs allow in ROTA_URL"
     )
     package let nodeTakesNoRuns = ProblemType<NodeName>(
         "node-takes-no-runs",

@@ -1,31 +1,51 @@
-// How long a node refuses the polls of a worker whose jobs run only at other nodes.
+// When a node refuses the polls of a worker that has jobs which only other nodes may run.
 
 internal import Vocabulary
 
-/// The workers that are being sent to another node.
+/// Keeps workers moving from node to node, until they find one that may run all of their jobs.
 ///
-/// One that still comes back after ten seconds knows no better node. It gets one poll, which keeps
-/// it healthy and listed, and is then sent on again.
+/// A worker with some jobs at this node stays for ``visitTime``, and is then refused once. A worker
+/// with none is refused at once. If it still comes back after ten seconds, it knows no better node,
+/// and gets one poll, which keeps it healthy and listed.
 struct WorkerRedirects: Sendable {
+    static let visitTime = Duration.seconds(3)
     private static let searchTime = Duration.seconds(10)
     private static let lifetime = Duration.seconds(60)
-    /// The most workers that are remembered; others are always refused.
+    /// The most workers that are remembered; for others, each poll counts as the first.
     private static let limit = 10_000
 
-    private var firstRefusals: [WorkerID: MonotonicInstant] = [:]
+    private var firstPolls: [WorkerID: MonotonicInstant] = [:]
 
     /// Records a poll of `worker`, and returns whether to refuse it.
-    mutating func refuses(_ worker: WorkerID, at now: MonotonicInstant) -> Bool {
-        guard let first = firstRefusals[worker] else {
-            if firstRefusals.count < Self.limit { firstRefusals[worker] = now }
-            return true
+    mutating func refuses(
+        _ worker: WorkerID,
+        _ coverage: WorkerPlacement.Coverage,
+        at now: MonotonicInstant
+    ) -> Bool {
+        switch coverage {
+        case .complete: false
+        case .partial: hasElapsed(Self.visitTime, for: worker, at: now)
+        case .empty: !hasElapsed(Self.searchTime, for: worker, at: now)
         }
-        guard first.duration(to: now) >= Self.searchTime else { return true }
-        firstRefusals[worker] = nil
-        return false
     }
 
-    mutating func expire(at now: MonotonicInstant) {
-        firstRefusals = firstRefusals.filter { $1.duration(to: now) < Self.lifetime }
+    /// Whether `period` has passed since the worker's first poll; if so, it begins anew.
+    private mutating func hasElapsed(
+        _ period: Duration,
+        for worker: WorkerID,
+        at now: MonotonicInstant
+    ) -> Bool {
+        guard let first = firstPolls[worker] else {
+            if firstPolls.count < Self.limit { firstPolls[worker] = now }
+            return false
+        }
+        guard first.duration(to: now) >= period else { return false }
+        firstPolls[worker] = nil
+        return true
+    }
+
+    /// Forgets workers that have gone; one that `isPresent` may be busy for long between polls.
+    mutating func expire(at now: MonotonicInstant, unless isPresent: (WorkerID) -> Bool) {
+        firstPolls = firstPolls.filter { $1.duration(to: now) < Self.lifetime || isPresent($0) }
     }
 }

@@ -9,9 +9,14 @@ package struct WorkerPlacement: Equatable, Sendable {
 
     package init() {}
 
-    /// Whether a worker with `handlers` has jobs at another node, and none at this one.
-    package func belongsElsewhere(_ app: AppName, _ handlers: Set<String>) -> Bool {
-        !handlers.isDisjoint(with: elsewhere[app] ?? [])
-            && handlers.isDisjoint(with: here[app] ?? [])
+    /// How many of a worker's jobs this node may run.
+    package enum Coverage: Sendable {
+        case complete, partial, empty
+    }
+
+    /// Returns the coverage for a worker with `handlers`; jobs that no node can run do not count.
+    package func coverage(_ app: AppName, _ handlers: Set<String>) -> Coverage {
+        guard !handlers.isDisjoint(with: elsewhere[app] ?? []) else { return .complete }
+        return handlers.isDisjoint(with: here[app] ?? []) ? .empty : .partial
     }
 }

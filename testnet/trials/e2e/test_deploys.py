@@ -156,6 +156,16 @@ def test_an_unfit_node_delays_no_job_of_a_worker(fault: str, is_full: bool, monk
         print(f"{fault}: the latest of {len(starts)} runs, of {latest.job}, began after {delay(latest):.2f} s")
 
 
+def test_one_worker_runs_jobs_that_no_single_node_allows() -> None:
+    with deployment() as site:
+        site.add_app("python", ",".join(site.nodes))
+        site.start("python")
+        task = {"app": "python", "handler": "nap", "payload": 0}
+        jobs = {f"at-{node}": {"schedule": "*/5 * * * * *", "where": {"nodes": [node]}, "worker": task} for node in ("n1", "n2")}
+        site.cluster.add(jobs)
+        eventually(lambda: set(jobs) <= {event.job for event in site.events("success")}, what="both jobs have run")
+
+
 def test_a_jvm_that_is_stopped_for_ten_seconds_finishes_its_runs() -> None:
     with deployment(nodes=1) as site:
         site.add_app("java", site.nodes[0])
