@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from ._run import Run, active_run
 
-# How long a failed or killed run waits for the threads that its handler has started.
+# How long a failed run waits for the threads that its handler has started. A cancelled run waits without a limit.
 THREAD_WAIT_SECONDS = 30
 
 # The `daemon` of the threads that call handlers. New threads inherit it, and so differ from those that ask for `daemon=True`.

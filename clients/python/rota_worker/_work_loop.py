@@ -361,8 +361,12 @@ class WorkLoop:
             end = end_after(error, run._is_stopped)
             if end["state"] == "failed":
                 log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
-        if end["state"] in ("failed", "cancelled") and not self._wait_for_remaining_work(run, is_returned=end is STOPPED):
-            return
+        if end["state"] in ("failed", "cancelled"):
+            if not self._wait_for_remaining_work(run, is_returned=end is STOPPED):
+                return
+            if end["state"] == "failed" and (threads := ", ".join(running_threads(run))):
+                reason = f"{end['why'][:600]}; another attempt would overlap with threads that the handler has left running ({threads})"
+                end = end_after(Failed(reason, retry=False), is_stopped=False)
         with self._changed:
             run._end = end
             if run._is_disowned:
@@ -371,16 +375,16 @@ class WorkLoop:
         self._news.set()
 
     def _wait_for_remaining_work(self, run: Run, is_returned: bool) -> bool:
-        """Waits for what would overlap the next attempt, and returns whether it has ended before the worker."""
+        """Waits for what would overlap the next attempt, and returns False if the worker has ended meanwhile."""
         if threads := running_threads(run):
             advice = "start a thread with daemon=True if it is meant to outlive the run"
             run.log(f"rota worker: this run stays open for the threads of its handler ({', '.join(threads)}); {advice}")
         cancel_at = run._grace_end - TASK_CLEANUP_SECONDS if is_returned else math.inf
         # A client that the handler has opened may have a thread that never ends, and must not hide a failure.
-        give_up_at = math.inf if is_returned else clock() + THREAD_WAIT_SECONDS
+        give_up_at = clock() + THREAD_WAIT_SECONDS
+        was_cancelled = is_returned or run.cancelled.is_set()
         while (is_returned and run._subtasks) or running_threads(run):
-            if not is_returned and (give_up_at < clock() or run._is_stopped):
-                run.log(f"rota worker: the run ends although threads are still running ({', '.join(running_threads(run))})")
+            if not was_cancelled and (run._is_stopped or give_up_at < clock() and not run.cancelled.is_set()):
                 break
             if cancel_at < clock():
                 cancel_at = math.inf

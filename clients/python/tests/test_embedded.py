@@ -226,8 +226,21 @@ class OnTheCallersLoop(EmbeddedCase):
             run.log("waiting")
             raise Failed("no")
 
+        def check() -> None:
+            end = self.waiting("client").wait_for_end()
+            self.assertEqual((end["state"], end["retry_ms"]), ("failed", -1))
+            self.assertIn("no; another attempt would overlap", end["why"])
+
         with mock.patch("rota_worker._work_loop.THREAD_WAIT_SECONDS", 0):
-            self.serve(lambda: self.assertEqual(self.waiting("client").wait_for_end()["state"], "failed"))
+            self.serve(check)
+
+    def test_a_kill_waits_for_an_unjoined_thread_without_a_limit(self) -> None:
+        async def start(run: Run) -> None:
+            threading.Thread(target=self.block, args=[run]).start()
+            await asyncio.sleep(600)
+
+        with mock.patch("rota_worker._work_loop.THREAD_WAIT_SECONDS", 0):
+            self.assert_waits_for(start, is_kill=True)
 
     def test_a_failure_waits_for_threads_and_pool_calls_but_not_for_daemons_and_idle_pools(self) -> None:
         pool, test_end = ThreadPoolExecutor(), threading.Event()
