@@ -66,8 +66,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not fail on an older build`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+    func `keeps its last retry for its own build`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 2])
         func failAttempt(on build: Int) async throws -> Int {
             let grants = try await timers.claim { $0.builds = workers([build], newest: build) }
                 .grants
@@ -83,12 +83,41 @@ import Vocabulary
         #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
         #expect(try await timers.timer().at > Bench.at(1_000), "it leaves the head of the queue")
         timers.bench.advance(to: 1_300)
-        for expected in [1, 1, 0] { #expect(try await failAttempt(on: 2) == expected) }
+        for expected in [1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
         try await timers.change(.retry)
         timers.bench.advance(to: 1_350)
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
         #expect(try await timers.change(.move(.after(.zero))) == .moved)
         #expect(try await failAttempt(on: 1) == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `survives a final failure only if an older build cannot read it`(
+        _ backEnd: BackEnd,
+        isUnreadable: Bool
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        func failAttempt(on build: Int) async throws -> TimerState {
+            let claimed = try await timers.claim { $0.builds = workers([build], newest: build) }
+            let grant = try #require(claimed.grants.first)
+            let reason = isUnreadable ? Reasons.endings.payloadUnreadable("no") : .relaying("no")
+            var end = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: .failed,
+                exit: nil,
+                ending: RunEnding(reason),
+                retryDelay: .zero
+            )
+            end.isFinal = true
+            _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
+            return try await timers.timer().state
+        }
+        try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
+        timers.bench.advance(to: 46)
+        #expect(try await failAttempt(on: 1) == (isUnreadable ? .waiting : .failed))
+        timers.bench.advance(to: 50)
+        if isUnreadable { #expect(try await failAttempt(on: 2) == .failed) }
     }
 }

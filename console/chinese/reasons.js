@@ -215,6 +215,7 @@ export default {
   'results-too-large-for-store': '未传递：为所有后续任务复制的返回值超出了存储的单次写入上限',
   'part-results-too-large': '未传递：所有分片的返回值合计超过 16 KiB，或按后续任务数累计超过 256 KiB',
   'result-forgotten': '不在该次运行仍保留的内容之中',
+  'payload-unreadable': '处理函数无法读取 payload：{error}（不重试）',
   'handler-failed': '处理函数失败',
   'handler-stopped': '处理函数已停止',
   'handler-unconfirmed': '处理函数尚未确认结束',

@@ -34,7 +34,7 @@ def recorded(run: Run) -> Iterator[None]:
 def read_payload(run: Run) -> None:
     with recorded(run):
         if run.payload["format"] > BUILD:
-            raise ValueError("this payload is from a later build")
+            raise getattr(rota_worker, "UnreadablePayload", ValueError)("this payload is from a later build")
 
 
 @worker.on("nap")

@@ -31,7 +31,12 @@ public struct Handler: Sendable {
         self.init(name) { run in
             let payload: Payload
             do { payload = try run.offer.decodedPayload() } catch {
-                throw Failed("the payload is not a valid \(Payload.self): \(error)", retry: .never)
+                var failure = Failed(
+                    "the payload is not a valid \(Payload.self): \(error)",
+                    retry: .never
+                )
+                failure.isPayloadUnreadable = true
+                throw failure
             }
             try await body(payload, run)
         }
@@ -180,6 +185,8 @@ public struct Failed: Error, Equatable {
     public let reason: String
     /// When to retry, or `nil` to use the job's backoff.
     public let retry: Retry?
+    /// Whether the payload could not be decoded, which a newer build may be able to do.
+    var isPayloadUnreadable = false
 
     /// Ends the run as `failed`.
     public init(_ reason: String, retry: Retry? = nil) {

@@ -360,7 +360,9 @@ actor WorkLoop {
             // Report success even after cancellation: completed work must not be repeated.
             return end("succeeded")
         } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
-            return end("failed", failed.reason, retry: failed.retry)
+            var fields = end("failed", failed.reason, retry: failed.retry)
+            if failed.isPayloadUnreadable { fields["payload_unreadable"] = .bool(true) }
+            return fields
         } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }
     }
 

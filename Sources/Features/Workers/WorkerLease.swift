@@ -132,6 +132,9 @@ package struct WorkerLease: Sendable {
         // The failure may have been caused by the cancellation.
         case .failed where isInherited && hasSentCancellation:
             return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
+        case .failed where item.isPayloadUnreadable:
+            let reason = Reasons.endings.payloadUnreadable(item.why)
+            return End(state: .failed, reason: reason, retry: item.retry)
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
             let isFinal = item.retry ?? .zero < .zero

@@ -169,22 +169,22 @@ extension TimerRecord {
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
         guard let gate, attempt.kill == nil else { return enter(.failed, at: now) }
+        if buildFallback == .used, completion.ending.isPayloadUnreadable {
+            buildFallback = .exhausted
+            return enter(.waiting, at: now)
+        }
         guard !completion.isFinal,
             let further = lineage.next(after: attempt.state, of: attempt.run, gate: gate)
-        else { return giveUp(after: attempt, at: now) }
+        else { return enter(.failed, at: now) }
+        // The last retry is kept for the timer's own build.
+        if buildFallback == .used, further.lineage.retries > retries,
+            further.lineage.next(after: attempt.state, of: attempt.run, gate: gate) == nil
+        {
+            buildFallback = .exhausted
+        }
         retries = further.lineage.retries
         losses = further.lineage.losses
         enter(.waiting, at: now + max(.zero, completion.retryDelay))
-    }
-
-    /// Fails the timer, unless it was an older build than its own that has failed to run it.
-    private mutating func giveUp(after attempt: TimerAttempt, at now: Instant) {
-        guard buildFallback == .used, [.failed, .timedOut].contains(attempt.state) else {
-            return enter(.failed, at: now)
-        }
-        buildFallback = .exhausted
-        retries = 0
-        enter(.waiting, at: now)
     }
 
     /// Postpones a timer whose own build is missing, so that it does not hold up the job's others.

@@ -71,4 +71,7 @@ extension RunEnding {
     ///
     /// Other `returned` runs have not begun, or continue in their Pod.
     package var isInterruption: Bool { reason?.code == Reasons.endings.workerStopped.code }
+
+    /// Whether the worker's build could not read the run's payload, and so has not acted on it.
+    package var isPayloadUnreadable: Bool { reason?.code == Reasons.endings.payloadUnreadable.code }
 }

@@ -11,7 +11,7 @@
 A handler may also be `async def`. docs/jobs/workers.md is the manual, and docs/reference/worker-protocol.md says what is spoken here.
 """
 
-from ._errors import Cancelled, Failed, Refused, Skip
+from ._errors import Cancelled, Failed, Refused, Skip, UnreadablePayload
 from ._jobs import Jobs, Outcome, StartedJob
 from ._logs import RunLogHandler
 from ._run import BACKLOG_BYTES, Run
@@ -21,4 +21,4 @@ from ._work_loop import REPORT_BYTES, REPORT_SECONDS, STALL_SECONDS
 from ._worker import Worker
 
 __all__ = ["Cancelled", "Failed", "Jobs", "Outcome", "Refused", "Run", "RunLogHandler", "Skip", "StartedJob", "Timers", "Worker"]
-__all__ += ["BACKLOG_BYTES", "DATE_LIKE_SECONDS", "REPORT_BYTES", "REPORT_SECONDS", "STALL_SECONDS"]
+__all__ += ["UnreadablePayload", "BACKLOG_BYTES", "DATE_LIKE_SECONDS", "REPORT_BYTES", "REPORT_SECONDS", "STALL_SECONDS"]

@@ -19,6 +19,13 @@ class Failed(Exception):
         self.retry_ms = None if retry is None else -1 if retry is False else milliseconds(retry)
 
 
+class UnreadablePayload(Failed):
+    """Raised before any work by a handler that cannot read its payload. A timer that a newer build has set then waits for that build."""
+
+    def __init__(self, reason: object) -> None:
+        super().__init__(reason, retry=False)
+
+
 class Cancelled(BaseException):
     """Raised by `Run.check` and `Run.sleep`; like KeyboardInterrupt, `except Exception` lets it pass."""
 

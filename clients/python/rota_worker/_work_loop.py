@@ -15,7 +15,7 @@ import traceback
 import uuid
 from collections.abc import Callable
 
-from ._errors import Cancelled, Failed, Refused, Skip
+from ._errors import Cancelled, Failed, Refused, Skip, UnreadablePayload
 from ._handlers import Handlers
 from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
@@ -54,7 +54,7 @@ def end_after(error: BaseException | None, is_stopped: bool) -> Object:
     if isinstance(error, Cancelled):
         return end("cancelled")
     if isinstance(error, Failed):
-        return end("failed", str(error)) | {"retry_ms": error.retry_ms}
+        return end("failed", str(error)) | {"retry_ms": error.retry_ms, "payload_unreadable": isinstance(error, UnreadablePayload)}
     return end("failed", f"{type(error).__name__}: {error}")
 
 

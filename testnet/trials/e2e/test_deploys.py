@@ -2,6 +2,7 @@
 
 import signal
 import subprocess
+import sys
 import tarfile
 import time
 from collections import Counter
@@ -154,6 +155,18 @@ def test_an_unfit_node_delays_no_job_of_a_worker(fault: str, is_full: bool, monk
         starts = [event for event in site.events("begin") if event.time > start]
         latest = max(starts, key=delay)
         print(f"{fault}: the latest of {len(starts)} runs, of {latest.job}, began after {delay(latest):.2f} s")
+
+
+def test_a_timer_that_an_older_build_cannot_read_waits_for_its_own() -> None:
+    with deployment(nodes=1) as site:
+        site.add_app("python", site.nodes[0])
+        site.start("python", 1)
+        # The older build gets the timer after half of the deadline.
+        site.cluster.add({"order": {"timers": {"deadline": "20s"}, "worker": {"app": "python", "handler": "python/order"}}})
+        script = "import rota_worker; rota_worker.Timers('order', app='python', build=2).set('k', 0, {'format': 2})"
+        eventually(lambda: subprocess.run([sys.executable, "-c", script], env=site.apps["python"][1]).returncode == 0)
+        eventually(lambda: "waits for build 2" in str(site.cluster.ask("GET", "jobs/order/timers/k")))
+        assert site.histories()["order", "k"] == ["begin", "abort"]
 
 
 def test_one_worker_runs_jobs_that_no_single_node_allows() -> None:

@@ -169,6 +169,7 @@ package struct ReportRequest: PayloadStruct {
         package var state = OpenEnum(WorkReport.State.started)
         package var reason = ""
         package var retryMilliseconds: Int?
+        package var isPayloadUnreadable = false
         package var text = ""
         package var offset = 0
 
@@ -192,6 +193,12 @@ package struct ReportRequest: PayloadStruct {
                 \.retryMilliseconds,
                 "After a failure: the delay before the next attempt, or -1 for no retry.",
                 as: 60_000
+            ),
+            .defaulted(
+                "payload_unreadable",
+                \.isPayloadUnreadable,
+                "With a `retry_ms` of -1: whether this build cannot read the payload.",
+                as: true
             ),
             .defaulted(
                 "text",

@@ -132,6 +132,10 @@ package final class EndingReasons: Catalogue {
         "node {node} was drained, so another one asks"
     )
     package let handlerFailed = PlainSentence("handler-failed", "its handler has failed")
+    package let payloadUnreadable = Sentence<String>(
+        "payload-unreadable",
+        "the handler cannot read its payload: {error} (no retry)"
+    )
     package let handlerStopped = PlainSentence("handler-stopped", "its handler has stopped")
     package let handlerUnconfirmed = PlainSentence(
         "handler-unconfirmed",

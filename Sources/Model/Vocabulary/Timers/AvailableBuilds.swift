@@ -6,7 +6,7 @@ package enum BuildFallback: String, Sendable {
     case allowed
     /// The newest attempt was granted to an older build.
     case used
-    /// An older build has used up the timer's retries, so the timer waits for its own build.
+    /// The timer waits for its own build: an older one cannot read it, or has left only one retry.
     case exhausted
 }
 

@@ -54,6 +54,10 @@ record End(Wire.State state, String why, Throwable error) {
                 : null;
     }
 
+    boolean isPayloadUnreadable() {
+        return error instanceof Failed failed && failed.isPayloadUnreadable();
+    }
+
     void tell(List<Listener> listeners, Run run) {
         for (Listener listener : listeners) {
             try {

@@ -9,6 +9,9 @@ public final class Failed extends RuntimeException {
     /** As the protocol has it: -1 forbids another attempt, and null leaves it to the job. */
     private Long retryMillis;
 
+    /** Whether this build cannot read the payload, which a newer one may be able to. */
+    private boolean isPayloadUnreadable;
+
     /**
      * Ends the run as {@code failed}.
      *
@@ -43,6 +46,16 @@ public final class Failed extends RuntimeException {
     public Failed withoutRetry() {
         retryMillis = -1L;
         return this;
+    }
+
+    static Failed unreadablePayload(String reason, Throwable cause) {
+        Failed failure = new Failed(reason, cause).withoutRetry();
+        failure.isPayloadUnreadable = true;
+        return failure;
+    }
+
+    boolean isPayloadUnreadable() {
+        return isPayloadUnreadable;
     }
 
     Long retryMillis() {

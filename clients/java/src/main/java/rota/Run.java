@@ -241,7 +241,7 @@ public final class Run {
         try {
             return Payloads.read(exactPayload(), type, chosen);
         } catch (IllegalArgumentException error) {
-            throw new Failed(error.getMessage(), error.getCause()).withoutRetry();
+            throw Failed.unreadablePayload(error.getMessage(), error.getCause());
         }
     }
 

@@ -25,7 +25,8 @@ final class Wire {
     record Report(String app, long build, String worker, boolean leaving, List<Item> runs) {}
 
     record Item(
-            String run, long fence, State state, long at, String text, String why, Long retry_ms) {}
+            String run, long fence, State state, long at, String text, String why, Long retry_ms,
+            boolean payload_unreadable) {}
 
     record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
 

@@ -186,6 +186,7 @@ class WorkerTest {
         Failed failed = assertThrows(Failed.class, () -> worker.test("close", null));
         assertEquals("payload.pages is missing", failed.getMessage());
         assertEquals(-1, failed.retryMillis());
+        assertTrue(new End(Wire.State.failed, "", failed).isPayloadUnreadable());
     }
 
     @Test
