@@ -89,6 +89,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case extendedHooks
     /// Parameters of the type `multiline`.
     case multilineParameters
+    /// A container's `map_user`, `init`, `shared_memory` and registry password.
+    case containerOptions
 
     package var since: Release {
         switch self {
@@ -100,7 +102,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
-            .multilineParameters:
+            .multilineParameters, .containerOptions:
             Release(0, 4, 0)
         }
     }
@@ -118,7 +120,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters:
+            .multilineParameters, .containerOptions:
             false
         }
     }

@@ -44,6 +44,7 @@ extension ClusterFeature {
         case .timers: job.timers != nil
         case .extendedHooks: job.hasNewerHookFields
         case .multilineParameters: job.hasMultilineParameters
+        case .containerOptions: job.hasNewerContainerFields
         case .fallbacks: job.hasFallbacks
         case .signedRequests: job.hasSignatureOrFinalStatuses
         case .boundsAndCooldowns: job.hasBoundsOrCooldown

@@ -267,6 +267,11 @@ export default {
     '可访问外部的独立网络（private）、主机网络，或无网络。',
   'When the image is pulled: if the node lacks it, before each run, or never.':
     '何时拉取镜像：节点上没有时、每次运行前，或从不。',
+  'Whether an init program is process 1. Turn it off if the image brings its own.': '是否由 init 程序充当 1 号进程。镜像自带时请关闭。',
+  'The user id that the task runs under in the container, and that owns its mounts.': '任务在容器内使用的用户 ID，挂载的文件也归它所有。',
+  'The size of `/dev/shm`. By default, 64 MB.': '`/dev/shm` 的大小，默认为 64 MB。',
+  "The user name for the image's registry.": '镜像仓库的用户名。',
+  "A reference to the secret with the password for the image's registry.": '对保存镜像仓库密码的密钥的引用。',
   'How long a pull may take.': '拉取镜像的最长时间。',
   "The Kubernetes cluster, by its name in the nodes' host rule.": 'Kubernetes 集群，使用其在节点主机规则中的名称。',
   "The Pod's namespace, which the host rule must allow for the tenant.": '创建 Pod 的位置，须由主机规则允许该租户使用。',

@@ -1377,6 +1377,7 @@ export default {
   'image-missing': '此节点上没有镜像 {image}，且 pull 为 never',
   'container-not-started': '无法启动其容器：{why}',
   'container-lost': 'podman 不知道其容器如何结束：{why}',
+  'registry-login-incomplete': '镜像仓库需要同时提供 registry_user 和 registry_password；请两者都写，或都不写',
   'mounted-twice': '有两个挂载指向 {path}；请为每个挂载指定不同的路径',
   'check-no-podman': '其主机规则允许镜像，但缺少运行容器所需的程序',
   'check-no-subordinate-ids': '{user} 在 /etc/subuid 和 /etc/subgid 中没有 ID 范围，而多数镜像需要它',

@@ -35,21 +35,22 @@ class Host:
         self.rule = cluster.folder / "host.rule"
         self.rule.write_text(f"image {self.registry}/\nmount {self.shared}\n")
 
-    def start_registry(self, stack: ExitStack) -> str:
+    def start_registry(self, stack: ExitStack, **more: Any) -> str:
         port = free_port()
         address = f"127.0.0.1:{port}"
-        settings = self.cluster.folder / "registry.yaml"
+        settings = self.cluster.folder / f"registry-{port}.yaml"
         storage = {"filesystem": {"rootdirectory": str(self.cluster.folder / "registry")}}
-        settings.write_text(json.dumps({"version": "0.1", "storage": storage, "http": {"addr": address}}))
+        settings.write_text(json.dumps({"version": "0.1", "storage": storage, "http": {"addr": address}} | more))
         server = subprocess.Popen(["docker-registry", "serve", settings], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         stack.enter_context(server)
         stack.callback(server.kill)
         own = self.home / ".config/containers"
-        own.mkdir(parents=True)
-        (own / "registries.conf").write_text(f'[[registry]]\nlocation = "{address}"\ninsecure = true\n')
+        own.mkdir(parents=True, exist_ok=True)
+        with open(own / "registries.conf", "a") as registries:
+            registries.write(f'[[registry]]\nlocation = "{address}"\ninsecure = true\n')
         # crun refuses a machine that has cgroups of both versions.
         (own / "containers.conf").write_text('[engine]\nruntime = "runc"\n')
-        subprocess.run(["chown", "-R", USER, self.home], check=True)
+        subprocess.run(["chown", "-R", USER, own.parent], check=True)
         eventually(lambda: is_listening(port))
         return address
 

@@ -29,13 +29,13 @@ def layer() -> bytes:
     return packed.getvalue()
 
 
-def write(path: Path, name: str, command: list[str]) -> Path:
+def write(path: Path, name: str, command: list[str], **config: str) -> Path:
     """Writes the image `name`, as `podman save` would."""
     files = layer()
     settings = {
         "architecture": "arm64" if platform.machine() == "aarch64" else "amd64",
         "os": "linux",
-        "config": {"Cmd": command, "Env": ["PATH=/bin"]},
+        "config": {"Cmd": command, "Env": ["PATH=/bin"], **config},
         "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(files).hexdigest()]},
     }
     with tarfile.open(path, "w") as archive:

@@ -31,7 +31,16 @@ extension RunManager {
         switch order.spec.task {
         case .shell(let task): return try ShellRun(task, in: context, folders: folders)
         case .container(let task):
-            let filled = try TaskVariables.applying(values, to: task, of: order.spec)
+            var filled = try TaskVariables.applying(values, to: task, of: order.spec)
+            var secrets = secrets
+            if let text = task.registryPassword {
+                let password = try SpawnError.forbidding { try TaskTemplate(text) }
+                filled.registryPassword = try SpawnError.forbidding {
+                    try password.filled(with: values)
+                }
+                // The container has no need of the registry's password.
+                for name in password.secrets { secrets[name] = nil }
+            }
             let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
             // Podman refuses all work while a process that it remembers is a zombie.
             reapStrays(in: snapshotOfThisTurn())

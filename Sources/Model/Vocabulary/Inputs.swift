@@ -219,7 +219,8 @@ extension TaskSpec {
             }
         case .sql(let task): [task.connection, task.password]
         case .message(let task): [task.query?.connection, task.query?.password]
-        case .shell, .container, .pod, .approval, .worker, .executor, .ping: []
+        case .container(let task): [task.registryPassword]
+        case .shell, .pod, .approval, .worker, .executor, .ping: []
         }
     }
 }

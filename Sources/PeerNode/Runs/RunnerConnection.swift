@@ -132,6 +132,7 @@ package actor RunnerConnection: EventLoopActor {
             !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
             || version < 4 && (order.spec.hasNewerNames || order.spec.hasSignatureOrFinalStatuses)
+            || version < 4 && order.spec.hasNewerContainerFields
             || version < 4 && order.spec.hasMultilineParameters
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is from an older release; restart it"

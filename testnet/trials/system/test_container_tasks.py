@@ -10,6 +10,7 @@ from contextlib import ExitStack
 
 import pytest
 
+import images
 from cluster import Cluster, eventually, free_port
 from container_host import USER, Host
 
@@ -59,6 +60,33 @@ def test_surroundings(host: Host) -> None:
     assert "@sha256:" in run["results"]["rota_image"], "it cannot change its recorded image"
     assert "Read-only" in host.run("touch /in/a", mounts=[f"{host.shared}:/in:ro"])["log"], "a mount with :ro is only read"
     assert "--remote --help" in host.run(entrypoint=["echo"], argv=["--remote", "--help"])["log"], "its words are not podman's"
+
+
+def test_an_image_with_its_own_user_signal_and_init(host: Host) -> None:
+    image = f"{host.registry}/web:1"
+    host.podman("load", "--input", str(images.write(host.cluster.folder / "web.tar", image, [], User="1000", StopSignal="SIGQUIT")))
+    script = "trap 'exit 3' QUIT; touch /s/mapped; echo $$ $(id -u) $(stat -f -c %b /dev/shm) ready; sleep 987 & wait"
+    for has_init in True, False:
+        run = host.start(script, image=image, mounts=[f"{host.shared}:/s"], map_user=1000, init=has_init, shared_memory="256MiB")
+        eventually(lambda: "ready" in host.log(run))
+        process, user, pages = next(line for line in host.log(run).splitlines() if "ready" in line).split()[:3]
+        assert (process != "1", user, int(pages) * os.sysconf("SC_PAGESIZE")) == (has_init, "1000", 256 << 20)
+        assert (host.shared / "mapped").owner() == USER
+        host.cluster.rota("kill", run, "--yes", "--grace", "60s")
+        assert host.end(run)["exit"]["value"] == 3
+
+
+def test_a_registry_gets_its_password_from_a_secret(host: Host) -> None:
+    users = host.cluster.folder / "htpasswd"
+    users.write_text("robot:$2b$04$W3vWphfAVkE/ng0USMKQAeWfsjKN0o1EU70cLIUpX3IlgLBDD260q\n")
+    with ExitStack() as stack:
+        image = host.start_registry(stack, auth={"htpasswd": {"realm": "test", "path": str(users)}}) + "/box:1"
+        host.rule.write_text(host.rule.read_text() + f"image {image}\n")
+        assert "could not be pulled" in host.run(image=image)["reason"]
+        host.cluster.rota("secret", "set", "registry", text="open sesame")
+        job = {"secrets": {"LOGIN": "secret:registry"}}
+        run = host.run('test -z "$LOGIN"', job, image=image, registry_user="robot", registry_password="{{secret.LOGIN}}")
+        assert run["state"] == "succeeded"
 
 
 def test_kills(host: Host, is_full: bool) -> None:

@@ -76,6 +76,8 @@ extension HostRule {
             throw refusal("a container in the host's network", "write network: private")
         }
         try check(task.limits)
+        // Without cgroups, shared memory would not count towards the rule's limit.
+        try check(modified(TaskLimits()) { $0.memory = task.sharedMemory })
         var permitted = task
         permitted.limits = task.limits.within(limits)
         return permitted

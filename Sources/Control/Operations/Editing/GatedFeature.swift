@@ -32,6 +32,9 @@ struct GatedFeature: Sendable {
             $0.hasNewerHookFields
         },
         job(.multilineParameters, "a multiline parameter") { $0.hasMultilineParameters },
+        job(.containerOptions, "map_user, init, shared_memory or registry_password") {
+            $0.hasNewerContainerFields
+        },
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

@@ -42,6 +42,12 @@ extension ContainerTask: Document {
             help: "The command that replaces the image's `ENTRYPOINT`; its `CMD` is then ignored.",
             example: ["/bin/sh", "-c"]
         ),
+        Field(
+            "init",
+            \.hasInit,
+            .flag,
+            help: "Whether an init program is process 1. Turn it off if the image brings its own."
+        ),
     ]
 
     private static let environmentFields: [Field<Self>] = [
@@ -56,6 +62,14 @@ extension ContainerTask: Document {
         environmentField(\.environment),
         inputField(\.input),
         userField(\.user),
+        Field(
+            "map_user",
+            \.mappedUser,
+            .integer(in: 1...65_535),
+            help:
+                "The user id that the task runs under in the container, and that owns its mounts.",
+            example: 1_000
+        ),
         Field(
             "mounts",
             \.mounts,
@@ -79,6 +93,14 @@ extension ContainerTask: Document {
                 none.
                 """
         ),
+        Field(
+            "shared_memory",
+            \.sharedMemory,
+            .size(in: Limits.taskMemory),
+            help: "The size of `/dev/shm`. By default, 64 MB.",
+            example: "1GiB"
+        )
+        .known(as: "shm_size"),
         limitsField(\.limits),
     ]
 
@@ -97,6 +119,24 @@ extension ContainerTask: Document {
             help: "How long a pull may take.",
             example: "30m"
         ),
+        Field(
+            "registry_user",
+            \.registryUser,
+            .text(bytes: 512),
+            help: "The user name for the image's registry.",
+            example: "robot"
+        ),
+        Field(
+            "registry_password",
+            \.registryPassword,
+            .secretTemplate(bytes: 512),
+            help: "A reference to the secret with the password for the image's registry.",
+            example: "{{secret.TOKEN}}"
+        )
+        .checked { task, members in
+            guard (task.registryUser == nil) != (task.registryPassword == nil) else { return }
+            members.report(\.registryPassword, Reasons.tasks.registryLoginIncomplete())
+        },
         successField(\.successCodes),
         skipField(\.skipCodes),
     ]

@@ -8,6 +8,10 @@ extension Reasons {
 
 /// The errors of commands, requests, statements, pings and files.
 package final class TaskReasons: Catalogue {
+    package let registryLoginIncomplete = PlainSentence(
+        "registry-login-incomplete",
+        "a registry needs both registry_user and registry_password; write both, or neither"
+    )
     package let mountedTwice = Sentence<String>(
         "mounted-twice",
         "two mounts have the target {path}; give each a different path"

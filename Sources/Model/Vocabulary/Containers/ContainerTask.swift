@@ -31,6 +31,15 @@ package struct ContainerTask: Hashable, ProcessTask {
     package var input: String?
     /// The user of the host, not of the container, as whom podman runs.
     package var user: String?
+    /// The user and group id in the container that correspond to ``user``; `nil` for root.
+    package var mappedUser: Int?
+    /// Whether a small init program is process 1, instead of the image's own program.
+    package var hasInit = true
+    /// The size of `/dev/shm` in bytes; `nil` for podman's default.
+    package var sharedMemory: Int?
+    package var registryUser: String?
+    /// A template that names one of the job's secrets.
+    package var registryPassword: String?
     package var mounts: [Mount] = []
     package var network = Network.private
     package var pull = Pull.missing
@@ -49,4 +58,11 @@ package struct ContainerTask: Hashable, ProcessTask {
 
 extension JobSpec {
     package var hasContainer: Bool { if case .container = task { true } else { false } }
+
+    /// Whether the job has container fields that release 0.3.0 does not know.
+    package var hasNewerContainerFields: Bool {
+        guard case .container(let task) = task else { return false }
+        return task.mappedUser != nil || !task.hasInit || task.sharedMemory != nil
+            || task.registryPassword != nil
+    }
 }

@@ -17,6 +17,9 @@ package struct ImageName: Hashable, Sendable {
     /// The digest, including its `sha256:` prefix.
     package private(set) var digest: String?
 
+    /// The registry's host, with its port if it has one.
+    package var registry: String { String(repository.prefix { $0 != "/" }) }
+
     /// The reference to pull from the registry; a digest takes precedence over a tag.
     package var reference: String {
         repository + (digest.map { "@" + $0 } ?? ":" + (tag ?? "latest"))

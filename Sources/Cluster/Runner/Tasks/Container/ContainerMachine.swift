@@ -15,7 +15,7 @@ struct ContainerMachine: Equatable, Sendable {
         case create(imageID: String)
         /// Makes the container's first process, which waits before it runs anything.
         case prepare
-        /// Returns the id of the container's first process.
+        /// Returns the id of the container's first process, and the image's stop signal.
         case findProcess
         /// Starts the task, and lasts until it exits.
         case attach
@@ -42,6 +42,8 @@ struct ContainerMachine: Equatable, Sendable {
         case confine(Int32)
         /// Sends a signal to the container's first process.
         case signal(EndSignal)
+        /// Has podman send the image's own stop signal, given by its name or number.
+        case sendStopSignal(String)
         /// Writes a line to the run's log.
         case note(String)
         case recordImage(String)
@@ -59,6 +61,8 @@ struct ContainerMachine: Equatable, Sendable {
     /// Whether creation was attempted, so that a container may exist.
     private var isCreated = false
     private var isStopped = false
+    /// The image's `STOPSIGNAL`; `nil` if that is SIGTERM.
+    private var stopSignal: String?
 
     init(_ task: ContainerTask) {
         image = task.image
@@ -97,6 +101,8 @@ struct ContainerMachine: Equatable, Sendable {
             guard let process = fields.first.flatMap({ Int32($0) }), process > 1 else {
                 return fail(Reasons.endings.containerNotStarted("podman returned no process ID"))
             }
+            // Podman 4 prints the number, and podman 5 the name.
+            stopSignal = fields.dropFirst().first { !["15", "SIGTERM"].contains($0) }
             return [.confine(process)]
         case (.findImage, .failed(let why)), (.create, .failed(let why)),
             (.prepare, .failed(let why)), (.findProcess, .failed(let why)):
@@ -137,6 +143,8 @@ struct ContainerMachine: Equatable, Sendable {
         case .create, .prepare, .findProcess: []
         // Podman would reinitialize a container that was killed before it started.
         case .attach where isFirst && !hasProgram: [.cancelCall, .signal(.kill)]
+        case .attach where signal == .terminate:
+            [stopSignal.map(Action.sendStopSignal) ?? .signal(signal)]
         case .attach, .readExit, nil: [.signal(signal)]
         }
     }

@@ -47,10 +47,16 @@ struct ContainerPlan: Sendable {
         switch step {
         case .findImage:
             return podman("image", "inspect", "--format={{.Id}} {{.Digest}}", task.image.reference)
-        case .pull: return podman("pull", "--quiet", "docker://" + task.image.reference)
+        case .pull: return pull
         case .create(let image): return creation(from: image)
         case .prepare: return podman("init", name)
-        case .findProcess: return podman("container", "inspect", "--format={{.State.Pid}}", name)
+        case .findProcess:
+            return podman(
+                "container",
+                "inspect",
+                "--format={{.State.Pid}} {{.Config.StopSignal}}",
+                name
+            )
         case .attach:
             var command = podman("start", "--attach", "--sig-proxy=false", "--detach-keys=")
             command.arguments += [interactive, name]
@@ -60,6 +66,11 @@ struct ContainerPlan: Sendable {
             let format = "--format={{.State.Status}} {{.State.ExitCode}}"
             return podman("container", "inspect", format, name)
         }
+    }
+
+    /// The command that sends the container a signal, given by its name or number.
+    func command(sending signal: String) -> ChildCommand {
+        podman("kill", "--signal=\(signal)", name)
     }
 
     /// The timeout of `step`; `nil` for none.
@@ -75,6 +86,22 @@ struct ContainerPlan: Sendable {
 
     private func podman(_ arguments: String...) -> ChildCommand {
         Podman.command(arguments, as: user)
+    }
+
+    /// The `pull` command; a registry's password reaches neither its arguments nor the disk.
+    ///
+    /// - SeeAlso: containers-auth.json(5).
+    private var pull: ChildCommand {
+        var command = podman("pull", "--quiet")
+        if let user = task.registryUser, let password = task.registryPassword {
+            let login: Value = [
+                "auth": .string(Base64Codec.text(Array("\(user):\(password)".utf8)))
+            ]
+            command.input = JSON.bytes(["auths": .object([task.image.registry: login])])
+            command.arguments.append("--authfile=/dev/stdin")
+        }
+        command.arguments.append("docker://" + task.image.reference)
+        return command
     }
 
     /// The `create` command; variables' values stay out of its arguments, which any user can read.
@@ -99,10 +126,15 @@ struct ContainerPlan: Sendable {
             "--env-file=/dev/stdin", "--http-proxy=false", "--pull=never", "--no-healthcheck",
             // Output with secrets in it must not reach a file or the journal.
             "--log-driver=none",
-            // The first process passes TERM on, and the kernel ends all others with it.
-            "--init", "--pid=private", "--network=\(task.network.rawValue)", interactive,
+            // The kernel ends all other processes together with the first.
+            "--init=\(task.hasInit)", "--pid=private", "--network=\(task.network.rawValue)",
+            interactive,
         ]
         options += task.mounts.map { "--volume=\($0)" }
+        if let id = task.mappedUser {
+            options += ["--userns=keep-id:uid=\(id),gid=\(id)", "--user=\(id):\(id)"]
+        }
+        if let bytes = task.sharedMemory { options.append("--shm-size=\(bytes)") }
         if let directory = task.directory { options.append("--workdir=\(directory)") }
         if !allowsNewPrivileges { options.append("--security-opt=no-new-privileges") }
         if !task.entrypoint.isEmpty {

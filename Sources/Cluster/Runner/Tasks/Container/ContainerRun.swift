@@ -16,6 +16,8 @@ final class ContainerRun: RunningTask {
         var machine: ContainerMachine
         var call: ChildProcess?
         var firstProcess: ProcessEntry?
+        /// The name of the first process while it still runs the container runtime's code.
+        var runtimeName: String?
         var isCleanedUp = false
     }
 
@@ -51,8 +53,12 @@ final class ContainerRun: RunningTask {
     var processID: Int32? { nil }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        let programs = livingProcess.map { snapshot.children(of: $0.processID) } ?? []
-        handle(.stop(signal, hasProgram: !programs.isEmpty))
+        let hasProgram = livingProcess.map { first in
+            plan.task.hasInit
+                ? !snapshot.children(of: first.processID).isEmpty
+                : ProcessTable.name(of: first.processID) != state.withLock(\.runtimeName)
+        }
+        handle(.stop(signal, hasProgram: hasProgram == true))
     }
 
     func isGone(in snapshot: ProcessSnapshot) -> Bool {
@@ -88,6 +94,7 @@ final class ContainerRun: RunningTask {
                 engine.repair(for: plan.user, brokenAt: begin) { [self] in handle(.begun) }
             case .confine(let process): handle(.confined(failure: failure(ofConfining: process)))
             case .signal(let signal): livingProcess.map { ProcessTree.signal(signal, [$0]) }
+            case .sendStopSignal(let name): sendStopSignal(name)
             case .note(let text): receive(.note(text))
             case .recordImage(let image): receive(.result(ContainerTask.imageResult, image))
             case .end(let ending):
@@ -122,6 +129,14 @@ final class ContainerRun: RunningTask {
         state.withLock { $0.call = child }
     }
 
+    private func sendStopSignal(_ name: String) {
+        engine.call(plan.command(sending: name), within: Podman.timeout) { [self] response in
+            guard case .failed(let why) = response, let process = livingProcess else { return }
+            receive(.note("sending SIGTERM, because podman cannot send the image's signal: \(why)"))
+            ProcessTree.signal(.terminate, [process])
+        }
+    }
+
     /// Makes `process` the only member of the run's cgroup, so that limits exclude podman.
     ///
     /// Returns the reason if that fails, and `nil` on success.
@@ -133,7 +148,10 @@ final class ContainerRun: RunningTask {
         else {
             return "podman named \(process) as the container's process, but it is not this run's"
         }
-        state.withLock { $0.firstProcess = entry }
+        state.withLock {
+            $0.firstProcess = entry
+            $0.runtimeName = ProcessTable.name(of: process)
+        }
         do throws(SystemError) {
             for member in members where member != process { try engine.cgroup?.adopt(member) }
             try cgroup?.adopt(process)
