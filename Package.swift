@@ -196,8 +196,8 @@ let package = Package(
             "Runner",
             in: .cluster,
             on: [
-                "Documents", "Fields", "HTTPClient", "LockLease", "LogSink", "Manifests",
-                "Messages", "ODBC",
+                "Certificates", "Documents", "Fields", "HTTPClient", "LockLease", "LogSink",
+                "Manifests", "Messages", "ODBC",
                 "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
             ]
         ),

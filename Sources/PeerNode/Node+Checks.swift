@@ -83,8 +83,20 @@ extension NodeContext {
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }
             .map { CheckResult.fail(.settings, reasons.noUser(path, $0), fix: "useradd \($0)") }
-        return missing + checkContainers(under: rule)
+        return missing + checkContainers(under: rule) + checkKubernetesCredentials(under: rule)
             + rule.gaps.map { .warn(.settings, $0.reason(in: path), fix: reasons.editFile(path)) }
+    }
+
+    /// Reports when the tokens and certificates for Kubernetes expire, and fails shortly before.
+    private func checkKubernetesCredentials(under rule: HostRule) -> [CheckResult] {
+        let clusters = Dictionary(rule.podSites.map { ($0.cluster, $1) }) { $1 }
+        return clusters.sorted { $0.key < $1.key }.compactMap { name, cluster in
+            guard let lifetime = cluster.credentialLifetime else { return nil }
+            let expiry = reasons.kubernetesCredentialExpires(name, lifetime.end)
+            return lifetime.needsRenewal(at: SystemClock.wall)
+                ? .fail(.settings, expiry, fix: reasons.renewKubernetesCredential())
+                : .ok(.settings, expiry.text)
+        }
     }
 
     /// Checks the host's prerequisites for containers, if its rule allows them.

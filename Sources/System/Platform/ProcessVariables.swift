@@ -8,4 +8,16 @@ package enum ProcessVariables {
     package static func value(of name: String) -> String? {
         unsafe getenv(name).map { unsafe String(cString: $0) }
     }
+
+    /// All variables by name.
+    package static var all: [String: String] {
+        var variables: [String: String] = [:]
+        var entry = unsafe environ
+        while let text = unsafe entry.pointee {
+            let name = String(unsafe String(cString: text).prefix { $0 != "=" })
+            variables[name] = value(of: name)
+            unsafe entry += 1
+        }
+        return variables
+    }
 }

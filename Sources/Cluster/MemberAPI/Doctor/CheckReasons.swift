@@ -132,6 +132,14 @@ package final class CheckReasons: Catalogue {
         "the host rule is invalid, so every run fails here: {error}"
     )
     package let editFile = Sentence<String>("check-edit-file", "edit {path}")
+    package let kubernetesCredentialExpires = Sentence<String, Instant>(
+        "check-kubernetes-credential-expires",
+        "the token or certificate for the Kubernetes cluster {cluster} is valid until {time}"
+    )
+    package let renewKubernetesCredential = PlainSentence(
+        "check-renew-kubernetes-credential",
+        "renew it in the file that the host rule's cluster line names; no restart is needed"
+    )
     package let noUser = Sentence<String, String>(
         "check-no-user",
         "{path}: there is no user {user}"

@@ -51,7 +51,11 @@ package struct HostRuleReader {
             case .image:
                 "write images such as alpine:3.20, or a prefix such as registry.example/shop/"
             case .mount: "write host paths such as /srv/out, or /srv/in:ro for read-only"
-            case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
+            case .cluster:
+                """
+                write cluster NAME kubeconfig FILE [CONTEXT], or cluster NAME https://HOST:PORT \
+                AUTHORITY-FILE TOKEN-FILE
+                """
             case .namespace: "write namespaces with their clusters, such as prod/shop"
             case .hostNetwork: "write host-network no to keep containers off the host's network"
             case .advice:
@@ -172,11 +176,16 @@ package struct HostRuleReader {
     }
 
     private mutating func parseCluster(_ values: [String]) throws(HostRuleError) {
+        if (3...4).contains(values.count), PodSite.isName(values[0]), values[1] == "kubeconfig" {
+            let path = try paths(.cluster, [values[2]])[0]
+            rule.clusters[values[0]] = .kubeconfig(path: path, context: values.dropFirst(3).first)
+            return
+        }
         guard values.count == 4, PodSite.isName(values[0]), values[1].hasPrefix("https://") else {
             throw error("invalid cluster line; \(Keyword.cluster.usage)")
         }
         let files = try paths(.cluster, Array(values[2...]))
-        rule.clusters[values[0]] = KubernetesCluster(
+        rule.clusters[values[0]] = .token(
             address: values[1],
             authorityFile: files[0],
             tokenFile: files[1]

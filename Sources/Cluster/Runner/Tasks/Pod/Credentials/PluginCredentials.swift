@@ -1,0 +1,112 @@
+// Runs credential plugins, and keeps what they print until it expires.
+
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// This process's credentials from plugins. Concurrent requests share one call of a plugin.
+actor PluginCredentials {
+    static let shared = PluginCredentials()
+    /// The plugins that are running, whose exit status the runner's reaper must leave alone.
+    static let processIDs = Mutex<Set<Int32>>([])
+
+    private static let timeout = Duration.seconds(20)
+    /// How long any result is reused, so that a failing plugin is not called for every request.
+    private static let minimumInterval = Duration.seconds(5)
+    private static let renewalMargin = Duration.seconds(30)
+    private static let outputBytes = 256 << 10
+
+    private typealias Outcome = Result<CredentialPlugin.Credential, CredentialError>
+
+    private struct Call {
+        let task: Task<Outcome, Never>
+        /// `nil` while the plugin is running.
+        var endedAt: MonotonicInstant?
+        /// `nil` if the call has failed, or Kubernetes has rejected its result.
+        var credential: CredentialPlugin.Credential?
+
+        var isReusable: Bool {
+            guard let endedAt, endedAt + minimumInterval <= SystemClock.monotonic else {
+                return true
+            }
+            guard let credential else { return false }
+            return credential.expiry.map { SystemClock.wall + renewalMargin < $0 } ?? true
+        }
+    }
+
+    private let loop = EventLoop(name: "credentials")
+    private var calls: [CredentialPlugin: Call] = [:]
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
+
+    func credential(
+        from plugin: CredentialPlugin
+    ) async throws(CredentialError) -> CredentialPlugin.Credential {
+        if let call = calls[plugin], call.isReusable { return try await call.task.value.get() }
+        let task = Task { await run(plugin) }
+        calls[plugin] = Call(task: task)
+        let outcome = await task.value
+        calls[plugin]?.endedAt = SystemClock.monotonic
+        let credential = try outcome.get()
+        calls[plugin]?.credential = credential
+        return credential
+    }
+
+    func discard(of plugin: CredentialPlugin) { calls[plugin]?.credential = nil }
+
+    private func run(_ plugin: CredentialPlugin) async -> Outcome {
+        do {
+            guard
+                let credential = CredentialPlugin.Credential(
+                    output: try await output(of: plugin.command)
+                )
+            else {
+                throw CredentialError("it printed no ExecCredential with a token or a certificate")
+            }
+            return .success(credential)
+        } catch {
+            return .failure(
+                CredentialError("the credential plugin \(plugin.program) has failed: \(error)")
+            )
+        }
+    }
+
+    /// Runs `command` and returns its standard output, unless it fails or exceeds the timeout.
+    private func output(of command: ChildCommand) async throws -> [UInt8] {
+        let (events, sink) = AsyncStream.makeStream(of: ChildEvent.self)
+        let child = try Self.processIDs.withLock { [loop] running in
+            let child = try ChildProcess.spawn(command, on: loop) { sink.yield($0) }
+            running.insert(child.processID)
+            return child
+        }
+        defer {
+            child.end(.kill)
+            child.release()
+            Self.processIDs.withLock { _ = $0.remove(child.processID) }
+        }
+        loop.call(at: SystemClock.monotonic + Self.timeout) { sink.finish() }
+        var printed: [ChildStream: [UInt8]] = [:]
+        var exit: ChildExit?
+        for await event in events {
+            switch event {
+            case .output(let stream, let bytes):
+                printed[stream] = (printed[stream, default: []] + bytes).suffix(Self.outputBytes)
+            case .closed: break
+            case .exited(let status):
+                exit = status
+                child.closeOutput()
+                sink.finish()
+            }
+        }
+        guard let exit else {
+            throw CredentialError("it took longer than \(DurationText.format(Self.timeout))")
+        }
+        guard exit != .code(0) else { return printed[.out] ?? [] }
+        let words = String(decoding: printed[.err, default: []].suffix(400), as: UTF8.self).split(
+            whereSeparator: \.isWhitespace
+        )
+        throw CredentialError(
+            words.isEmpty ? "it printed no error message" : words.joined(separator: " ").sanitized
+        )
+    }
+}
