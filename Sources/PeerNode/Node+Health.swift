@@ -66,7 +66,7 @@ extension NodeContext {
         flags[.sessionLost] = conditions.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         await broker.admit(admission(ofWorkersUnder: flags), as: name)
-        await broker.place(dispatcher.workerPlacement, as: name)
+        await broker.place(dispatcher.workerPlacement)
     }
 
     /// Decides which workers may wait at this node, given its health `flags`.

@@ -72,11 +72,25 @@ import Workers
         placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]
         let request = try poll("a")
         machine.open(request, as: 1, at: at(0))
-        machine.place(placement, as: NodeName("n1"), at: at(0))
+        machine.place(placement, at: at(0))
         #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
         let refusals = [at(0), at(9), at(10), at(35)].map { machine.redirect(request, at: $0) }
         #expect(refusals.map { $0?.kind } == [.unavailable, .unavailable, nil, .unavailable])
-        machine.place(WorkerPlacement(), as: NodeName("n1"), at: at(36))
+        machine.place(WorkerPlacement(), at: at(36))
         #expect(machine.redirect(request, at: at(36)) == nil)
+    }
+
+    @Test func `stays for a short visit if some of its jobs may run there`() throws {
+        var machine = OfferMachine()
+        var placement = WorkerPlacement()
+        placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]
+        placement.here = placement.elsewhere
+        machine.place(placement, at: at(0))
+        let request = try poll("a")
+        machine.open(request, as: 1, at: at(0))
+        machine.expire(at: at(3))
+        #expect(machine.step(at: at(3)) == [.respond(poll: 1, offers: [])])
+        let refusals = [at(0), at(2), at(3), at(4)].map { machine.redirect(request, at: $0) }
+        #expect(refusals.map { $0?.kind } == [nil, nil, .unavailable, nil])
     }
 }

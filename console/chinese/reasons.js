@@ -1349,7 +1349,7 @@ export default {
   'window-outgrown': '修改之后，{job} 需要补跑的次数过多。请放弃此窗口，再分批补跑：rota job backfill {job} --from {from} --to {to}',
   'fallback-unencrypted': '发往 url 的内容是加密的，发往 {address} 却是明文；请写 https',
   'build-header-invalid': '请求头 Rota-Build 无效。请写应用及其构建号，例如 billing=417。',
-  'jobs-exclude-node': ['此 Worker 有任务通过 where 或 route 排除了节点 {node}。', '请在 ROTA_URL 中写上其所有任务都允许的节点'],
+  'jobs-exclude-node': ['此 Worker 有任务通过 where 或 route 排除了本节点。', '请在 ROTA_URL 中写上其所有任务都允许的节点'],
   'node-takes-no-runs': ['节点 {node} 目前不接受运行：它已排空、过载或状态异常；详情见 rota status。', '请在 ROTA_URL 中写上多个节点'],
   'check-spans-not-sent': '最近的 span 未送达：{why}',
   'check-collector': '请检查收集器，以及 otlp-endpoint 和 otlp-headers-file',

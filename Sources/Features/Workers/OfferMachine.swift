@@ -63,8 +63,8 @@ package struct OfferMachine: Sendable {
     private var host: (node: NodeName, served: ServedTenants)?
     /// The only apps that may poll, and what the others are told; `nil` if all may.
     private var restriction: (apps: Set<AppName>, refusal: Problem)?
-    /// Where the workers' jobs may run, and the name of this node.
-    private var placement: (jobs: WorkerPlacement, node: NodeName)?
+    /// Where the workers' jobs may run.
+    private var placement = WorkerPlacement()
     private var redirects = WorkerRedirects()
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
@@ -90,15 +90,10 @@ package struct OfferMachine: Sendable {
     }
 
     /// Sets where jobs may run, and ends the polls of the workers that this affects.
-    package mutating func place(
-        _ jobs: WorkerPlacement,
-        as node: NodeName,
-        at now: MonotonicInstant
-    ) {
+    package mutating func place(_ jobs: WorkerPlacement, at now: MonotonicInstant) {
         redirects.expire(at: now) { [workers] in workers[$0] != nil }
-        let former = placement?.jobs ?? WorkerPlacement()
+        let former = exchange(&placement, with: jobs)
         guard jobs != former else { return }
-        placement = (jobs, node)
         for (id, worker) in workers {
             let coverage = jobs.coverage(id.app, worker.handlers)
             if coverage != .complete, coverage != former.coverage(id.app, worker.handlers) {
@@ -108,15 +103,18 @@ package struct OfferMachine: Sendable {
     }
 
     private func coverage(of poll: WorkPoll) -> WorkerPlacement.Coverage {
-        placement?.jobs.coverage(poll.worker.app, poll.slots.handlers) ?? .complete
+        placement.coverage(poll.worker.app, poll.slots.handlers)
     }
 
     /// Returns the refusal of `poll`, if its worker should look for a node that may run its jobs.
     package mutating func redirect(_ poll: WorkPoll, at now: MonotonicInstant) -> Problem? {
-        guard let placement, !isBound(poll),
+        let hasClaimedRun = waiting.contains {
+            offers[$0].map { poll.slots.serves($0.need) } == true
+        }
+        guard !isBound(poll), !hasClaimedRun,
             redirects.refuses(poll.worker, coverage(of: poll), at: now)
         else { return nil }
-        return Problems.workers.jobsExcludeNode(placement.node)
+        return Problems.workers.jobsExcludeNode()
     }
 
     /// Registers poll `number`, which replaces the worker's previous poll.
@@ -132,7 +130,7 @@ package struct OfferMachine: Sendable {
         worker.seen = now
         worker.capacity = poll.capacity
         worker.handlers = poll.slots.handlers
-        let longestWait = coverage(of: poll) == .partial ? WorkerRedirects.visitTime : poll.wait
+        let longestWait = coverage(of: poll) == .complete ? poll.wait : WorkerRedirects.visitTime
         worker.poll = (number, poll.slots, now + min(poll.wait, longestWait))
         workers[poll.worker] = worker
     }

@@ -70,7 +70,9 @@ package struct WorkReport: Sendable {
         /// The delay before retrying a failure; negative means never.
         package let retry: Duration?
         /// Whether the run has failed because this build of the app cannot read its payload.
-        var isPayloadUnreadable: Bool { value["payload_unreadable"] == true }
+        var isPayloadUnreadable: Bool {
+            value["payload_unreadable"] == true && retry ?? .zero < .zero
+        }
         /// The item as the worker sent it.
         let value: Value
         /// Whether the worker wants to begin the run, which a leaving worker may not.

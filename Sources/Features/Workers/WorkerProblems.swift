@@ -8,10 +8,11 @@ extension Problems {
 
 /// The refusals of the worker protocol.
 package final class WorkerProblems: Catalogue {
-    package let jobsExcludeNode = ProblemType<NodeName>(
+    /// It names no node, so that a worker that keeps moving logs it only once.
+    package let jobsExcludeNode = PlainProblemType(
         "jobs-exclude-node",
         .unavailable,
-        "This worker has jobs that exclude node {node} by their where or route.",
+        "This worker has jobs that exclude this node by their where or route.",
         hint: "List a node that all of its jobs allow in ROTA_URL"
     )
     package let nodeTakesNoRuns = ProblemType<NodeName>(

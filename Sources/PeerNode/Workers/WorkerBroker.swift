@@ -54,8 +54,8 @@ actor WorkerBroker: EventLoopActor {
     }
 
     /// Sets which workers are sent on because their jobs exclude this node.
-    func place(_ placement: WorkerPlacement, as node: NodeName) {
-        machine.place(placement, as: node, at: SystemClock.monotonic)
+    func place(_ placement: WorkerPlacement) {
+        machine.place(placement, at: SystemClock.monotonic)
         if !placement.elsewhere.isEmpty, !machine.isIdle { stepSoon() }
     }
 

@@ -130,7 +130,8 @@ public final class Run {
      * @param <T> made of records, {@code Map}, {@code List}, {@code Set}, {@code Optional}, enums,
      *     strings, numbers, booleans, {@code UUID}, and the dates and times of {@code java.time}
      * @param type its class
-     * @throws Failed without a retry, if the payload does not fit
+     * @throws Failed without a retry, if the payload does not fit. A timer that a newer build has
+     *     set then waits for that build, so read the payload before doing any work
      */
     @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive.
     public <T> T payload(Class<T> type) {
