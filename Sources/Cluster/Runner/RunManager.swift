@@ -491,7 +491,7 @@ extension RunManager {
     func reapStrays(in snapshot: ProcessSnapshot) {
         guard reapsStrays else { return }
         var leaders = mailers.union(spareIDs).union(containers.processIDs)
-        leaders.formUnion(PluginCredentials.processIDs.withLock { $0 })
+        leaders.formUnion(PluginCredentials.processIDs)
         for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
         ChildReaper.reapStrays(in: snapshot, sparing: leaders)
     }

@@ -77,7 +77,9 @@ extension HostRule {
         }
         try check(task.limits)
         // Without cgroups, shared memory would not count towards the rule's limit.
-        try check(modified(TaskLimits()) { $0.memory = task.sharedMemory })
+        if let wanted = task.sharedMemory, let most = limits.memory, wanted > most {
+            throw refusal("more shared memory than its memory limit", "lower shared_memory")
+        }
         var permitted = task
         permitted.limits = task.limits.within(limits)
         return permitted

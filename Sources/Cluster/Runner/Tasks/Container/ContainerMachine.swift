@@ -53,6 +53,8 @@ struct ContainerMachine: Equatable, Sendable {
     }
 
     private let image: ImageName
+    /// Whether the job replaces the program that the image's stop signal is meant for.
+    private let hasOwnEntrypoint: Bool
     private let pull: ContainerTask.Pull
     /// The current step; `nil` before the start and after the end.
     private var step: Step?
@@ -67,6 +69,7 @@ struct ContainerMachine: Equatable, Sendable {
     init(_ task: ContainerTask) {
         image = task.image
         pull = task.pull
+        hasOwnEntrypoint = !task.entrypoint.isEmpty
     }
 
     mutating func handle(_ event: Event) -> [Action] {
@@ -143,7 +146,7 @@ struct ContainerMachine: Equatable, Sendable {
         case .create, .prepare, .findProcess: []
         // Podman would reinitialize a container that was killed before it started.
         case .attach where isFirst && !hasProgram: [.cancelCall, .signal(.kill)]
-        case .attach where signal == .terminate:
+        case .attach where signal == .terminate && !hasOwnEntrypoint:
             [stopSignal.map(Action.sendStopSignal) ?? .signal(signal)]
         case .attach, .readExit, nil: [.signal(signal)]
         }

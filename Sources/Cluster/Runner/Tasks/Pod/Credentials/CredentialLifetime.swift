@@ -35,7 +35,7 @@ package struct CredentialLifetime: Sendable {
 
     /// Decodes the claims of a JSON Web Token (RFC 7519), without verifying them.
     private static func claims(of token: String) -> Value? {
-        let parts = token.parts(between: ".")
+        let parts = token.split(separator: ".").map(String.init)
         guard parts.count == 3 else { return nil }
         let digits = parts[1].replacing("-", with: "+").replacing("_", with: "/")
         let padded = digits + String(repeating: "=", count: (4 - digits.count % 4) % 4)

@@ -66,7 +66,7 @@ struct CredentialPlugin: Hashable, Sendable {
         let environment = inherited.merging(variables) { $1 }
         let folders =
             program.contains("/")
-            ? [] : (environment["PATH"] ?? TaskVariables.searchPath).parts(between: ":")
+            ? [] : (environment["PATH"] ?? TaskVariables.searchPath).split(separator: ":")
         let found = folders.map { "\($0)/\(program)" }.first(where: FileStore.exists)
         var command = ChildCommand(
             program: found ?? program,

@@ -99,7 +99,7 @@ struct Kubeconfig {
     /// Resolves `file` against the kubeconfig's folder, as kubectl does.
     private func absolute(_ file: String) -> String {
         file.hasPrefix("/")
-            ? file : (path.parts(between: "/").dropLast() + [file]).joined(separator: "/")
+            ? file : path[..<(path.lastIndex(of: "/") ?? path.endIndex)] + "/" + file
     }
 
     private func error(_ problem: String) -> CredentialError {

@@ -8,7 +8,8 @@ internal import Vocabulary
 actor PluginCredentials {
     static let shared = PluginCredentials()
     /// The plugins that are running, whose exit status the runner's reaper must leave alone.
-    static let processIDs = Mutex<Set<Int32>>([])
+    static var processIDs: Set<Int32> { running.withLock { $0 } }
+    private static let running = Mutex<Set<Int32>>([])
 
     private static let timeout = Duration.seconds(20)
     /// How long any result is reused, so that a failing plugin is not called for every request.
@@ -42,14 +43,24 @@ actor PluginCredentials {
     func credential(
         from plugin: CredentialPlugin
     ) async throws(CredentialError) -> CredentialPlugin.Credential {
-        if let call = calls[plugin], call.isReusable { return try await call.task.value.get() }
-        let task = Task { await run(plugin) }
+        let task = currentCall(of: plugin)
+        // Unlike a task's value, a stream lets a caller that is cancelled stop waiting.
+        let (outcomes, sink) = AsyncStream.makeStream(of: Outcome.self)
+        Task { sink.yield(await task.value) }
+        for await outcome in outcomes { return try outcome.get() }
+        throw CredentialError("the credential plugin \(plugin.program) has not answered yet")
+    }
+
+    private func currentCall(of plugin: CredentialPlugin) -> Task<Outcome, Never> {
+        if let call = calls[plugin], call.isReusable { return call.task }
+        let task = Task {
+            let outcome = await run(plugin)
+            calls[plugin]?.endedAt = SystemClock.monotonic
+            if case .success(let credential) = outcome { calls[plugin]?.credential = credential }
+            return outcome
+        }
         calls[plugin] = Call(task: task)
-        let outcome = await task.value
-        calls[plugin]?.endedAt = SystemClock.monotonic
-        let credential = try outcome.get()
-        calls[plugin]?.credential = credential
-        return credential
+        return task
     }
 
     func discard(of plugin: CredentialPlugin) { calls[plugin]?.credential = nil }
@@ -74,7 +85,7 @@ actor PluginCredentials {
     /// Runs `command` and returns its standard output, unless it fails or exceeds the timeout.
     private func output(of command: ChildCommand) async throws -> [UInt8] {
         let (events, sink) = AsyncStream.makeStream(of: ChildEvent.self)
-        let child = try Self.processIDs.withLock { [loop] running in
+        let child = try Self.running.withLock { [loop] running in
             let child = try ChildProcess.spawn(command, on: loop) { sink.yield($0) }
             running.insert(child.processID)
             return child
@@ -82,7 +93,7 @@ actor PluginCredentials {
         defer {
             child.end(.kill)
             child.release()
-            Self.processIDs.withLock { _ = $0.remove(child.processID) }
+            Self.running.withLock { _ = $0.remove(child.processID) }
         }
         loop.call(at: SystemClock.monotonic + Self.timeout) { sink.finish() }
         var printed: [ChildStream: [UInt8]] = [:]
