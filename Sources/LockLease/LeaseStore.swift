@@ -262,7 +262,7 @@ package protocol LeaseStore: Sendable {
     /// and 6 hold for each key. Any order except a claim may be retried after an unknown outcome;
     /// the timers that such a claim won are found among the running ones by its nonce. A large
     /// order is split into several commits; if one is blocked, the results cover only the first
-    /// items.
+    /// items. Only etcd splits a batch of changes; the other stores apply or refuse it whole.
     ///
     /// - Throws: ``StoreError/sessionLost`` for a claim.
     func timers(

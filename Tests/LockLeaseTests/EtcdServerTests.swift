@@ -163,6 +163,36 @@ import Vocabulary
 
     // MARK: Room
 
+    @Test(arguments: [false, true])
+    func `is not filled by the large timers of a restore or a move`(isMove: Bool) async throws {
+        let server = try await EtcdServer(flags: ["--quota-backend-bytes=8388608"])
+        defer { withExtendedLifetime(server) {} }
+        let store = EtcdLeaseStore(modified(server.settings()) { $0.quotaBytes = 8 << 20 })
+        let job = try await put(store).uid
+        let plan = TimerPlan(
+            due: .epoch,
+            data: TimerData(payload: String(repeating: "x", count: 800_000))
+        )
+        let timers = (0..<4).map {
+            TimerRecord(TimerID(TimerKey("k\($0)"), of: job), plan, at: .epoch)
+        }
+        let header = MoveHeader(
+            of: StoreModel(storeID: "old", tolerance: .zero, requestMemory: .zero)
+        )
+        if isMove { try await store.beginMove(header, replacing: store.identify().id) }
+        let error = await #expect(throws: StoreError.self) {
+            if isMove {
+                for timer in timers {
+                    try await store.insert(moved: [.timer(timer)], for: header.ticket)
+                }
+            } else {
+                _ = try await store.timers(TimerOrder(.restore(timers), of: job), posting: [])
+            }
+        }
+        #expect(error?.description.contains("no space for more timers") == true)
+        #expect(try await store.count(moved: .timers) < timers.count)
+    }
+
     @Test func `that is full says so, and warns before`() async throws {
         let server = try await EtcdServer(flags: ["--quota-backend-bytes=8388608"])
         var settings = server.settings()

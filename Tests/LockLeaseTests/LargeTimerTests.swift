@@ -43,6 +43,18 @@ import Vocabulary
         #expect(try await !store.timerPage(queries[0], bytes: 1_000).isCut)
     }
 
+    @Test func `are never changed by half a batch`() async {
+        let changes = ["a", "b"].map { TimerChange(.cancel, TimerKey($0)) }
+        let order = TimerOrder(.change(changes, revision: .zero, capacity: 0), of: UID("job"))
+        #expect(order.readBytes > 1_000 * 2 * TimerData.byteLimit)
+        await #expect(throws: TimerOrder.needsSplitting) {
+            try await order.inParts(posting: []) { part, _ throws(StoreError) in
+                if part.isDivisible { throw TimerOrder.needsSplitting }
+                return TimerOutcome(at: .epoch)
+            }
+        }
+    }
+
     @Test(arguments: [(0, 0, 10), (150, 0, 5), (0, 50, 5), (150, 50, 1), (300, 0, 0)])
     func `leave a quarter of etcd free`(used: Int, large: Int, expected: Int) {
         var space = LargeTimerSpace(quota: 400, used: used, large: ["old": large])

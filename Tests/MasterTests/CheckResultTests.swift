@@ -2,6 +2,7 @@ import API
 import Gossip
 import MemberAPI
 import Synchronization
+import LockLease
 import Testing
 import Vocabulary
 
@@ -46,6 +47,28 @@ import Vocabulary
             await desk.done("secret set db")
             #expect(await troubles(of: old).contains("cannot-read-list"))
             #expect(await !troubles(of: node("a")).contains("cannot-read-list"))
+        }
+    }
+
+    @Test func `names an old member that has joined a store with large timers`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let old = node("b", release: "0.3.0")
+            let key = ObjectKey(tenant: "default", kind: .job, name: "order")
+            let job = try #require(try await timers.yard.store.object(key)).uid
+            for size in [65_536, 65_537] {
+                let plan = TimerPlan(
+                    due: .epoch,
+                    data: TimerData(payload: String(repeating: "x", count: size))
+                )
+                let timer = TimerRecord(TimerID(TimerKey("\(size)"), of: job), plan, at: .epoch)
+                _ = try await timers.yard.store.timers(
+                    TimerOrder(.restore([timer]), of: job),
+                    posting: []
+                )
+                let snapshot = await MemberSnapshot(timers.yard.master.context, members: [old])
+                let codes = snapshot.incidents(of: old).map(\.code)
+                #expect(codes.contains("cannot-read-timers") == timer.isLarge)
+            }
         }
     }
 

@@ -146,7 +146,7 @@ import Vocabulary
         let problem = #expect(throws: Problem.self) {
             try setting(hook, spec, body: largest + "x", hasOldMembers: hasOldMembers)
         }
-        #expect(problem?.kind == .tooLarge)
+        #expect(problem?.kind == .tooLarge && problem?.reason.code == "hook-body-too-large")
     }
 
     @Test(
@@ -175,6 +175,13 @@ import Vocabulary
     @Test func `may have the header names of Svix`() throws {
         let renamed = headers(.standard).map {
             (name: $0.name.replacing("webhook", with: "svix"), value: $0.value)
+        }
+        #expect(throws: Problems.timers.hookSignatureWrong("svix-signature")) {
+            try HookDelivery(headers: renamed, body: []).verify(
+                by: hook(.standard),
+                secrets: ["key"],
+                at: Self.now
+            )
         }
         #expect(refusal(.standard, renamed, body) == nil)
         #expect(try setting(hook(.standard), spec, headers: renamed)?.key == "m1")

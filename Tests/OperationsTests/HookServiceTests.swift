@@ -2,6 +2,7 @@ import API
 import Fields
 import LockLease
 import Manifests
+import Sealing
 import StoreFixtures
 import Synchronization
 import Testing
@@ -27,19 +28,25 @@ import Vocabulary
         ["shell": "true", "hook": (["verify": "token", "secret": "word"] as Value).with(fields)]
     }
 
-    private static func apply(_ fields: [String: Value], in shop: Workshop) async throws {
-        let manifest: Value = ["name": "a", "spec": spec(fields)]
+    private static func apply(
+        _ fields: [String: Value],
+        with others: [String: Value] = [:],
+        in shop: Workshop
+    ) async throws {
+        let manifest: Value = ["name": "a", "spec": spec(fields).with(others)]
         _ = try await shop.operations.manifests.apply([manifest], as: .editor)
     }
 
     /// Returns the result or the code of the refusal, and the timer's key.
     private func send(
         _ body: some Sequence<UInt8>,
-        token: String = "the right one"
+        token: String = "the right one",
+        id: String? = nil
     ) async -> (result: String, key: String) {
-        let headers = [
+        var headers = [
             ("Authorization", "Bearer \(token)"), ("X-AuthToken", "k"), ("X-Event", "e"),
         ]
+        if let id { headers.append(("Idempotency-Key", id)) }
         do throws(Problem) {
             let view = try await operations.timers.deliver(
                 HookDelivery(headers: headers, body: Array(body)),
@@ -119,6 +126,78 @@ import Vocabulary
         }
     }
 
+    @Test(arguments: [false, true], ["", "body"])
+    func `recognizes a call after an old member has left or joined`(
+        leaves: Bool,
+        body: String
+    ) async throws {
+        try await Self.apply([:], in: shop)
+        shop.fleet.outdated.withLock { $0 = leaves ? [NodeName("n2")] : [] }
+        let first = await send(body.utf8, id: "one")
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        shop.fleet.removed.withLock { $0 = leaves ? [NodeName("n2")] : [] }
+        #expect(await send(body.utf8, id: "one") == ("repeated", first.key))
+        #expect(await send(body.utf8, id: "two").result == "accepted")
+        #expect(try await states() == [.waiting: 2])
+    }
+
+    @Test(arguments: [1, 4, 5])
+    func `repeats a commit whose response was lost`(losses: Int) async throws {
+        try await Self.apply(["duplicates": "keep"], in: shop)
+        await shop.store.loseTimerResponses(losses)
+        let isConfirmed = losses < 5
+        #expect(await (send([]).result == "accepted") == isConfirmed)
+        #expect(try await states() == [.waiting: 1])
+        try await operations.rejections.saveRefusals()
+        let codes = try await operations.rejections.listedRefusals().map(\.reason.code)
+        #expect(codes == (isConfirmed ? [] : ["delivery-unconfirmed"]))
+    }
+
+    @Test(arguments: [[], [NodeName("n2")]])
+    func `quotes a wrong parameter only to the sender`(outdated: [NodeName]) async throws {
+        try await Self.apply(
+            ["parameters": ["n": "/n"]],
+            with: ["parameters": ["n": ["type": "integer"]]],
+            in: shop
+        )
+        shop.fleet.outdated.withLock { $0 = outdated }
+        #expect(await send(#"{"n":"private"}"#.utf8).result == "wrong-value")
+        let entries = try await operations.deliveries.log(of: job.uid).entries[.refused]
+        #expect(entries?.first?.reason?.code == "hook-parameter-invalid")
+    }
+
+    @Test func `has an edit checked against the timers behind large ones`() async throws {
+        try await Self.apply([:], with: ["parameters": ["n": ["default": "1"]]], in: shop)
+        let body = [UInt8](repeating: 120, count: 1 << 20)
+        for number in 0..<14 { #expect(await send(body, id: "\(number)").result == "accepted") }
+        var item = TimerItem(.set, "last")
+        item.request.delay = .seconds(60)
+        item.request.parameters = ["n": "text"]
+        _ = try await operations.timers.changeTimers(of: "a", [item], as: .editor)
+        let parameters: Value = ["n": ["type": "integer", "default": "1"]]
+        let problem = await #expect(throws: Problem.self) {
+            try await Self.apply([:], with: ["parameters": parameters], in: shop)
+        }
+        #expect(problem?.reason.code == "timer-would-fail")
+    }
+
+    @Test(arguments: [("the right one", 2, 1), ("a guess", 2, 0), ("the right one", 1, 0)])
+    func `reports an oversized body only if it is authentic`(
+        secret: String,
+        pieces: Int,
+        reports: Int
+    ) async throws {
+        try await Self.apply(["verify": "github"], in: shop)
+        let body = [UInt8](repeating: 120, count: pieces << 20)
+        let signature = "sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal
+        let head = HookDelivery(headers: [("X-Hub-Signature-256", signature)], body: [])
+        var delivery = try #require(try await operations.timers.beginOversized(head, to: job.key))
+        for piece in body.slices(ofAtMost: 1 << 20) { delivery.read(Array(piece)) }
+        await operations.timers.record(delivery)
+        try await operations.rejections.saveRefusals()
+        #expect(try await operations.rejections.listedRefusals().count == reports)
+    }
+
     @Test func `has a bounded log, which is removed with the job`() async throws {
         for number in 0..<60 { _ = await send(#"{"wrong":\#(number)}"#.utf8) }
         for _ in 0..<60 { _ = await send([], token: "a guess") }
@@ -135,11 +214,16 @@ import Vocabulary
 
     @Test func `counts once although the store's answer was lost`() async throws {
         let log = modified(DeliveryLog()) { $0.add(DeliveryLog.Entry(at: .epoch), as: .ignored) }
-        let batch = DeliveryRecorder.Batch(log: log, part: 0)
+        let batch = DeliveryRecorder.Batch(counts: log, writer: CountWriter())
+        let writer = CountWriter()
         let other = DeliveryRecorder(operations.editor)
         for _ in 0..<40 {
-            _ = try await operations.deliveries.save(batch, of: job.uid)
-            _ = try await other.save(DeliveryRecorder.Batch(log: log, part: 0), of: job.uid)
+            _ = try await operations.deliveries.save(batch, of: job.uid, in: 0)
+            _ = try await other.save(
+                DeliveryRecorder.Batch(counts: log, writer: writer),
+                of: job.uid,
+                in: 0
+            )
         }
         #expect(try await other.log(of: job.uid).counts == [.ignored: 41])
     }

@@ -11,6 +11,7 @@ package actor InMemoryLeaseStore: LeaseStore {
     private var model: StoreModel
     private let clock: @Sendable () -> Instant
     private var losesClaimResponse = false
+    private var lostTimerResponses = 0
 
     /// Creates an empty store.
     ///
@@ -46,6 +47,9 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func loseNextClaimResponse() {
         losesClaimResponse = true
     }
+
+    /// Makes the next `count` orders for timers take effect but lose their responses.
+    package func loseTimerResponses(_ count: Int) { lostTimerResponses = count }
 
     /// Marks the process that owns `session` as known to be gone.
     package func loseProcess(of session: SessionID) {
@@ -195,9 +199,12 @@ package actor InMemoryLeaseStore: LeaseStore {
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
         let now = clock()
-        return try model.posting(writes, at: now) { model throws(StoreError) in
+        let outcome = try model.posting(writes, at: now) { model throws(StoreError) in
             try model.execute(order, at: now)
         }
+        guard lostTimerResponses > 0 else { return outcome }
+        lostTimerResponses -= 1
+        throw .unknown("the response was lost")
     }
 
     package func timerPage(_ query: TimerQuery, bytes: Int) -> TimerPage {

@@ -17,6 +17,16 @@ import Vocabulary
         }
     }
 
+    @Test func `is read as no delay if it is negative`() {
+        for text in ["PT-5S", "PT-0.5S", "PT-1H-30M-1.25S", "-PT5S", "P-1DT-1H"] {
+            #expect(DurationText.parseDelay(text) == .zero, "\(text)")
+        }
+        for text in ["PT1H-5S", "PT-1M90S", "-PT-5S", "P-1M", "-5s"] {
+            #expect(DurationText.parseDelay(text) == nil, "\(text)")
+        }
+        #expect(DurationText.parseDelay("PT5S") == .seconds(5))
+    }
+
     @Test func `is read as a duration only with a fixed length`() {
         let cases = [
             "PT30M": "30m", "PT0S": "0s", "P1DT0.5S": "1d500ms", "PT49H1.0019S": "2d1h1s1ms",

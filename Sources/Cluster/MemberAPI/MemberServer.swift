@@ -36,7 +36,7 @@ package struct MemberServer: Sendable {
         ) { [gate] in
             await gate.respond($0)
         } onOversized: { [gate] in
-            await gate.reportOversized($0)
+            gate.oversizedReader(for: $0)
         }
         address = MemberAddress.advertised(by: settings, boundPort: server.port)
     }

@@ -8,20 +8,20 @@ internal import Vocabulary
 ///
 /// Gossip needs the bound port to advertise it, and the router needs gossip.
 package final class RouterGate: Sendable {
-    package typealias Observer = @Sendable (HTTPRequest) async -> Void
-
     private let router = Mutex<Router?>(nil)
-    private let onOversized = Mutex<Observer?>(nil)
+    private let onOversized = Mutex<OversizedHandler?>(nil)
 
     package init() {}
 
-    /// Begins to route requests; `onOversized` learns of those that the server refuses unread.
-    package func open(_ router: Router, onOversized: Observer? = nil) {
+    /// Begins to route requests; `onOversized` gets those that are too large for the server.
+    package func open(_ router: Router, onOversized: OversizedHandler? = nil) {
         self.onOversized.withLock { $0 = onOversized }
         self.router.withLock { $0 = router }
     }
 
-    func reportOversized(_ head: HTTPRequest) async { await onOversized.withLock { $0 }?(head) }
+    func oversizedReader(for head: HTTPRequest) -> (any OversizedBodyReader)? {
+        onOversized.withLock { $0 }?(head)
+    }
 
     package func respond(_ request: HTTPRequest) async -> HTTPResponse {
         guard let router = router.withLock({ $0 }) else {

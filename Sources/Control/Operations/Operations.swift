@@ -124,3 +124,12 @@ package protocol Fleet: Sendable {
     /// Announces that timers will be due soon.
     func announce(_ hint: TimerHint) async
 }
+
+extension Fleet {
+    /// The members that lack `feature`, except those that were removed and so cannot return.
+    func remainingMembers(lacking feature: ClusterFeature) async -> [NodeName] {
+        var members: [NodeName] = []
+        for member in lacking(feature) where await !hasRemoved(member) { members.append(member) }
+        return members
+    }
+}

@@ -114,13 +114,23 @@ extension StoreModel {
         if old == nil { call.outcome.added += 1 }
     }
 
+    /// The timer with the change's key, unless the same request is stored under its alias.
+    private func timerID(for change: TimerChange, of job: UID) -> TimerID {
+        let id = TimerID(change.key, of: job)
+        guard timers[id] == nil, case .set(let setting) = change.request, let alias = setting.alias,
+            let other = timers[TimerID(alias.key, of: job)],
+            other.holdsRequest(of: setting, at: now)
+        else { return id }
+        return other.id
+    }
+
     private mutating func apply(
         _ change: TimerChange,
         of job: UID,
         capacity: Int,
         _ call: inout TimerCall
     ) {
-        let id = TimerID(change.key, of: job)
+        let id = timerID(for: change, of: job)
         var timer = timer(id, call)
         if let result = timer?.earlierResult(of: change) {
             return call.outcome.responses.append(TimerResponse(result: result, timer: timer))

@@ -135,7 +135,11 @@ package struct TimerChange: Equatable, Sendable {
 
     /// The keys of all timers that the change may write.
     fileprivate var keys: [TimerKey] {
-        if case .resolve(.accept(_, let target), _) = request { [key, target] } else { [key] }
+        switch request {
+        case .resolve(.accept(_, let target), _): [key, target]
+        case .set(let setting): [key, setting.alias?.key ?? key]
+        case .cancel, .retry, .move, .rerun, .resolve(.refuse, _): [key]
+        }
     }
 }
 
@@ -154,6 +158,18 @@ package struct TimerSetting: Equatable, Sendable {
         }
     }
 
+    /// A second key under which a webhook request may have been stored during an upgrade.
+    package struct Alias: Equatable, Sendable {
+        let key: TimerKey
+        /// A hash of the request's `Idempotency-Key`, which its timer keeps among its stamps.
+        let stamp: UInt64
+
+        package init(_ key: TimerKey, stamp: UInt64) {
+            self.key = key
+            self.stamp = stamp
+        }
+    }
+
     package var time: Time
     /// The time beyond which replacements cannot postpone the timer.
     package var latest: Time?
@@ -162,6 +178,7 @@ package struct TimerSetting: Equatable, Sendable {
     package var replaces = false
     /// Whether this is a webhook request, which takes the place of a refused one with its key.
     package var isDelivery = false
+    package var alias: Alias?
     /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
     /// An idempotency token: equal for retries of one request, and different otherwise.

@@ -81,39 +81,61 @@ extension LeaseStore {
 }
 
 extension TimerOrder {
-    /// The error with which a back end makes ``inParts(posting:commit:)`` split an order.
-    package static let needsSplitting = StoreError.tooLarge("the timers do not fit one commit")
+    /// The error with which a back end refuses an order whose halves may still fit.
+    package static let needsSplitting = StoreError.tooLarge(
+        "the timers do not fit one commit; send fewer in each batch"
+    )
+    /// The stored bytes that a batch of changes may name.
+    ///
+    /// This covers 1,000 timers that are not large, each with a replacement and its attempts.
+    private static let changeBytes = 160 << 20
 
     /// The stored bytes at which a back end stops loading timers for this order.
     package var readBytes: Int {
         switch action {
         case .claim: TimerClaim.byteLimit
         case .purge: TimerPage.byteLimit
-        case .change, .finish, .kill, .restore: isDivisible ? TimerPage.byteLimit : .max
+        case .change: Self.changeBytes
+        case .finish, .kill, .restore: isDivisible ? TimerPage.byteLimit : .max
         }
     }
 
     /// Passes the order to `commit`, and then its halves in turn if it was too large.
     ///
-    /// An order that was split is not atomic.
+    /// An order that was split is not atomic, so users' changes are refused instead unless
+    /// `splitsChanges` is set.
     package func inParts(
         posting writes: [LedgerWrite],
+        splitsChanges: Bool = false,
         commit: (TimerOrder, [LedgerWrite]) async throws(StoreError) -> TimerOutcome
     ) async throws(StoreError) -> TimerOutcome {
         do throws(StoreError) {
             return try await commit(self, writes)
         } catch {
             guard case .tooLarge = error, isDivisible else { throw error }
+            if case .change = action, !splitsChanges { throw error }
         }
         guard let (first, second) = halves else { preconditionFailure("one item is never split") }
-        var outcome = try await first.inParts(posting: writes, commit: commit)
+        var outcome = try await first.inParts(
+            posting: writes,
+            splitsChanges: splitsChanges,
+            commit: commit
+        )
         guard outcome.blocker == nil else { return outcome }
         // Apply the accompanying key-value writes only once, with the first change.
         let unposted = outcome.hasChanged ? [] : writes
         let rest = second.following(outcome)
         do throws(StoreError) {
-            outcome.append(try await rest.inParts(posting: unposted, commit: commit))
+            outcome.append(
+                try await rest.inParts(
+                    posting: unposted,
+                    splitsChanges: splitsChanges,
+                    commit: commit
+                )
+            )
         } catch {
+            // A restore is resumed after any error, so it needs to know the real one.
+            if case .restore = action { throw error }
             throw error.partlyApplied
         }
         return outcome

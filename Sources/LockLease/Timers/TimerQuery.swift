@@ -31,6 +31,8 @@ package struct TimerSummary: Equatable, Sendable {
 
     /// The jobs that have timers.
     package var jobs: [UID: Job] = [:]
+    /// Whether any timer is stored in a way that releases before 0.4.0 cannot read.
+    package var hasNewerLayout = false
     /// The store's clock.
     package var clock: Instant
 

@@ -12,6 +12,7 @@ extension TimerRecord {
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
         requestStamp = setting.stamp
+        if let alias = setting.alias { earlierRequestStamps = [alias.stamp] }
         if refusal != nil { state = .failed }
     }
 
@@ -87,6 +88,16 @@ extension TimerRecord {
             return
         }
         remember(result == .started ? ~request : request)
+    }
+
+    /// Whether this timer, which has the alias of `setting` as its key, holds the same request.
+    func holdsRequest(of setting: TimerSetting, at now: Instant) -> Bool {
+        // A failed timer stays indefinitely, and must not suppress new requests for that long.
+        guard let alias = setting.alias,
+            state == .waiting || state == .running || now < at + (setting.keep ?? .zero)
+        else { return false }
+        // Release 0.3.0 gave every delivery the stamp 0, and identified it by its body alone.
+        return remembers(alias.stamp) || remembers(0)
     }
 
     private func remembers(_ request: UInt64) -> Bool {

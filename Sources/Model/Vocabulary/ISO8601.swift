@@ -17,6 +17,16 @@ extension Instant {
 }
 
 extension DurationText {
+    /// Reads the time until something is due, which is zero for a negative ISO 8601 duration.
+    ///
+    /// Java puts the sign before each number, as in `PT-1M-30S`; others write `-PT1M30S`.
+    package static func parseDelay(_ text: String) -> Duration? {
+        guard text.wholeMatch(of: /-P[^-]+|P(?:T?-[\d.]+[DHMS])+/) != nil else {
+            return parseAllowingISO8601(text)
+        }
+        return parseAllowingISO8601(text.filter { $0 != "-" }).map { _ in .zero }
+    }
+
     /// Reads Rota's notation, or an ISO 8601 duration such as `PT30M` or `P1DT0.5S`.
     ///
     /// Months and years have no fixed length and are refused. A negative duration is refused too.

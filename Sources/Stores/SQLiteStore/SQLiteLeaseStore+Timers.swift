@@ -50,6 +50,8 @@ extension SQLiteLeaseStore {
                 named: name.name.isEmpty ? nil : name
             )
         }
+        let large = try file().rows("SELECT 1 FROM large_timer LIMIT 1", []) { $0.integer(0) }
+        summary.hasNewerLayout = !large.isEmpty
         return summary
     }
 }

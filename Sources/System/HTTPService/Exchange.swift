@@ -7,6 +7,8 @@ internal import Synchronization
 final class Exchange: Sendable {
     private enum Phase {
         case reading
+        /// The body is too long, and the connection is suspended until its reader is ready.
+        case preparing
         /// The body is too long; this many bytes of it were dropped so far.
         case discarding(Int)
         /// The handler works and the connection is suspended.
@@ -28,6 +30,14 @@ final class Exchange: Sendable {
     private struct State {
         var phase = Phase.reading
         var body: [UInt8] = []
+        /// The reader of an oversized body, until it is told to finish.
+        var reader: (any OversizedBodyReader)?
+
+        mutating func discardBody() {
+            reader?.read(body)
+            phase = .discarding(body.count)
+            body = []
+        }
     }
 
     /// The multiple of the size limit up to which an oversized body is read and discarded, so that
@@ -60,34 +70,71 @@ final class Exchange: Sendable {
         }
         guard let length = head.header("content-length").map({ Int($0) ?? .max }), length > limit
         else { return .YES }
-        reportOversized()
-        // Reject at once if the client waits for 100 Continue, or the body is too large to drain.
+        let reader = service.onOversized?(head)
+        // Reject at once if the body is too large to drain, or is not yet sent and has no reader.
         let waits = head.header("expect")?.lowercased() == "100-continue"
-        if waits || length / Self.discardFactor > limit { return send(.bodyTooLarge(limit: limit)) }
-        state.withLock { $0.phase = .discarding(0) }
+        if waits && reader == nil || length / Self.discardFactor > limit {
+            guard let reader else { return send(.bodyTooLarge(limit: limit)) }
+            Task {
+                await reader.prepare()
+                await reader.finish()
+            }
+            return send(reader.response)
+        }
+        state.withLock {
+            $0 = State(phase: reader == nil ? .discarding(0) : .reading, reader: reader)
+        }
         return .YES
-    }
-
-    private func reportOversized() {
-        if let report = service.onOversized { Task { [head] in await report(head) } }
     }
 
     func receive(_ bytes: UnsafeRawBufferPointer) -> MHD_Result {
         state.withLock { state in
             switch state.phase {
-            case .reading where state.body.count + bytes.count <= limit:
-                unsafe state.body.append(contentsOf: bytes)
             case .reading:
-                state.phase = .discarding(state.body.count + bytes.count)
-                state.body = []
-                reportOversized()
+                unsafe state.body.append(contentsOf: bytes)
+                if state.reader != nil || state.body.count > limit { beginDiscarding(&state) }
+            // The daemon still delivers the chunks that it had read before the suspension.
+            case .preparing: unsafe state.body.append(contentsOf: bytes)
             case .discarding(let dropped) where dropped / Self.discardFactor <= limit:
+                state.reader?.read(unsafe Array(bytes))
                 state.phase = .discarding(dropped + bytes.count)
             case .sending: break
             case .discarding, .handling, .responded, .feeding, .over: return .NO
             }
             return .YES
         }
+    }
+
+    private func beginDiscarding(_ state: inout State) {
+        state.reader = state.reader ?? service.onOversized?(head)
+        guard let reader = state.reader else { return state.discardBody() }
+        connection.suspend()
+        state.phase = .preparing
+        Task {
+            await reader.prepare()
+            self.state.withLock { state in
+                guard case .preparing = state.phase else { return }
+                state.discardBody()
+                connection.resume()
+            }
+        }
+    }
+
+    /// Refuses an oversized body that has ended, after its reader has finished.
+    private func refuseBody() -> MHD_Result {
+        let reader: (any OversizedBodyReader)? = state.withLock { state in
+            guard case .discarding = state.phase, state.reader != nil else { return nil }
+            connection.suspend()
+            state.phase = .handling
+            return state.reader.take()
+        }
+        guard let reader else { return send(.bodyTooLarge(limit: limit)) }
+        service.connections.beganWork(connection.descriptor)
+        Task {
+            await reader.finish()
+            respond(reader.response)
+        }
+        return .YES
     }
 
     /// Starts the handler once the request is complete, or sends the response once there is one.
@@ -109,9 +156,9 @@ final class Exchange: Sendable {
             request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
             Task { [request] in respond(await service.handler(request).compressed(for: request)) }
             return .YES
-        case .discarding: return send(.bodyTooLarge(limit: limit))
+        case .discarding: return refuseBody()
         case .responded(let response): return send(response)
-        case .handling, .sending, .feeding: return .YES
+        case .preparing, .handling, .sending, .feeding: return .YES
         case .over: return .NO
         }
     }
@@ -120,6 +167,7 @@ final class Exchange: Sendable {
     func complete() {
         service.connections.becameIdle(connection.descriptor)
         let last = state.withLock { exchange(&$0.phase, with: .over) }
+        if let reader = state.withLock({ $0.reader.take() }) { Task { await reader.finish() } }
         if case .feeding(_, let number) = last { service.watcher.unwatch(number) }
         last.cancelStream()
     }
@@ -155,7 +203,7 @@ final class Exchange: Sendable {
         let last = state.withLock { state in
             let last = state.phase
             switch last {
-            case .handling:
+            case .preparing, .handling:
                 state.phase = .over
                 connection.resume()
             case .reading, .discarding, .responded: state.phase = .over

@@ -43,6 +43,21 @@ package struct HTTPRequest: Sendable {
     }
 }
 
+/// Chooses by a request's head who reads its oversized body, if anyone; it must not block.
+package typealias OversizedHandler = @Sendable (HTTPRequest) -> (any OversizedBodyReader)?
+
+/// Sees a body that exceeds the server's limit, while the server discards it.
+package protocol OversizedBodyReader: Sendable {
+    /// The response that refuses the request.
+    var response: HTTPResponse { get }
+    /// Called before the first piece; the server reads no more of the request until it returns.
+    func prepare() async
+    /// Takes the next piece; it must not block.
+    func read(_ bytes: [UInt8])
+    /// Called once when no more pieces follow; if the body was complete, the response waits for it.
+    func finish() async
+}
+
 /// One response.
 package struct HTTPResponse: Sendable {
     package var status: Int

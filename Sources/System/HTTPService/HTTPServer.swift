@@ -25,7 +25,7 @@ package final class HTTPServer: Sendable {
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)? = nil,
         handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse,
-        onOversized: (@Sendable (HTTPRequest) async -> Void)? = nil
+        onOversized: OversizedHandler? = nil
     ) throws(HTTPServiceError) {
         let errors = settings.errors
         guard errors.isEmpty else { throw .settings(errors) }

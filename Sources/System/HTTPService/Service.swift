@@ -16,7 +16,7 @@ final class Service: Sendable {
     let settings: HTTPServerSettings
     let certificates: (any CertificateSource)?
     let handler: Handler
-    let onOversized: (@Sendable (HTTPRequest) async -> Void)?
+    let onOversized: OversizedHandler?
     let watcher = DisconnectWatcher()
     let connections: ConnectionTable
     private let state = Mutex(State())
@@ -27,7 +27,7 @@ final class Service: Sendable {
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)?,
         handler: @escaping Handler,
-        onOversized: (@Sendable (HTTPRequest) async -> Void)? = nil
+        onOversized: OversizedHandler? = nil
     ) {
         self.certificates = certificates
         self.settings = settings

@@ -46,13 +46,7 @@ package enum Hashing {
     ///
     /// - SeeAlso: RFC 2104, RFC 4231.
     package static func hmacSHA256(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
-        Sodium.prepare()
-        var code = [UInt8](repeating: 0, count: 32)
-        var state = crypto_auth_hmacsha256_state()
-        unsafe crypto_auth_hmacsha256_init(&state, key, key.count)
-        unsafe crypto_auth_hmacsha256_update(&state, bytes, UInt64(bytes.count))
-        unsafe crypto_auth_hmacsha256_final(&state, &code)
-        return code
+        modified(IncrementalHMAC(key: key)) { $0.append(bytes) }.code
     }
 
     /// BLAKE2b of `length` bytes, 16 to 64, under a `key` of 0 or 16 to 64 bytes.
@@ -82,5 +76,28 @@ package enum Hashing {
         var hash = [UInt8](repeating: 0, count: 32)
         _ = unsafe crypto_hash_sha256(&hash, bytes, UInt64(bytes.count))
         return hash
+    }
+}
+
+/// HMAC-SHA256 of a message that arrives in pieces.
+package struct IncrementalHMAC: Sendable {
+    private var state = crypto_auth_hmacsha256_state()
+
+    package init(key: [UInt8]) {
+        Sodium.prepare()
+        unsafe crypto_auth_hmacsha256_init(&state, key, key.count)
+    }
+
+    /// Adds the next piece of the message.
+    package mutating func append(_ bytes: [UInt8]) {
+        unsafe crypto_auth_hmacsha256_update(&state, bytes, UInt64(bytes.count))
+    }
+
+    /// The 32 bytes that authenticate the pieces so far.
+    package var code: [UInt8] {
+        var state = state
+        var code = [UInt8](repeating: 0, count: 32)
+        unsafe crypto_auth_hmacsha256_final(&state, &code)
+        return code
     }
 }

@@ -51,7 +51,7 @@ def save(cluster: Cluster, job: str, spec: dict[str, object], members: tuple[str
     eventually(lambda: all(scrape(cluster, member)[name] >= scrape(cluster, "m1")[name] for member in members))
 
 
-def post(cluster: Cluster, job: str, body: str | bytes, headers: dict[str, str], member: str = "n1") -> requests.Response:
+def post(cluster: Cluster, job: str, body: str | bytes | Iterator[bytes], headers: dict[str, str], member: str = "n1") -> requests.Response:
     return requests.post(f"{cluster.url_of(member)}/hooks/default/{quote(job, safe='')}", body, headers=headers, timeout=120)
 
 
@@ -136,6 +136,50 @@ def test_every_call_with_a_token_leaves_a_trace(fleet: Cluster) -> None:
     for size, headers in (LIMIT + 1, BEARER), (4 * LIMIT + 1, BEARER), (4 * LIMIT + 1, {}):
         assert post(fleet, "build", b"x" * size, headers).status_code == 413
     eventually(lambda: logged(fleet, "build") == {"accepted": 3, "refused": 2, "unverified": 1})
+
+
+@shares_cluster
+@pytest.mark.parametrize("sender", ["github", "stripe", "svix"])
+def test_an_oversized_body_is_verified(fleet: Cluster, sender: str) -> None:
+    job, body = f"large-{sender}", "x" * (25_000_000 if sender == "github" else 5 * LIMIT)
+    save(fleet, job, {"shell": "true", "hook": {"verify": sender.replace("svix", "standard"), "secret": "new"}})
+    headers = signed(sender, NEW, body, "id")
+    chunks = (body[start : start + 1000].encode() for start in range(0, len(body), 1000))
+    for sent, more in (body, {}), (body, {"Expect": "100-continue"}), (chunks, {}), (body + "x", {}):
+        answer = post(fleet, job, sent, headers | more)
+        assert answer.status_code == 413 and f"{LIMIT} bytes" in answer.text
+    eventually(lambda: logged(fleet, job) == {"refused": 3, "unverified": 1})
+
+
+@shares_cluster
+def test_a_printed_parameter_sets_no_result(fleet: Cluster) -> None:
+    first = {"shell": 'echo ::set rows=1; echo "$text"', "parameters": {"text": {"type": "multiline", "default": "Fix\n::set rows=2"}}}
+    seen = fleet.folder / "rows"
+    second = {"after": "first", "shell": {"command": f'echo "$ROWS" > {seen}', "environment": {"ROWS": "{{after.first.rows}}"}}}
+    fleet.add({"first": first, "second": second})
+    fleet.rota("job", "run", "first")
+    assert eventually(lambda: seen.exists() and seen.read_text()) == "1\n"
+
+
+@shares_cluster
+def test_a_job_without_a_hook_and_a_negative_delay(fleet: Cluster) -> None:
+    fleet.add({"plain": {"shell": "true", "timers": {}}})
+    fleet.rota("hook", "log", "plain")
+    assert "has no hook" in fleet.notes
+    fleet.ask("PUT", "jobs/plain/timers/late", {"in": "PT-1M-0.5S"})
+    eventually(lambda: counts(fleet, "plain") == {"done": 1})
+
+
+@shares_cluster
+def test_a_batch_of_large_timers_is_applied_or_refused_whole(fleet: Cluster, is_full: bool) -> None:
+    total = 170 if is_full else 6
+    save(fleet, "bulk", {"shell": "true", "hook": TOKEN_HOOK})
+    keys = [post(fleet, "bulk", b"\xff" * LIMIT, BEARER).json()["timer"] for _ in range(total)]
+    items = [{"op": "cancel", "key": key} for key in keys[1:]]
+    answer = fleet.session.post(f"{fleet.url}/v1/jobs/bulk/timers:batch", json={"items": items})
+    assert (answer.status_code, counts(fleet, "bulk")["failed"]) == ((413, total) if is_full else (200, 1))
+    fleet.rota("timer", "cancel", "bulk", "--state", "failed", "--yes")
+    assert counts(fleet, "bulk") == {"cancelled": total}
 
 
 @pytest.mark.parametrize("store", STORES)

@@ -2,6 +2,8 @@
 
 internal import API
 internal import CommandTable
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// Lists the recent requests to a job's webhook.
@@ -20,6 +22,15 @@ struct HookLog: CommandHandler {
             $0.result = given.text(Self.result).map(OpenEnum.init(text:))
         }
         let log = try await api.get(Endpoints.deliveries(given.job, query: query))
+        // A worker's token may read the log, but not the job.
+        if let job = await ifAvailable({ try await session.job(given.job) }),
+            JobSpec(lenient: job.content.spec).hook == nil
+        {
+            session.printNote(
+                "\(given.job) has no hook, so it receives no requests. "
+                    + "To add one: rota job edit \(given.job)"
+            )
+        }
         let columns: [ListColumn<DeliveryView>] = [
             ListColumn(.fixed("TIME")) { times.relative($0.at) },
             ListColumn(.fixed("RESULT")) { $0.result.text },

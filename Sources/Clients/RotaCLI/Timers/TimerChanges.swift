@@ -166,16 +166,27 @@ struct TimerChanges: CommandHandler {
         return found
     }
 
+    /// Sends `items` as one batch, or in halves if their timers are too large for one commit.
+    private func send(_ items: [TimerItem]) async throws(Failure) -> [TimerChangeView] {
+        let request = Endpoints.changeTimers(
+            given.job,
+            body: TimerBatchRequest { $0.items = items }
+        )
+        do throws(Failure) {
+            return try await api.changeOnce(request).response.items.map(\.content)
+        } catch {
+            guard error.response?.count("status") == 413, items.count > 1 else { throw error }
+        }
+        let first = try await send(Array(items.prefix(items.count / 2)))
+        let second = try await send(Array(items.dropFirst(items.count / 2)))
+        return first + second
+    }
+
     private func perform(_ action: Action, onAll items: [TimerItem]) async throws(Failure) {
         var results: [String: Int] = [:]
         var warned: Set<Reason> = []
         for batch in items.slices(ofAtMost: TimerBatchRequest.limit) {
-            let body = TimerBatchRequest {
-                $0.items = Array(batch)
-            }
-            for item in try await api.changeOnce(Endpoints.changeTimers(given.job, body: body))
-                .response.items
-            {
+            for item in try await send(Array(batch)) {
                 results[item.result.text, default: 0] += 1
                 for warning in item.warnings where warned.insert(warning).inserted {
                     session.warn(warning.text.sanitized)

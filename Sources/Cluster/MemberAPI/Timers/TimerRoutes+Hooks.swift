@@ -3,6 +3,7 @@
 internal import API
 package import HTTPService
 package import Operations
+internal import Synchronization
 internal import Vocabulary
 
 extension TimerRoutes {
@@ -46,17 +47,44 @@ extension DeliveryView {
 }
 
 extension Operations {
-    /// Logs a request that the HTTP server has refused for its size, if it was meant for a webhook.
-    package func recordOversized(_ head: HTTPRequest) async {
+    /// The reader for a request that is too large for the HTTP server, if it is for a webhook.
+    package func oversizedReader(for head: HTTPRequest) -> (any OversizedBodyReader)? {
         guard head.method == "POST",
             let names = PathPattern(Endpoints.hook.descriptor.pattern).match(
                 PathPattern(head.path)
             ),
             let tenant = names["owner"], let name = names["job"]
-        else { return }
+        else { return nil }
         let job = ObjectKey(tenant: tenant, kind: .job, name: name)
+        return OversizedHookReader(HookDelivery(headers: head.headers, body: []), to: job, timers)
+    }
+}
+
+/// Verifies and logs a webhook request whose body the HTTP server discards.
+private final class OversizedHookReader: OversizedBodyReader {
+    private let head: HookDelivery
+    private let job: ObjectKey
+    private let timers: TimerService
+    private let delivery = Mutex<TimerService.OversizedDelivery?>(nil)
+
+    init(_ head: HookDelivery, to job: ObjectKey, _ timers: TimerService) {
+        self.head = head
+        self.job = job
+        self.timers = timers
+    }
+
+    var response: HTTPResponse { TimerService.OversizedDelivery.problem.response }
+
+    func prepare() async {
         await bestEffort {
-            try await timers.recordOversized(HookDelivery(headers: head.headers, body: []), to: job)
+            let begun = try await timers.beginOversized(head, to: job)
+            delivery.withLock { $0 = begun }
         }
+    }
+
+    func read(_ bytes: [UInt8]) { delivery.withLock { $0?.read(bytes) } }
+
+    func finish() async {
+        if let delivery = delivery.withLock({ $0 }) { await timers.record(delivery) }
     }
 }

@@ -31,8 +31,12 @@ struct MemberSnapshot: Sendable {
     private let clocks: ClockSnapshot
     /// Whether the job list has a secret, which makes it unreadable for members before 0.3.0.
     private let hasSecrets: Bool
+    /// Whether the store has timers that members before 0.4.0 cannot read, if one is present.
+    private var hasNewerTimers = false
 
-    init(_ master: MasterContext) async {
+    /// Takes the snapshot for `members`, by default all that the master knows.
+    init(_ master: MasterContext, members: [Member]? = nil) async {
+        let members = members ?? master.members
         ring = master.keys.keys.ring
         head = await master.replica.position()
         me = master.name
@@ -48,7 +52,7 @@ struct MemberSnapshot: Sendable {
         }
         hasSecrets = secrets?.isEmpty == false
         var draining: [NodeName: Instant?] = [:]
-        for member in master.members {
+        for member in members {
             let record = await ifAvailable {
                 try await master.replica.record(NodeDocument.key(of: member.name))
             }
@@ -57,6 +61,10 @@ struct MemberSnapshot: Sendable {
             }
         }
         self.draining = draining
+        if members.lacking(.extendedHooks).contains(where: \.isPresent) {
+            let summary = await ifAvailable { try await master.store.timerSummary() }
+            hasNewerTimers = summary?.hasNewerLayout == true
+        }
     }
 
     /// Each of `members` with the newest of its live `sessions`.
@@ -151,6 +159,9 @@ struct MemberSnapshot: Sendable {
         }
         if hasSecrets, ![member].lacking(.storedSecrets).isEmpty {
             incidents.append(Reasons.health.cannotReadList(member.release))
+        }
+        if hasNewerTimers, ![member].lacking(.extendedHooks).isEmpty {
+            incidents.append(Reasons.health.cannotReadTimers(member.release))
         }
         incidents += clockIncidents(member)
         if !member.isKnownIndirectly, let count = lag(of: member), count > Int64(Self.lagLimit) {

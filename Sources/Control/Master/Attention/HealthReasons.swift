@@ -47,6 +47,13 @@ package final class HealthReasons: Catalogue {
         "member-suspect",
         "this member has not responded recently"
     )
+    package let cannotReadTimers = Sentence<String>(
+        "cannot-read-timers",
+        """
+        its release {release} cannot read the store's timers above 64 KiB: upgrade this member; \
+        the data is intact, so do not restore a backup
+        """
+    )
     package let cannotReadList = Sentence<String>(
         "cannot-read-list",
         """

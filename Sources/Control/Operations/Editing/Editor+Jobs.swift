@@ -63,10 +63,7 @@ extension Editor {
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
         for feature in GatedFeature.all { try feature.check(steps, in: fleet) }
         guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
-        var outdated: [NodeName] = []
-        for member in fleet.lacking(.storedSecrets) where await !fleet.hasRemoved(member) {
-            outdated.append(member)
-        }
+        let outdated = await fleet.remainingMembers(lacking: .storedSecrets)
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 

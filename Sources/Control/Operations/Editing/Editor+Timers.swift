@@ -48,14 +48,13 @@ extension Editor {
             old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload
         else { return }
         var refusal: Problem?
-        var budget = ByteBudget(Self.checkedTimers * TimerData.byteLimit)
         try await convertingErrors {
             try await store.scanTimers(of: record.uid, .waiting, limit: Self.checkedTimers) {
                 timer in
                 let inputs = timer.plan.data.inputs
                 guard let why = new.validationError(of: inputs, fromTimer: true),
                     old.validationError(of: inputs, fromTimer: true) == nil
-                else { return budget.spend(timer.plan.data.byteCount) }
+                else { return true }
                 refusal = Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
                 return false
             }

@@ -83,28 +83,10 @@ extension RefusedRequests.Source {
 
 /// Adds up refusals in memory, so that a flood of them costs the store no more than a few do.
 final class RejectionTally: Sendable {
-    /// A count of refusals that is resent unchanged until the store confirms it.
-    struct Batch: Sendable {
-        /// The number of recent batch ids that a stored count keeps, across all members.
-        private static let keptIDCount = 32
+    typealias Entry = PendingCounts<RefusedRequests>
+    typealias Batch = Entry.Batch
 
-        let requests: RefusedRequests
-        let id = Value.integer(.random(in: 0..<1 << 40))
-
-        /// The `stored` count with this batch added; unchanged if it already includes the batch.
-        func added(to stored: Value?) -> Value? {
-            let ids = stored?.items("batches") ?? []
-            guard !ids.contains(id) else { return stored }
-            return requests.adding(stored.flatMap { RefusedRequests($0) }).value
-                .with(["batches": .array(Array((ids + [id]).suffix(Self.keptIDCount)))])
-        }
-    }
-
-    private struct Entry {
-        var sent: Batch?
-        var unsent: RefusedRequests?
-    }
-
+    private let writer = CountWriter()
     /// The unsaved counts, by group and subject.
     private let entries = Mutex<[String: [String: Entry]]>([:])
 
@@ -113,7 +95,7 @@ final class RejectionTally: Sendable {
             let former = entries[refused.group]?[refused.subject]
             let count = entries[refused.group]?.count ?? 0
             guard former != nil || count < refused.source.subjectLimit ?? .max else { return }
-            let entry = Entry(sent: former?.sent, unsent: refused.adding(former?.unsent))
+            let entry = modified(former ?? Entry()) { $0.unsent = refused.adding($0.unsent) }
             entries[refused.group, default: [:]][refused.subject] = entry
         }
     }
@@ -122,10 +104,7 @@ final class RejectionTally: Sendable {
     func pendingBatches() -> [Batch] {
         entries.withLock { entries in
             entries = entries.filter { !$1.isEmpty }.mapValues { group in
-                group.mapValues { entry in
-                    entry.sent == nil
-                        ? Entry(sent: entry.unsent.map { Batch(requests: $0) }) : entry
-                }
+                group.mapValues { entry in modified(entry) { $0.prepareBatch(by: writer) } }
             }
             return entries.values.flatMap { $0.values.compactMap(\.sent) }
         }
@@ -133,9 +112,10 @@ final class RejectionTally: Sendable {
 
     func markSaved(_ saved: [Batch]) {
         entries.withLock { entries in
-            for refused in saved.map(\.requests) {
-                let unsent = entries[refused.group]?[refused.subject]?.unsent
-                entries[refused.group]?[refused.subject] = unsent.map { Entry(unsent: $0) }
+            for refused in saved.map(\.counts) {
+                var entry = entries[refused.group]?[refused.subject] ?? Entry()
+                entry.markSaved()
+                entries[refused.group]?[refused.subject] = entry.isEmpty ? nil : entry
             }
         }
     }

@@ -70,28 +70,30 @@ package struct RejectionService: OperationService {
 
     /// Adds each of `portion` to the store's count, unless an earlier call has done so.
     func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
-        let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
+        let keys = portion.map(\.counts.key) + portion.compactMap(\.counts.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
         let bytes = try await withStore { try await $0.ledger(keys: keys) }
         let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
         var writes: [LedgerWrite] = []
         var counts: [String: Int] = [:]
         for batch in portion {
-            let (key, group) = (batch.requests.key, batch.requests.group)
-            if let codeKey = batch.requests.codeKey {
+            let (key, group) = (batch.counts.key, batch.counts.group)
+            if let codeKey = batch.counts.codeKey {
                 // A declaration that was accepted since then has cleared the app's refusals.
                 let code = stored[codeKey]
-                guard batch.requests.at >= code?["at"]?.instant ?? .epoch else { continue }
+                guard batch.counts.at >= code?["at"]?.instant ?? .epoch else { continue }
                 writes.append(.expect(codeKey, bytes[codeKey]))
             }
-            if stored[key] == nil, let limit = batch.requests.source.subjectLimit {
+            if stored[key] == nil, let limit = batch.counts.source.subjectLimit {
                 if counts[group] == nil {
                     counts[group] = try await ledger.values(under: group).count
                 }
                 counts[group, default: 0] += 1
                 guard counts[group, default: 0] <= limit else { continue }
             }
-            guard let sum = batch.added(to: stored[key]) else { continue }
+            guard let mark = batch.marking(stored[key]) else { continue }
+            let former = stored[key].flatMap { RefusedRequests($0) }
+            let sum = batch.counts.adding(former).value.with(mark)
             writes += [.expect(key, bytes[key]), .put(key, JSON.bytes(sum))]
         }
         if !writes.isEmpty { try await ledger.post(writes) }

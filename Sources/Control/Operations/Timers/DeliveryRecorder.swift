@@ -12,29 +12,23 @@ package import Vocabulary
 /// A job's log is stored in several parts, which readers add up. A member writes to one part, and
 /// changes to another when it meets a second writer there.
 package actor DeliveryRecorder {
-    /// Entries that are sent unchanged, to the same part, until the store confirms them.
-    struct Batch {
-        let log: DeliveryLog
-        let part: Int
-        let id = Value.integer(.random(in: 0..<1 << 50))
-    }
+    typealias Batch = PendingCounts<DeliveryLog>.Batch
 
     private struct Queue {
-        var unsent = DeliveryLog()
-        var sent: Batch?
+        /// The part to write to, which changes only when no batch is unconfirmed.
+        var part: Int
+        var pending = PendingCounts<DeliveryLog>()
         /// The newest write, and whether it has yet to begin, so that callers can still share it.
         var write: Task<Void, any Error>?
         var isWriteWaiting = false
     }
 
     private static let partCount = 16
-    /// The number of writers whose last batch a part remembers.
-    private static let writerLimit = 16
     /// How long an answer waits for the log; GitHub gives up on a request after ten seconds.
     private static let timeout = Duration.seconds(5)
 
     private let editor: Editor
-    private let writer = Value.integer(.random(in: 0..<1 << 50))
+    private let writer = CountWriter()
     private var part = Int.random(in: 0..<partCount)
     private var queues: [UID: Queue] = [:]
 
@@ -51,7 +45,11 @@ package actor DeliveryRecorder {
     ) async {
         let short = reason?.mappingTexts { $0.truncated(to: 400) }
         let entry = DeliveryLog.Entry(at: editor.clock.now, key: key, reason: short)
-        queues[job, default: Queue()].unsent.add(entry, as: result)
+        var queue = queues[job] ?? Queue(part: part)
+        queue.pending.unsent = modified(queue.pending.unsent ?? DeliveryLog()) {
+            $0.add(entry, as: result)
+        }
+        queues[job] = queue
         guard result != .unverified else { return }
         // After a failure the entry stays queued, and `run` saves it or reports the error.
         await bestEffort { try await flush(job) }
@@ -86,41 +84,36 @@ package actor DeliveryRecorder {
     private func write(_ job: UID) async throws(Problem) {
         queues[job]?.isWriteWaiting = false
         try await sendBatch(of: job)
-        if let log = queues[job]?.unsent, !log.counts.isEmpty {
-            queues[job]?.sent = Batch(log: log, part: part)
-            queues[job]?.unsent = DeliveryLog()
-            try await sendBatch(of: job)
-        }
-        if let queue = queues[job], !queue.isWriteWaiting, queue.unsent.counts.isEmpty {
+        queues[job]?.pending.prepareBatch(by: writer)
+        try await sendBatch(of: job)
+        if let queue = queues[job], !queue.isWriteWaiting, queue.pending.isEmpty {
             queues[job] = nil
         }
     }
 
     private func sendBatch(of job: UID) async throws(Problem) {
-        guard let batch = queues[job]?.sent else { return }
-        if try await save(batch, of: job) > 1 { part = .random(in: 0..<Self.partCount) }
-        queues[job]?.sent = nil
+        guard let queue = queues[job], let batch = queue.pending.sent else { return }
+        if try await save(batch, of: job, in: queue.part) > 1 {
+            part = .random(in: 0..<Self.partCount)
+        }
+        queues[job]?.pending.markSaved()
+        queues[job]?.part = part
     }
 
-    /// Adds `batch` to its part unless that has it already; returns the number of attempts.
-    nonisolated func save(_ batch: Batch, of job: UID) async throws(Problem) -> Int {
-        let key = LedgerKind.deliveryCounts.key("\(job)/\(batch.part)")
-        let lists = batch.log.entries.map { result, entries in
-            (key: Self.prefix(of: job, result) + "\(batch.part)", result: result, entries: entries)
+    /// Adds `batch` to `part` unless that has it already; returns the number of attempts.
+    nonisolated func save(_ batch: Batch, of job: UID, in part: Int) async throws(Problem) -> Int {
+        let key = LedgerKind.deliveryCounts.key("\(job)/\(part)")
+        let added = batch.counts
+        let lists = added.entries.map { result, entries in
+            (key: Self.prefix(of: job, result) + "\(part)", result: result, entries: entries)
         }
         var attempts = 0
         return try await Ledger.retrying {
             attempts += 1
             let bytes = try await editor.store.ledger(keys: [key] + lists.map(\.key))
             let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
-            let mark = Value.array([writer, batch.id])
-            let marks = stored[key]?.items("batches") ?? []
-            guard !marks.contains(mark) else { return attempts }
-            let kept = (marks.filter { $0.array?.first != writer } + [mark]).suffix(
-                Self.writerLimit
-            )
-            var counts = ["batches": Value.array(Array(kept))]
-            for (result, count) in batch.log.counts.adding(stored: stored[key] ?? .null) {
+            guard var counts = batch.marking(stored[key]) else { return attempts }
+            for (result, count) in added.counts.adding(stored: stored[key] ?? .null) {
                 counts[result.rawValue] = .of(count)
             }
             var writes: [LedgerWrite] = [

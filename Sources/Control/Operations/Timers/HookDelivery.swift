@@ -17,8 +17,6 @@ package struct HookDelivery: Sendable {
         case refused(Problem, TimerKey)
     }
 
-    /// How far a signature's timestamp may be from the current time.
-    private static let tolerance = Duration.seconds(300)
     /// The words by which a header's name shows that it may carry a credential.
     private static let credentialWords = [
         "assertion", "auth", "cookie", "credential", "hmac", "jwt", "key", "password", "secret",
@@ -27,7 +25,7 @@ package struct HookDelivery: Sendable {
     private static let idempotencyHeader = "idempotency-key"
 
     /// The headers, keyed by lowercased name; the HTTP server bounds their size.
-    private let headers: [String: String]
+    let headers: [String: String]
     private let body: [UInt8]
     /// The timer key to use if nothing identifies the request.
     private let ownKey: TimerKey
@@ -38,10 +36,8 @@ package struct HookDelivery: Sendable {
         var named = Dictionary(headers.map { ($0.name.lowercased(), $0.value) }) { first, _ in first
         }
         // Svix follows Standard Webhooks under its own header names.
-        if named["webhook-signature"] == nil, named["svix-signature"] != nil {
-            for name in ["id", "timestamp", "signature"] {
-                named["webhook-\(name)"] = named["svix-\(name)"]
-            }
+        if named.areFromSvix {
+            for name in ["id", "timestamp"] { named["webhook-\(name)"] = named["svix-\(name)"] }
         }
         self.headers = named
         self.body = body
@@ -57,45 +53,10 @@ package struct HookDelivery: Sendable {
     }
 
     /// Throws unless one of `secrets` authenticates the request and any timestamp is recent.
-    ///
-    /// - SeeAlso: GitHub, "Validating webhook deliveries"; Stripe, "Receive Stripe events in your
-    ///   webhook endpoint"; Standard Webhooks 1.0.0.
     func verify(by hook: HookSpec, secrets: [String], at now: Instant) throws(Problem) {
-        let name = hook.signatureHeader
-        let given = headers[name.lowercased()] ?? ""
-        var offered = [given]
-        var time: String?
-        let secrets = secrets.filter { !$0.isEmpty }
-        func signatures(_ prefix: String, of bytes: [UInt8]) -> [String] {
-            secrets.map { prefix + Hashing.hmacSHA256(bytes, key: Array($0.utf8)).hexadecimal }
-        }
-        let expected: [String]
-        switch hook.scheme {
-        case .github: expected = signatures("sha256=", of: body)
-        case .stripe:
-            offered = given.split(separator: ",").map(String.init)
-            let stamp = offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? ""
-            time = String(stamp)
-            expected = signatures("v1=", of: Array("\(stamp).".utf8) + body)
-        case .standard:
-            offered = given.split(separator: " ").map(String.init)
-            let stamp = headers["webhook-timestamp"] ?? ""
-            time = stamp
-            let id = headers["webhook-id"] ?? ""
-            expected = secrets.flatMap {
-                WebhookSignature.all(by: $0, id: id, time: stamp, body: body)
-            }
-        case .token: expected = secrets.map { hook.header == nil ? "Bearer " + $0 : $0 }
-        }
-        let isAuthentic = offered.contains { one in
-            expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
-        }
-        guard isAuthentic else { throw Problems.timers.hookSignatureWrong(name) }
-        guard let time else { return }
-        let slack = Self.tolerance.milliseconds / 1_000 - 1
-        guard let seconds = Int64(time),
-            (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
-        else { throw Problems.timers.hookTooOld(Self.tolerance) }
+        var verifier = HookVerifier(hook, secrets: secrets, headers: headers)
+        verifier.read(body)
+        try verifier.verify(at: now)
     }
 
     /// Decides what the request does; with `hasOldMembers`, by the keys and sizes of release 0.3.0.
@@ -121,32 +82,45 @@ package struct HookDelivery: Sendable {
                 }
                 let capacity = TimerData.byteLimit - data.byteCount
                 if hasOldMembers, body.count > capacity {
-                    throw problems.hookBodyNeedsUpgrade(body.count, capacity)
+                    let reason = problems.hookBodyTooLarge(body.count, capacity).reason
+                    throw Problem(.tooLarge, reason, hint: problems.hookBodyNeedsUpgrade().text)
                 }
                 data.payload = text
             }
             guard let key else { throw problems.hookValueMissing(hook.keyPart?.text ?? "") }
-            return .accepted(setting(data, of: spec), key)
+            return .accepted(setting(data, as: key, by: hook, of: spec), key)
         } catch { return .refused(error, key ?? ownKey) }
     }
 
     /// The failed timer that keeps the request, without credentials; `nil` if it is too large.
-    func kept(because reason: Reason, by hook: HookSpec, of spec: JobSpec) -> TimerSetting? {
+    func kept(
+        as key: TimerKey,
+        because reason: Reason,
+        by hook: HookSpec,
+        of spec: JobSpec
+    ) -> TimerSetting? {
         guard body.count <= TimerData.hookByteLimit else { return nil }
         let needed = hook.parts.map { $0.text.lowercased() } + [Self.idempotencyHeader]
         let text = String(validating: body, as: UTF8.self)
         var refusal = RefusedDelivery(reason)
         refusal.binaryBody = text == nil ? body : []
         refusal.headers = headers.filter { name, _ in
-            name != hook.signatureHeader.lowercased()
+            name != hook.signatureHeader(among: headers).lowercased()
                 && (needed.contains(name) || !Self.credentialWords.contains { name.contains($0) })
         }
-        return setting(modified(TimerData(payload: text ?? "")) { $0.refusal = refusal }, of: spec)
+        let data = modified(TimerData(payload: text ?? "")) { $0.refusal = refusal }
+        return setting(data, as: key, by: hook, of: spec)
     }
 
-    private func setting(_ data: TimerData, of spec: JobSpec) -> TimerSetting {
+    private func setting(
+        _ data: TimerData,
+        as key: TimerKey,
+        by hook: HookSpec,
+        of spec: JobSpec
+    ) -> TimerSetting {
         var setting = TimerSetting(.after(.zero), stamp: stamp)
         setting.isDelivery = true
+        setting.alias = alias(of: key, by: hook)
         setting.keep = spec.timers?.keep
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
         setting.data = data
@@ -195,11 +169,11 @@ package struct HookDelivery: Sendable {
                     let advice = parameter.advice(on: value)
                 else { continue }
                 let wider = modified(parameter) { if $0.kind == .text { $0.kind = .multiline } }
-                let problem =
+                let reason =
                     wider.advice(on: value) == nil
                     ? problems.hookParameterNotOneLine(name)
                     : problems.hookParameterInvalid(name, advice)
-                throw problem.with(errors: error.errors)
+                throw Problem(error.kind, reason, hint: reason.text, errors: error.errors)
             }
             throw error
         }
@@ -230,6 +204,16 @@ package struct HookDelivery: Sendable {
         return TimerKey(Hashing.sha256(body).hexadecimal)
     }
 
+    /// The key that members choose instead of `key` if they differ on whether old members remain.
+    private func alias(of key: TimerKey, by hook: HookSpec) -> TimerSetting.Alias? {
+        guard hook.scheme == .token, let name = headers[Self.idempotencyHeader], !name.isEmpty
+        else { return nil }
+        let keys = [false, true].compactMap { self.key(by: hook, .null, hasOldMembers: $0) }
+        return keys.first { $0 != key }.map {
+            TimerSetting.Alias($0, stamp: Hashing.digest(Array(name.utf8)).low)
+        }
+    }
+
     private func text(of part: HookSelector, _ document: Value) -> String? {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
@@ -255,15 +239,6 @@ extension HookSpec {
     fileprivate var parts: [HookSelector] {
         [Array(only.keys), Array(onlyMatching.keys), Array(parameters.values)].flatMap(\.self)
             + [keyPart].compactMap(\.self)
-    }
-
-    fileprivate var signatureHeader: String {
-        switch scheme {
-        case .github: "X-Hub-Signature-256"
-        case .stripe: "Stripe-Signature"
-        case .standard: "webhook-signature"
-        case .token: header ?? "Authorization"
-        }
     }
 
     /// The part of a request that identifies the delivery, if the hook has one.

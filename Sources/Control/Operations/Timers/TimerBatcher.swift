@@ -85,15 +85,23 @@ final class TimerBatcher: OperationService {
     }
 
     private func sendAll(_ key: QueueKey) async {
-        while let batch = nextBatch(of: key) {
-            do throws(Problem) {
-                var responses = try await commit(batch.flatMap(\.changes), key, posting: [])[...]
-                for request in batch {
-                    let own = Array(responses.prefix(request.changes.count))
-                    responses = responses.dropFirst(request.changes.count)
-                    request.continuation.resume(returning: .success(own))
-                }
-            } catch {
+        while let batch = nextBatch(of: key) { await send(batch[...], key) }
+    }
+
+    /// Commits `batch`; if it is too large, it is divided between requests, and never within one.
+    private func send(_ batch: ArraySlice<Request>, _ key: QueueKey) async {
+        do throws(Problem) {
+            var responses = try await commit(batch.flatMap(\.changes), key, posting: [])[...]
+            for request in batch {
+                let own = Array(responses.prefix(request.changes.count))
+                responses = responses.dropFirst(request.changes.count)
+                request.continuation.resume(returning: .success(own))
+            }
+        } catch {
+            if error.kind == .tooLarge, batch.count > 1 {
+                await send(batch.prefix(batch.count / 2), key)
+                await send(batch.dropFirst(batch.count / 2), key)
+            } else {
                 for request in batch { request.continuation.resume(returning: .failure(error)) }
             }
         }

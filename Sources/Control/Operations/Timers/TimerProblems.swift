@@ -228,25 +228,22 @@ package final class TimerProblems: Catalogue {
         .fieldInvalid,
         "The request has no {part}, which this webhook needs."
     )
-    package let hookBodyNeedsUpgrade = ProblemType<Int, Int>(
+    package let hookBodyNeedsUpgrade = PlainSentence(
         "hook-body-needs-upgrade",
-        .tooLarge,
-        "The body is {count} bytes; the limit is {limit} while any member is older than 0.4.0.",
-        hint: "Upgrade all members, or set payload: false in the hook"
+        "Upgrade all members to 0.4.0 or later, or set payload: false in the hook"
     )
-    package let hookBodyNotRead = ProblemType<Int>(
-        "hook-body-not-read",
+    package let hookBodyNotKept = ProblemType<Int>(
+        "hook-body-not-kept",
         .tooLarge,
-        "The body was too large to be read; the limit for a webhook is {limit} bytes."
+        "The body is too large to be kept; the limit for a webhook is {limit} bytes.",
+        hint: "Send a smaller body"
     )
-    package let hookParameterInvalid = ProblemType<String, String>(
+    package let hookParameterInvalid = Sentence<String, String>(
         "hook-parameter-invalid",
-        .fieldInvalid,
         "The request's value for the parameter {name} must be {expected}."
     )
-    package let hookParameterNotOneLine = ProblemType<String>(
+    package let hookParameterNotOneLine = Sentence<String>(
         "hook-parameter-not-one-line",
-        .fieldInvalid,
         "The parameter {name} needs type: multiline, because its value is not one short line."
     )
     package let hookPing = PlainSentence("hook-ping", "GitHub's ping event only tests the webhook.")

@@ -17,7 +17,28 @@ extension TimerService {
     /// The number of refused deliveries that one commit resolves.
     private static let resolutionsPerCommit = 16
 
-    private var hasOldMembers: Bool { !fleet.lacking(.extendedHooks).isEmpty }
+    /// A request whose body is too large to be held in memory, and is only read for its signature.
+    package struct OversizedDelivery: Sendable {
+        /// Bounds the work for each byte, which the HTTP server's thread does.
+        fileprivate static let keyLimit = 8
+
+        fileprivate let job: UID
+        fileprivate let name: ObjectKey
+        fileprivate let arrival: Instant
+        fileprivate var verifier: HookVerifier
+        fileprivate var byteCount = 0
+
+        /// Why such a request is refused, whoever has sent it.
+        package static var problem: Problem {
+            Problems.timers.hookBodyNotKept(TimerData.hookByteLimit)
+        }
+
+        /// Adds the next piece of the body.
+        package mutating func read(_ bytes: [UInt8]) {
+            verifier.read(bytes)
+            byteCount += bytes.count
+        }
+    }
 
     /// Commits the timer for `delivery` unless the hook filters it out, and logs the result.
     ///
@@ -45,7 +66,8 @@ extension TimerService {
                     isVerified: progress.evaluation != nil
                 )
             }
-            throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
+            throw [.notFound, .conflict].contains(error.kind)
+                ? Problems.timers.noSuchHook() : error.forSender
         }
         guard let progress else { throw Problems.timers.noSuchHook() }
         var view = HookView { $0.key = timer?.id.key.text }
@@ -61,10 +83,11 @@ extension TimerService {
         case .refused(let problem, let key):
             await deliveries.record(.refused, of: progress.job, key: key, problem.reason)
             let kept = Problems.timers.deliveryKept(name.name, key.text.shellQuoted).text
-            let hint = problem.hint.isEmpty ? kept : "\(problem.hint). \(kept)"
+            let separator = problem.hint.hasSuffix(".") ? " " : ". "
+            let hint = problem.hint.isEmpty ? kept : problem.hint + separator + kept
             throw Problem(
                 problem.kind,
-                problem.reason,
+                problem.forSender.reason,
                 hint: hint,
                 errors: problem.errors,
                 extra: ["timer": .string(key.text)]
@@ -85,7 +108,7 @@ extension TimerService {
             guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
             progress = Progress(job: job)
             try await verify(delivery, by: hook, in: name.tenant)
-            let hasOldMembers = hasOldMembers
+            let hasOldMembers = await !fleet.remainingMembers(lacking: .extendedHooks).isEmpty
             let evaluation = delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers)
             progress?.evaluation = evaluation
             switch evaluation {
@@ -94,7 +117,7 @@ extension TimerService {
             case .refused(let problem, let key):
                 // An old member would retry the timer without evaluating it.
                 guard !hasOldMembers,
-                    let kept = delivery.kept(because: problem.reason, by: hook, of: spec)
+                    let kept = delivery.kept(as: key, because: problem.reason, by: hook, of: spec)
                 else { throw problem }
                 return [TimerChange(.set(kept), key)]
             }
@@ -110,11 +133,16 @@ extension TimerService {
         by hook: HookSpec,
         in tenant: String
     ) async throws(Problem) {
-        var secrets: [String?] = []
-        for name in hook.secretNames { secrets.append(try await editor.secret(name, of: tenant)) }
+        let secrets = try await secrets(of: hook, in: tenant)
         do throws(Problem) {
             try delivery.verify(by: hook, secrets: secrets.compactMap(\.self), at: clock.now)
         } catch { throw secrets[0] == nil ? Problems.timers.hookSecretMissing() : error }
+    }
+
+    private func secrets(of hook: HookSpec, in tenant: String) async throws(Problem) -> [String?] {
+        var secrets: [String?] = []
+        for name in hook.secretNames { secrets.append(try await editor.secret(name, of: tenant)) }
+        return secrets
     }
 
     /// Logs a request that no timer holds; with valid credentials, it also opens an incident.
@@ -130,17 +158,41 @@ extension TimerService {
         await deliveries.record(isVerified ? .refused : .unverified, of: job, problem.reason)
     }
 
-    /// Logs a request whose body the HTTP server has not read; only a token can be verified.
-    package func recordOversized(_ head: HookDelivery, to address: ObjectKey) async throws(Problem)
-    {
+    /// Begins to verify a request with the headers of `head`; `nil` if there is no such webhook.
+    package func beginOversized(
+        _ head: HookDelivery,
+        to address: ObjectKey
+    ) async throws(Problem) -> OversizedDelivery? {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
         guard let record = try await editor.replica.object(name), !record.isDeleted,
             let hook = try timerBatcher.job(of: record).spec.hook
-        else { return }
-        let isVerified =
-            await ifSuccessful { try await verify(head, by: hook, in: name.tenant) } != nil
-        let problem = Problems.timers.hookBodyNotRead(TimerData.hookByteLimit)
-        await recordLoss(problem, of: record.uid, name, isVerified: isVerified)
+        else { return nil }
+        let secrets = try await secrets(of: hook, in: name.tenant).compactMap(\.self)
+        let verifier = HookVerifier(
+            hook,
+            secrets: secrets,
+            headers: head.headers,
+            keyLimit: OversizedDelivery.keyLimit
+        )
+        return OversizedDelivery(
+            job: record.uid,
+            name: name,
+            arrival: clock.now,
+            verifier: verifier
+        )
+    }
+
+    /// Logs `delivery` after its body has ended, and opens an incident if it is authentic.
+    package func record(_ delivery: OversizedDelivery) async {
+        // A copy of a small signed request must not raise an alert by stating a false length.
+        let isLarge = delivery.byteCount > TimerData.hookByteLimit || !delivery.verifier.readsBody
+        let isAuthentic = ifValid { try delivery.verifier.verify(at: delivery.arrival) } != nil
+        await recordLoss(
+            OversizedDelivery.problem,
+            of: delivery.job,
+            delivery.name,
+            isVerified: isLarge && isAuthentic
+        )
     }
 
     /// Evaluates again the refused deliveries that `changes` have tried to retry or rerun.
@@ -198,5 +250,14 @@ extension TimerService {
             $0.expectedState = timer.state
             $0.stamp = change.stamp ?? delivery.stamp
         }
+    }
+}
+
+extension Problem {
+    /// The problem with its first field error as the reason, which may quote the request.
+    ///
+    /// Logs and alerts get the original reason, which does not.
+    fileprivate var forSender: Self {
+        errors.first.map { Self(kind, $0.reason, hint: hint, errors: errors, extra: extra) } ?? self
     }
 }

@@ -81,7 +81,11 @@ package enum WebhookSignature {
     package static func all(by secret: String, id: String, time: String, body: [UInt8]) -> [String]
     {
         let signed = "\(id).\(time).".utf8Bytes + body
-        return secret.split(separator: " ").flatMap(Channel.webhookKeys)
-            .map { "v1," + Base64.text(Hashing.hmacSHA256(signed, key: $0)) }
+        return keys(in: secret).map { "v1," + Base64.text(Hashing.hmacSHA256(signed, key: $0)) }
+    }
+
+    /// The signing keys that the words of `secret` stand for.
+    package static func keys(in secret: String) -> [[UInt8]] {
+        secret.split(separator: " ").flatMap(Channel.webhookKeys)
     }
 }

@@ -126,7 +126,8 @@ package struct TimerMove: PayloadStruct {
             "in",
             \.delay,
             "How long from now the timer is due; an alternative to `at`.",
-            as: "30m"
+            as: "30m",
+            format: Duration.delayFormat
         ),
     ])
 
@@ -150,7 +151,7 @@ package struct TimerRequest: PayloadStruct {
             .parsed(.scalar(bytes: 64), advice: #"a timestamp, or a duration such as "2h""#) {
                 text in
                 Instant(iso8601: text).map(Self.at)
-                    ?? DurationText.parseAllowingISO8601(text).map(Self.after)
+                    ?? DurationText.parseDelay(text).map(Self.after)
             } text: { latest in
                 switch latest {
                 case .at(let instant): instant.description
@@ -173,7 +174,8 @@ package struct TimerRequest: PayloadStruct {
             "in",
             \.delay,
             "How long from now the timer is due, by the store's clock; an alternative to `at`.",
-            as: "30m"
+            as: "30m",
+            format: Duration.delayFormat
         ),
         .optional(
             "payload",

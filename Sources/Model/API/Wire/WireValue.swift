@@ -72,11 +72,15 @@ extension Instant: WireValue {
 }
 
 extension Duration: WireValue {
-    package static var wireFormat: Format<Self> {
+    package static var wireFormat: Format<Self> { format(DurationText.parseAllowingISO8601) }
+    /// The format of the time until something is due, in which a negative duration means now.
+    static var delayFormat: Format<Self> { format(DurationText.parseDelay) }
+
+    private static func format(_ parse: @escaping @Sendable (String) -> Self?) -> Format<Self> {
         .parsed(
             .duration(.zero ... .milliseconds(Int64.max)),
             advice: #"a duration such as "30s""#,
-            parse: DurationText.parseAllowingISO8601,
+            parse: parse,
             text: DurationText.format
         )
     }

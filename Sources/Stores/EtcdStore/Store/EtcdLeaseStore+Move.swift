@@ -54,6 +54,7 @@ extension EtcdLeaseStore: MoveTarget {
             operations.append(.put(requestKeys(id)[0], RequestOutcomeValue.moved(outcome).bytes))
         }
         if let job = items.first?.timerJob {
+            try await requireSpace(from: slice.model, to: model)
             operations += steps(from: slice.model, to: model, of: job)
         }
         if let batch = model.events.first {

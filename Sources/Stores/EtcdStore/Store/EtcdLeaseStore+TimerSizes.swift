@@ -22,10 +22,9 @@ extension Array {
 
 extension TimerRecord {
     /// The value of the timer's queue key: the size of its data, unless that is negligible.
-    var sizeValue: [UInt8] {
-        let size = plan.data.byteCount + (next?.data.byteCount ?? 0)
-        return size < 4_096 ? [] : Array("\(size)".utf8)
-    }
+    var sizeValue: [UInt8] { dataBytes < 4_096 ? [] : Array("\(dataBytes)".utf8) }
+
+    fileprivate var dataBytes: Int { plan.data.byteCount + (next?.data.byteCount ?? 0) }
 
     /// The value of the timer's key in the index of large timers; `nil` if it has no such key.
     var largeValue: [UInt8]? { isLarge ? sizeValue : nil }
@@ -68,6 +67,13 @@ struct LargeTimerSpace {
         large[tenant, default: 0] += bytes
         return true
     }
+
+    /// Reserves space for timers that another store has accepted, regardless of tenants' shares.
+    mutating func reserve(imported bytes: Int) -> Bool {
+        guard Self.copies * bytes <= free else { return false }
+        free -= Self.copies * bytes
+        return true
+    }
 }
 
 extension EtcdLeaseStore {
@@ -76,12 +82,32 @@ extension EtcdLeaseStore {
         guard case let bytes = order.largeBytes, bytes > 0,
             case .change(let changes, let revision, _) = order.action
         else { return order }
-        if largeTimerSpace.map({ $0.until <= SystemClock.monotonic }) ?? true {
-            largeTimerSpace = (try await measureSpace(), SystemClock.monotonic + .seconds(1))
-        }
+        try await refreshSpace()
         let tenant = try await tenants(of: [order.job])[order.job]
         if largeTimerSpace?.space.reserve(bytes, for: tenant) == true { return order }
         return TimerOrder(.change(changes, revision: revision, capacity: 0), of: order.job)
+    }
+
+    /// Throws unless there is space for the large timers that a restore or a move adds to `before`.
+    func requireSpace(from before: StoreModel, to after: StoreModel) async throws(StoreError) {
+        let added = after.timers.values.filter { $0.isLarge && before.timers[$0.id] == nil }
+        guard case let bytes = added.reduce(0, { $0 + $1.dataBytes }), bytes > 0 else { return }
+        // The estimate also counts writes that have failed, so only a new measurement refuses.
+        for isForced in [false, true] {
+            try await refreshSpace(isForced: isForced)
+            if largeTimerSpace?.space.reserve(imported: bytes) == true { return }
+        }
+        throw .full(
+            """
+            etcd's quota has no space for more timers above 64 KiB. Raise its \
+            --quota-backend-bytes and any quota= in the store's URL, and repeat the command
+            """
+        )
+    }
+
+    private func refreshSpace(isForced: Bool = false) async throws(StoreError) {
+        if !isForced, let known = largeTimerSpace, SystemClock.monotonic < known.until { return }
+        largeTimerSpace = (try await measureSpace(), SystemClock.monotonic + .seconds(1))
     }
 
     private func measureSpace() async throws(StoreError) -> LargeTimerSpace {

@@ -19,7 +19,9 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
         try await ready()
-        return try await order.inParts(posting: writes) { part, writes throws(StoreError) in
+        return try await order.inParts(posting: writes, splitsChanges: true) {
+            part,
+            writes throws(StoreError) in
             if part.isDivisible, part.ids.count > Self.timersPerWrite || part.largeBytes > 0 {
                 throw TimerOrder.needsSplitting
             }
@@ -41,6 +43,9 @@ extension EtcdLeaseStore {
                 }
                 try await post(writes, &slice, &model)
                 if model.counters == slice.model.counters { return outcome }
+                if case .restore = order.action {
+                    try await requireSpace(from: slice.model, to: model)
+                }
                 var conditions = ids.map { slice.unchanged(keys.timer($0)) }
                 conditions.append(slice.unchanged(keys.ledger(HistoryAcceptance.key)))
                 conditions.append(slice.unchanged(gateOf: order.job))
