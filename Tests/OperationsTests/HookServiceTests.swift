@@ -2,6 +2,7 @@ import API
 import Fields
 import LockLease
 import Manifests
+import Messages
 import Sealing
 import StoreFixtures
 import Synchronization

@@ -24,7 +24,7 @@ struct HookLog: CommandHandler {
         let log = try await api.get(Endpoints.deliveries(given.job, query: query))
         // A worker's token may read the log, but not the job.
         if let job = await ifAvailable({ try await session.job(given.job) }),
-            JobSpec(lenient: job.content.spec).hook == nil
+            job.spec.read().hook == nil
         {
             session.printNote(
                 "\(given.job) has no hook, so it receives no requests. "

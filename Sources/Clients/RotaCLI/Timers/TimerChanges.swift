@@ -173,7 +173,7 @@ struct TimerChanges: CommandHandler {
             body: TimerBatchRequest { $0.items = items }
         )
         do throws(Failure) {
-            return try await api.changeOnce(request).response.items.map(\.content)
+            return try await api.changeOnce(request).response.items
         } catch {
             guard error.response?.count("status") == 413, items.count > 1 else { throw error }
         }
