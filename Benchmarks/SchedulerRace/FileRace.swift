@@ -120,7 +120,7 @@ struct StoreFiller {
                     uid: RaceList.uid(number).uid,
                     change: .put(
                         body: RaceDocuments.body(number, outline),
-                        gate: JobGate(outline.job)
+                        policy: ClaimPolicy(outline.job)
                     )
                 )
             }

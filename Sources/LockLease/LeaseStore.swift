@@ -138,7 +138,7 @@ package protocol LeaseStore: Sendable {
     ///
     /// A re-created name gets a new uid, but its versions and fencing tokens keep counting. A new
     /// job's cursor starts at the store's clock. Deleting a job removes its triggers. Deleting a
-    /// missing object is a conflict. An edit that puts a job must carry its ``JobGate``.
+    /// missing object is a conflict. An edit that puts a job must carry its ``ClaimPolicy``.
     ///
     /// - Throws: ``StoreError/conflict(_:)`` naming the first edit whose expectation does not hold.
     func commit(

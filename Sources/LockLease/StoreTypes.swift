@@ -125,7 +125,7 @@ package enum EditExpectation: Equatable, Sendable, CustomStringConvertible {
 package struct ObjectEdit: Equatable, Sendable {
     package enum Change: Equatable, Sendable {
         /// Writes canonical JSON and, for a job, the settings that the store enforces.
-        case put(body: [UInt8], gate: JobGate?)
+        case put(body: [UInt8], policy: ClaimPolicy?)
         case delete
     }
 
@@ -146,7 +146,7 @@ package struct ObjectEdit: Equatable, Sendable {
 }
 
 /// The job settings that the store uses to decide claims, finishes and takeovers.
-package struct JobGate: Equatable, Sendable {
+package struct ClaimPolicy: Equatable, Sendable {
     package var isEnabled: Bool
     package var overlap: OverlapPolicy
     package var retries: RetryPolicy

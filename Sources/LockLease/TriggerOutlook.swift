@@ -66,7 +66,7 @@ private struct StartQueue: Hashable {
             switch cause {
             case .manual: .manual
             case .shard(let node): .shards(on: node)
-            case .backfill where job.gate.flow != nil: .backfillOfFlow
+            case .backfill where job.policy.flow != nil: .backfillOfFlow
             default: .other
             }
     }
@@ -103,7 +103,7 @@ extension StoreModel {
         for (queue, triggers) in queues {
             guard let job = jobs[queue.job]?.cursor else { continue }
             var ordered = triggers.sorted(by: isOlder)
-            if job.gate.flow != nil {
+            if job.policy.flow != nil {
                 ordered =
                     ordered.filter(\.cause.isFurtherAttempt)
                     + ordered.filter { !$0.cause.isFurtherAttempt }

@@ -64,19 +64,19 @@ package enum LogStoreURL: Equatable, Sendable {
 
     /// Opens the store for writing and reading, creating it if necessary.
     ///
-    /// A server is first contacted at the first call, not here. `reread` returns the current URL,
+    /// A server is first contacted at the first call, not here. `currentURL` returns the URL,
     /// whose credentials are used for each new connection. With a `dataFolder`, a log for which the
     /// server has no connection is kept there.
     ///
     /// - Throws: ``LogError/unavailable(_:)`` naming a file that cannot be opened.
     package func sink(
         dataFolder: String? = nil,
-        reread: (@Sendable () -> String?)? = nil
+        currentURL: (@Sendable () -> String?)? = nil
     ) throws(LogError) -> any LogSink {
         switch self {
         case .sqlite(let path): return try SQLiteLogSink(path: path)
         case .postgres(let url):
-            let server = try PostgresLogSink(url: url, reread: reread)
+            let server = try PostgresLogSink(url: url, currentURL: currentURL)
             guard let path = dataFolder.map(Self.localPath) else { return server }
             // Without the file, a lack of connections is reported as a failure of the log store.
             guard let local = ifSuccessful({ try SQLiteLogSink(path: path) }) else { return server }
@@ -87,12 +87,12 @@ package enum LogStoreURL: Equatable, Sendable {
     /// Returns a reader for a store that another process writes; the store need not exist yet.
     package func reader(
         dataFolder: String? = nil,
-        reread: (@Sendable () -> String?)? = nil
+        currentURL: (@Sendable () -> String?)? = nil
     ) throws(LogError) -> any LogReader {
         switch self {
         case .sqlite(let path): return SQLiteLogReader(path: path)
         case .postgres(let url):
-            let server = try PostgresLogReader(url: url, reread: reread)
+            let server = try PostgresLogReader(url: url, currentURL: currentURL)
             guard let path = dataFolder.map(Self.localPath) else { return server }
             return FallbackLogStore(server: server, local: SQLiteLogReader(path: path))
         }
@@ -101,11 +101,11 @@ package enum LogStoreURL: Equatable, Sendable {
 
 extension SchemaAddress {
     /// Parses the `postgres://` URL of a log store.
-    init(log text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
+    init(log text: String, currentURL: (@Sendable () -> String?)? = nil) throws(LogError) {
         let application = "rota-log@\(Machine.hostName)/\(Machine.processID)"
         do throws(PostgresError) {
             try self.init(text, schema: "rota_logs", application: application)
-            self.reread = reread
+            self.currentURL = currentURL
         } catch {
             throw .misconfigured("log: \(error.message)")
         }

@@ -88,7 +88,7 @@ extension NodeContext {
             TailerChoice.includes(name, among: members.aliveNodes.map(\.name), count: 1)
         else { return }
         let setting = FileSetting(url, path: settings.logStorePath)
-        try await PostgresLogReader(url: url, reread: setting.current)
+        try await PostgresLogReader(url: url, currentURL: setting.current)
             .closeAbandonedLogs(at: SystemClock.wall) { try await store.anyRun($0) != nil }
     }
 

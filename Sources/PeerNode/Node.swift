@@ -36,7 +36,7 @@ package struct Node: Sendable {
         }
         router.compatHandler = context.compat.respond
         router.tenancy = context.operations.editor.tenancy
-        server.gate.open(router, onOversized: context.operations.oversizedReader)
+        server.router.open(router, onOversized: context.operations.oversizedReader)
         return Node(context: context, server: server)
     }
 

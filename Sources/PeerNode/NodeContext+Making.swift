@@ -172,7 +172,7 @@ private struct NodeBuilder {
         try writePrivate(settings.logStorePath, to: .logStoreSource)
         let url = settings.logStore ?? .local(in: data)
         let setting = FileSetting(url.text, path: settings.logStorePath)
-        return try url.reader(dataFolder: data, reread: setting.current)
+        return try url.reader(dataFolder: data, currentURL: setting.current)
     }
 
     private func logProxy(

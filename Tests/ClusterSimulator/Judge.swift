@@ -120,7 +120,7 @@ final class Judge {
         else { return }
         orders += 1
         let change = TimerChange(
-            .set(TimerSetting(.after(.seconds(2)), stamp: UInt64(orders))),
+            .set(TimerSetting(.after(.seconds(2)), requestToken: UInt64(orders))),
             TimerKey("timer-\(orders)")
         )
         let order = TimerOrder(

@@ -40,7 +40,10 @@ final class SimulatedMaster {
             key: ObjectKey(tenant: Self.tenant, kind: .calendar, name: name),
             expecting: .absent,
             uid: UID(name),
-            change: .put(body: CalendarDocument.encodeBody(CalendarBody(spec: calendar)), gate: nil)
+            change: .put(
+                body: CalendarDocument.encodeBody(CalendarBody(spec: calendar)),
+                policy: nil
+            )
         )
         commit([edit], declaredAt: nil)
     }
@@ -61,7 +64,7 @@ final class SimulatedMaster {
                 key: key(name),
                 expecting: expectation,
                 uid: member.uid,
-                change: .put(body: body, gate: JobGate(member.job))
+                change: .put(body: body, policy: ClaimPolicy(member.job))
             )
         }
         commit(edits, declaredAt: nil)
@@ -129,7 +132,7 @@ final class SimulatedMaster {
             key: key,
             expecting: expecting,
             uid: uid,
-            change: .put(body: body, gate: JobGate(job))
+            change: .put(body: body, policy: ClaimPolicy(job))
         )
         commit([edit], declaredAt: declaredAt)
     }

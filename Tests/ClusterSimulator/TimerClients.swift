@@ -58,10 +58,13 @@ final class TimerClients {
         count += 1
         let key = TimerKey("timer-\(count)")
         let delay = world.pick([0, 50, 2_000, 30_000] as [Int64])
-        send(.set(TimerSetting(.after(.milliseconds(delay)), stamp: world.chance.next())), key)
+        send(
+            .set(TimerSetting(.after(.milliseconds(delay)), requestToken: world.chance.next())),
+            key
+        )
         var replacement = TimerSetting(
             .after(.milliseconds(world.draw(0...100))),
-            stamp: world.chance.next()
+            requestToken: world.chance.next()
         )
         replacement.replaces = true
         guard

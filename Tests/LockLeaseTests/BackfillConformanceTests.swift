@@ -27,7 +27,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         bench.advance(to: 400)
         let missed = bench.item(job, runs: [], to: 240, skips: [skip(60, 240, .misfire)])
         #expect(try await bench.claim(session, missed) == .won([]))
@@ -59,7 +59,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
         bench.advance(to: 300)
         let item = bench.item(job, runs: [60, 120, 180])
         let grants = try await bench.claim(session, item).grants
@@ -97,7 +97,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         let grant = try await bench.run(session, job)
         try await bench.finish(session, grant)
         let (id, again) = (bench.request(), order(job, [0, 60], isAgain: true))
@@ -133,7 +133,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `is listed as it is now, however long it is`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         for seconds in [Array<Int64>(-300..<0), [-400], [-500]] {
             _ = try await bench.store.backfill(
                 order(job, seconds),
@@ -154,7 +154,7 @@ import Vocabulary
     func `does not take a pruned run for one that never was`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(keep: 1))
+        let job = try await bench.put(policy: Bench.policy(keep: 1))
         for start in stride(from: Int64(0), to: 180, by: 60) {
             let grant = try await bench.run(session, job, from: start, at: start + 60)
             try await bench.finish(session, grant)
@@ -190,7 +190,7 @@ import Vocabulary
     func `waits for room, and for as long as its job is paused`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.forbid, isEnabled: false))
+        let job = try await bench.put(policy: Bench.policy(.forbid, isEnabled: false))
         let wanted = order(job, [-180, -120, -60])
         _ = try await bench.store.backfill(wanted, id: bench.request(), author: "ann")
         #expect(try await bench.due().isEmpty)

@@ -59,18 +59,18 @@ final class Bench: Sendable {
         ObjectKey(tenant: "default", kind: .job, name: name)
     }
 
-    static func gate(
+    static func policy(
         _ overlap: OverlapPolicy = .forbid,
         retries: Int = 0,
         nodeLoss: NodeLossPolicy = .lost,
         isEnabled: Bool = true,
         keep: Int = 100
-    ) -> JobGate {
+    ) -> ClaimPolicy {
         var policy = RetryPolicy()
         policy.limit = retries
         var retention = Retention()
         retention.runs = keep
-        return JobGate(
+        return ClaimPolicy(
             isEnabled: isEnabled,
             overlap: overlap,
             retries: policy,
@@ -83,13 +83,13 @@ final class Bench: Sendable {
         _ name: String = "job",
         body: String = "{}",
         expecting: EditExpectation = .any,
-        gate: JobGate = Bench.gate()
+        policy: ClaimPolicy = Bench.policy()
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
             key: Self.key(name),
             expecting: expecting,
             uid: UID(fresh("uid-")),
-            change: .put(body: Array(body.utf8), gate: gate)
+            change: .put(body: Array(body.utf8), policy: policy)
         )
         let batch = try await store.commit([edit], id: request(), author: "ann")
         return batch.records[0]
@@ -106,7 +106,7 @@ final class Bench: Sendable {
             key: ObjectKey(tenant: tenant, kind: .calendar, name: name),
             expecting: .any,
             uid: UID(fresh("uid-")),
-            change: body.map { .put(body: Array($0.utf8), gate: nil) } ?? .delete
+            change: body.map { .put(body: Array($0.utf8), policy: nil) } ?? .delete
         )
         return try await store.commit([edit], id: request(), author: "ann").records[0]
     }

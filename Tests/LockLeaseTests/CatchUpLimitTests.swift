@@ -10,7 +10,7 @@ import Vocabulary
         nodes: Int
     ) async throws {
         let bench = try Bench(backEnd)
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         let claims: [(missed: [Int64], continuesThrough: Int64?, started: Int)] = [
             ([1, 2], 6, 2), ([3, 4], 6, 1), ([5, 6], nil, 0),
             ([7, 8, 9], 10, 3),

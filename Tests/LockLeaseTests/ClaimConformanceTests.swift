@@ -81,7 +81,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(isEnabled: false))
+        let job = try await bench.put(policy: Bench.policy(isEnabled: false))
         bench.advance(to: 60)
         #expect(try await bench.claim(session, bench.item(job, runs: [60])) == .disabled)
         let range = SkipRange(from: Bench.at(0), through: Bench.at(60), count: 60, reason: .paused)
@@ -124,7 +124,7 @@ import Vocabulary
     func `sent again answers what it answered first`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         let stale = try await bench.put("stale")
         _ = try await bench.put("stale", body: "[]")
         let manual = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
@@ -139,7 +139,7 @@ import Vocabulary
         #expect(first[1].grants.map(\.fence) == [FencingToken(1), FencingToken(2)])
         #expect(first[2].grants.map(\.cause) == [.manual(by: "ann")])
         // Neither an edit nor a later claim changes the first answer.
-        let edited = try await bench.put(body: "{}  ", gate: Bench.gate(.allow(limit: nil)))
+        let edited = try await bench.put(body: "{}  ", policy: Bench.policy(.allow(limit: nil)))
         _ = try await bench.claim(session, bench.item(edited, from: 120, runs: [180]))
         #expect(try await bench.store.claim(session, id: id, items: items) == first)
         #expect(try await bench.store.runs(RunFilter()).count == 4)
@@ -168,7 +168,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
         bench.advance(to: 600)
         let item = bench.item(job, runs: [60, 120], cause: .catchUp)
         let both = try await bench.claim(session, item).grants

@@ -23,7 +23,7 @@ import Vocabulary
             key: Bench.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [], gate: Bench.gate(nodeLoss: .retry(limit: 1)))
+            change: .put(body: [], policy: Bench.policy(nodeLoss: .retry(limit: 1)))
         )
         let job = try await store.commit([edit], id: RequestID("1"), author: "ann").records[0]
         await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String] in

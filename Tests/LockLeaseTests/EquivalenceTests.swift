@@ -191,12 +191,12 @@ private struct Pair {
         return retention
     }
 
-    private mutating func anyGate() -> JobGate {
+    private mutating func anyGate() -> ClaimPolicy {
         let overlaps: [OverlapPolicy] = [
             .forbid, .queue, .replace, .allow(limit: 2), .allow(limit: nil),
         ]
         let losses: [NodeLossPolicy] = [.lost, .retry(limit: 1)]
-        return Bench.gate(
+        return Bench.policy(
             overlaps.randomElement(using: &random) ?? .forbid,
             retries: Int.random(in: 0...2, using: &random),
             nodeLoss: losses.randomElement(using: &random) ?? .lost,
@@ -217,7 +217,7 @@ private struct Pair {
                 key: Bench.key(name),
                 expecting: expectations.randomElement(using: &random) ?? .any,
                 uid: UID(id("uid-")),
-                change: isDeleting ? .delete : .put(body: body, gate: anyGate())
+                change: isDeleting ? .delete : .put(body: body, policy: anyGate())
             )
         }
         if Int.random(in: 0..<4, using: &random) == 0 {
@@ -228,7 +228,7 @@ private struct Pair {
                     key: ObjectKey(tenant: "default", kind: .calendar, name: "c"),
                     expecting: .any,
                     uid: UID(id("uid-")),
-                    change: isDeleting ? .delete : .put(body: body, gate: nil)
+                    change: isDeleting ? .delete : .put(body: body, policy: nil)
                 )
             )
         }

@@ -128,7 +128,7 @@ import Vocabulary
             key: Bench.key("job"),
             expecting: .any,
             uid: UID("uid"),
-            change: .put(body: [], gate: Bench.gate())
+            change: .put(body: [], policy: Bench.policy())
         )
         _ = try await store.commit([edit], id: RequestID("1"), author: "ann")
         let gateway = EtcdGateway(settings, callTimeout: .seconds(5))

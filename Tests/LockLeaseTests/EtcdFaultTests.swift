@@ -39,7 +39,7 @@ import Vocabulary
             key: Bench.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: [], gate: Bench.gate(retries: retries))
+            change: .put(body: [], policy: Bench.policy(retries: retries))
         )
         return try await direct.commit([edit], id: RequestID(name), author: "ann").records[0]
     }
@@ -101,7 +101,10 @@ import Vocabulary
     @Test func `between two writes of many timers is not told as if none was set`() async throws {
         let job = try await job()
         let changes = (0..<90).map {
-            TimerChange(.set(TimerSetting(.after(.seconds(60)), stamp: 1)), TimerKey("k\($0)"))
+            TimerChange(
+                .set(TimerSetting(.after(.seconds(60)), requestToken: 1)),
+                TimerKey("k\($0)")
+            )
         }
         let order = TimerOrder(
             .change(changes, revision: job.revision, capacity: .max),
@@ -173,7 +176,7 @@ import Vocabulary
             key: job.key,
             expecting: .version(job.version),
             uid: UID("other"),
-            change: .put(body: [1], gate: Bench.gate())
+            change: .put(body: [1], policy: Bench.policy())
         )
         let id = RequestID("edit")
         try await unknown { try await store.commit([edit], id: id, author: "ann") }

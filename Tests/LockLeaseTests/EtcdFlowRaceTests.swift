@@ -66,7 +66,7 @@ import Vocabulary
 
     @Test func `an end is not decided anew for other chains, retries and edits`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
-        let plain = try await flows.bench.put("plain", gate: Bench.gate(retries: 1))
+        let plain = try await flows.bench.put("plain", policy: Bench.policy(retries: 1))
         let ours = try await flows.tick("a")
         try await race({ try await flows.end(ours, by: slow) }) {
             try await flows.end(flows.tick("x"))
@@ -156,17 +156,17 @@ import Vocabulary
         let ours = try await flows.tick("a") + flows.tick("x")
         let last = try #require(flows.jobs["f\(count - 1)"])
         try await race({ try await flows.end(ours, by: slow) }) {
-            // Its gate alone, so that no other key that the end has read is written.
+            // Its policy alone, so that no other key that the end has read is written.
             var slice = await slow.slice()
             let fast = try #require(flows.bench.other as? EtcdLeaseStore)
             try await fast.load(jobs: [last.uid], into: &slice)
-            var gate = try #require(slice.model.jobs[last.uid]?.cursor.gate)
-            gate.flow?.pausedUntil = .endOfTime
+            var policy = try #require(slice.model.jobs[last.uid]?.cursor.policy)
+            policy.flow?.pausedUntil = .endOfTime
             let edit = ObjectEdit(
                 key: last.key,
                 expecting: .any,
                 uid: last.uid,
-                change: .put(body: [], gate: gate)
+                change: .put(body: [], policy: policy)
             )
             _ = try await fast.commit([edit], id: flows.bench.request(), author: "ann")
         }

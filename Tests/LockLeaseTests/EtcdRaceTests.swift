@@ -8,7 +8,7 @@ import Vocabulary
 /// What happens between a decision and its write: the request is held back until others were
 /// faster.
 ///
-/// Each holds one condition in place, and fails without it (tried): the cursor's, the gate's, the
+/// Each holds one condition in place, and fails without it (tried): the cursor's, the policy's, the
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
 /// takeover; the version in an expiry; the head's in a commit; and that runs are
 /// remembered no longer than their job.
@@ -33,14 +33,14 @@ import Vocabulary
 
     private func put(
         _ id: String,
-        gate: JobGate = Bench.gate(),
+        policy: ClaimPolicy = Bench.policy(),
         kind: ObjectKind = .job
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
             key: ObjectKey(tenant: "default", kind: kind, name: "it"),
             expecting: .any,
             uid: UID("uid-\(kind)"),
-            change: .put(body: Array(id.utf8), gate: kind == .job ? gate : nil)
+            change: .put(body: Array(id.utf8), policy: kind == .job ? policy : nil)
         )
         return try await fast.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -136,7 +136,7 @@ import Vocabulary
             key: Bench.key("other"),
             expecting: .any,
             uid: UID("uid-other"),
-            change: .put(body: [], gate: Bench.gate(retries: 1))
+            change: .put(body: [], policy: Bench.policy(retries: 1))
         )
         let other = try await fast.commit([edit], id: RequestID("2"), author: "ann").records[0]
         clock.advance(by: .seconds(60))
@@ -161,7 +161,7 @@ import Vocabulary
     @Test func `makes a late report of a run that was taken over by then`() async throws {
         let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
         let taker = try await fast.openSession(Bench.node("b"), term: .seconds(10))
-        let job = try await put("1", gate: Bench.gate(nodeLoss: .retry(limit: 1)))
+        let job = try await put("1", policy: Bench.policy(nodeLoss: .retry(limit: 1)))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -203,7 +203,7 @@ import Vocabulary
 
     @Test func `overwrites no order to end a run`() async throws {
         let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let job = try await put("1", gate: Bench.gate(retries: 5))
+        let job = try await put("1", policy: Bench.policy(retries: 5))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -230,7 +230,7 @@ import Vocabulary
 
     @Test func `goes by no memory of a run whose job was read anew since`() async throws {
         let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let job = try await put("1", gate: Bench.gate(retries: 5))
+        let job = try await put("1", policy: Bench.policy(retries: 5))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -252,12 +252,12 @@ import Vocabulary
     }
 
     @Test func `gives no number to two triggers`() async throws {
-        let job = try await put("1", gate: Bench.gate(.allow(limit: nil)))
+        let job = try await put("1", policy: Bench.policy(.allow(limit: nil)))
         let edit = ObjectEdit(
             key: Bench.key("other"),
             expecting: .any,
             uid: UID("uid-other"),
-            change: .put(body: [], gate: Bench.gate())
+            change: .put(body: [], policy: Bench.policy())
         )
         _ = try await fast.commit([edit], id: RequestID("2"), author: "ann")
         try await slow.reserveTriggerIDs(for: 1)

@@ -17,7 +17,7 @@ import Vocabulary
             key: Bench.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: body, gate: Bench.gate(.allow(limit: nil)))
+            change: .put(body: body, policy: Bench.policy(.allow(limit: nil)))
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -251,7 +251,7 @@ import Vocabulary
                 )
             }
         }
-        let made = edits { .put(body: Array($0.utf8), gate: Bench.gate()) }
+        let made = edits { .put(body: Array($0.utf8), policy: Bench.policy()) }
         let batch = try await store.commit(made, id: RequestID("1"), author: "ann")
         #expect(batch.records.count == 600)
         #expect(try await store.snapshot(after: nil, limit: 10_000).records == batch.records)

@@ -11,7 +11,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(retries: 1))
+        let job = try await bench.put(policy: Bench.policy(retries: 1))
         let start = try await bench.store.eventHead()
         #expect(try await bench.store.events(after: start, limit: 10) == [])
         let grant = try await bench.run(session, job)
@@ -194,7 +194,7 @@ import Vocabulary
                 key: Bench.key("job-\(index)"),
                 expecting: .absent,
                 uid: UID("uid-\(index)"),
-                change: .put(body: [], gate: Bench.gate(.allow(limit: nil)))
+                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
             )
         }
         return try await store.commit(edits, id: RequestID("jobs"), author: "ann").records

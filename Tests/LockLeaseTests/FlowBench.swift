@@ -38,7 +38,7 @@ struct FlowBench {
                 key: Bench.key($0),
                 expecting: .any,
                 uid: $1.uid,
-                change: .put(body: [], gate: JobGate($1.job))
+                change: .put(body: [], policy: ClaimPolicy($1.job))
             )
         }
         for record in try await bench.other.commit(edits, id: bench.request(), author: "ann")

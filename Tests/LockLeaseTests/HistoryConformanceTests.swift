@@ -29,7 +29,7 @@ import Vocabulary
         let session = try await bench.session()
         let busy = try await bench.put(
             "busy",
-            gate: Bench.gate(.queue, retries: 3, nodeLoss: .retry(limit: 3))
+            policy: Bench.policy(.queue, retries: 3, nodeLoss: .retry(limit: 3))
         )
         let idle = try await bench.put("idle")
         let run = try await bench.run(session, busy)
@@ -61,7 +61,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         let grant = try await bench.run(session, job)
         let trigger = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         _ = try await bench.store.acceptHistory()

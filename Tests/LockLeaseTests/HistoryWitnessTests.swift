@@ -21,7 +21,7 @@ import Vocabulary
             key: Bench.key(name),
             expecting: .any,
             uid: UID(name),
-            change: .put(body: [], gate: Bench.gate())
+            change: .put(body: [], policy: Bench.policy())
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }

@@ -12,7 +12,7 @@ import Vocabulary
         let (silent, heir) = try await (bench.session("a"), bench.session("b"))
         var jobs: [ObjectRecord] = []
         for name in ["done", "failed", "repeated"] {
-            jobs.append(try await bench.put(name, gate: Bench.gate(nodeLoss: .retry(limit: 1))))
+            jobs.append(try await bench.put(name, policy: Bench.policy(nodeLoss: .retry(limit: 1))))
         }
         var grants: [Grant] = []
         for job in jobs { grants.append(try await bench.run(silent, job)) }

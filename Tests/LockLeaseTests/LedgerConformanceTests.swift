@@ -42,7 +42,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let bench = try Bench(backEnd)
-        let (store, job) = (bench.store, try await bench.put(gate: Bench.gate(.queue)))
+        let (store, job) = (bench.store, try await bench.put(policy: Bench.policy(.queue)))
         let run = try await bench.run(try await bench.session(), job).run
         let removal = ObjectEdit(key: job.key, expecting: .any, uid: job.uid, change: .delete)
         await #expect(throws: StoreError.ledgerChanged("b")) {

@@ -39,7 +39,7 @@ import Vocabulary
                 key: Bench.key("new"),
                 expecting: .absent,
                 uid: UID("u-new"),
-                change: .put(body: [], gate: Bench.gate())
+                change: .put(body: [], policy: Bench.policy())
             ),
             ObjectEdit(
                 key: there.key,
@@ -86,7 +86,7 @@ import Vocabulary
             key: Bench.key("a"),
             expecting: .absent,
             uid: UID("u-a"),
-            change: .put(body: [1], gate: Bench.gate())
+            change: .put(body: [1], policy: Bench.policy())
         )
         let id = bench.request()
         let first = try await bench.store.commit([edit], id: id, author: "ann")
@@ -100,7 +100,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let first = try await bench.put("a", gate: Bench.gate(.allow(limit: nil)))
+        let first = try await bench.put("a", policy: Bench.policy(.allow(limit: nil)))
         let before = try await bench.run(session, first)
         let tombstone = try await bench.delete("a")
         #expect(tombstone.isDeleted && tombstone.body.isEmpty && tombstone.uid == first.uid)

@@ -17,7 +17,7 @@ import Vocabulary
     func `forbidden skips a run while another is open`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.forbid))
+        let job = try await bench.put(policy: Bench.policy(.forbid))
         let first = try await bench.run(session, job)
         bench.advance(to: 120)
         #expect(try await bench.claim(session, bench.item(job, from: 60, runs: [120])) == .won([]))
@@ -32,7 +32,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.forbid))
+        let job = try await bench.put(policy: Bench.policy(.forbid))
         bench.advance(to: 600)
         let item = bench.item(job, runs: [60, 120, 180], cause: .catchUp)
         var grant = try await bench.claim(session, item).grant()
@@ -53,7 +53,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.forbid))
+        let job = try await bench.put(policy: Bench.policy(.forbid))
         _ = try await bench.run(session, job)
         bench.advance(to: 600)
         let item = bench.item(job, from: 60, runs: [120, 180], cause: .catchUp)
@@ -69,7 +69,7 @@ import Vocabulary
     func `queued lets one run wait and skips further ones`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.queue))
+        let job = try await bench.put(policy: Bench.policy(.queue))
         let first = try await bench.run(session, job)
         let pulse = try await bench.store.pulse().triggers
         bench.advance(to: 180)
@@ -94,7 +94,7 @@ import Vocabulary
     func `queued loses no missed run`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.queue))
+        let job = try await bench.put(policy: Bench.policy(.queue))
         var grant = try await bench.run(session, job)
         bench.advance(to: 600)
         let item = bench.item(job, from: 60, runs: [120, 180, 240], cause: .catchUp)
@@ -116,7 +116,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.replace, retries: 3))
+        let job = try await bench.put(policy: Bench.policy(.replace, retries: 3))
         let first = try await bench.run(session, job)
         let pulse = try await bench.store.pulse()
         bench.advance(to: 180)
@@ -141,7 +141,7 @@ import Vocabulary
     func `replacing runs only the newest of several missed`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.replace))
+        let job = try await bench.put(policy: Bench.policy(.replace))
         bench.advance(to: 600)
         let item = bench.item(job, runs: [60, 120, 180], cause: .catchUp)
         #expect(try await bench.claim(session, item).grant().key.scheduledTime == Bench.at(180))
@@ -152,7 +152,7 @@ import Vocabulary
     func `allowed up to a limit skips beyond it`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: 2)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: 2)))
         bench.advance(to: 180)
         let item = bench.item(job, runs: [60, 120, 180])
         #expect(try await bench.claim(session, item).grants.count == 2)
@@ -163,7 +163,7 @@ import Vocabulary
     func `allowed without a limit starts everything`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         bench.advance(to: 180)
         let item = bench.item(job, runs: [60, 120, 180])
         #expect(try await bench.claim(session, item).grants.count == 3)

@@ -63,14 +63,14 @@ struct PostgresBench {
 
     func put(
         _ name: String = "job",
-        gate: JobGate = Bench.gate(.allow(limit: nil)),
+        policy: ClaimPolicy = Bench.policy(.allow(limit: nil)),
         id: String = UUID().uuidString
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
             key: Bench.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: [], gate: gate)
+            change: .put(body: [], policy: policy)
         )
         return try await other.commit([edit], id: RequestID(id), author: "ann").records[0]
     }

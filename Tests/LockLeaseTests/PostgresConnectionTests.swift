@@ -41,7 +41,7 @@ import Vocabulary
         let setting = Setting()
         let store = try PostgresLeaseStore(
             url: url,
-            reread: { setting.url.withLock { $0 } },
+            currentURL: { setting.url.withLock { $0 } },
             settings: settings
         )
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))

@@ -88,7 +88,7 @@ import Vocabulary
                     key: job.key,
                     expecting: .any,
                     uid: job.uid,
-                    change: .put(body: [1], gate: Bench.gate())
+                    change: .put(body: [1], policy: Bench.policy())
                 )
             },
             id: RequestID("1"),
@@ -125,7 +125,7 @@ import Vocabulary
                 key: key,
                 expecting: .any,
                 uid: UID("c"),
-                change: .put(body: [body], gate: nil)
+                change: .put(body: [body], policy: nil)
             )
         }
         let first = try await bench.other.commit([edit(1)], id: RequestID("1"), author: "ann")
@@ -193,7 +193,7 @@ import Vocabulary
     @Test(.tags(.integration))
     func `notice whatever another one did to a job they remember`() async throws {
         let bench = try PostgresBench()
-        let job = try await bench.put(gate: Bench.gate(.forbid, retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.forbid, retries: 1))
         bench.clock.advance(by: .seconds(3_600))
         let mine = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
         let theirs = try await bench.other.openSession(Bench.node("b"), term: .seconds(10))
@@ -231,7 +231,7 @@ import Vocabulary
     @Test(.tags(.integration))
     func `end no run by what they knew of it before somebody killed it`() async throws {
         let bench = try PostgresBench()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
         let item = try await bench.next(job)
@@ -310,7 +310,7 @@ import Vocabulary
                 key: Bench.key("job-\(number)"),
                 expecting: .any,
                 uid: UID("uid-\(number)"),
-                change: .put(body: [], gate: Bench.gate(.allow(limit: nil)))
+                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
             )
         }
         let jobs = try await stores[0].commit(edits, id: RequestID("jobs"), author: "ann").records
@@ -325,7 +325,7 @@ import Vocabulary
                     key: ObjectKey(tenant: "default", kind: .calendar, name: "c"),
                     expecting: .any,
                     uid: UID("c"),
-                    change: .put(body: [UInt8(number % 200)], gate: nil)
+                    change: .put(body: [UInt8(number % 200)], policy: nil)
                 )
                 _ = try await stores[1].commit([edit], id: RequestID("e\(number)"), author: "ann")
                 let run = try await stores[2].runs(RunFilter()).first
@@ -375,7 +375,7 @@ import Vocabulary
     func `close a session that leaves very much behind`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put(
-            gate: Bench.gate(.allow(limit: nil), nodeLoss: .retry(limit: 1))
+            policy: Bench.policy(.allow(limit: nil), nodeLoss: .retry(limit: 1))
         )
         bench.clock.advance(by: .seconds(7_200))
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))

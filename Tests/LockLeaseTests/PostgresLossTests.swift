@@ -86,7 +86,7 @@ import Vocabulary
     @Test(.tags(.integration))
     func `of a finish, a trigger, a kill or an edit is found out in the same way`() async throws {
         let bench = try PostgresBench()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
         let item = try await bench.next(job)
@@ -122,7 +122,7 @@ import Vocabulary
             key: Bench.key("other"),
             expecting: .absent,
             uid: UID("u"),
-            change: .put(body: [1], gate: Bench.gate())
+            change: .put(body: [1], policy: Bench.policy())
         )
         let batch = try await bench.again {
             try await $0.commit([edit], id: RequestID("3"), author: "ann")

@@ -23,7 +23,7 @@ import Vocabulary
         )
         let now = Bench.start.unixMilliseconds
         for name in ["0", "1", "2"] {
-            _ = try await bench.put(name, gate: Bench.gate(keep: 10_000))
+            _ = try await bench.put(name, policy: Bench.policy(keep: 10_000))
         }
         try admin.execute(
             """

@@ -9,7 +9,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let (session, job) = (
-            try await bench.session(), try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+            try await bench.session(), try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         )
         try await bench.other.post([RunQuota(running: 0, starts: 0).write(for: "another")])
         let first = try await bench.run(session, job)

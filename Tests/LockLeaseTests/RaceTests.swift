@@ -46,7 +46,7 @@ import Vocabulary
                 key: Bench.key("job-\(index)"),
                 expecting: .absent,
                 uid: UID("uid-\(index)"),
-                change: .put(body: [], gate: Bench.gate(.allow(limit: nil)))
+                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
             )
         }
         return try await store.commit(edits, id: RequestID("jobs"), author: "ann").records

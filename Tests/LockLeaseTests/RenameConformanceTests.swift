@@ -3,14 +3,14 @@ import Testing
 import Vocabulary
 
 @Suite struct `A rename in the store` {
-    private let gate = Bench.gate(.allow(limit: nil))
+    private let policy = Bench.policy(.allow(limit: nil))
 
     private func edit(renaming job: ObjectRecord, to name: String) -> ObjectEdit {
         ObjectEdit(
             key: Bench.key(name),
             expecting: .renaming(from: job.key.name, job.version),
             uid: job.uid,
-            change: .put(body: job.body, gate: gate)
+            change: .put(body: job.body, policy: policy)
         )
     }
 
@@ -18,8 +18,8 @@ import Vocabulary
     func `keeps the job's work, and the fences of both names`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let old = try await bench.put("old", gate: gate)
-        let namesake = try await bench.put("new", gate: gate)
+        let old = try await bench.put("old", policy: policy)
+        let namesake = try await bench.put("new", policy: policy)
         _ = try await bench.run(session, namesake, at: 10)
         let theirs = try await bench.run(session, namesake, from: 10, at: 20)
         let open = try await bench.run(session, old, at: 60)

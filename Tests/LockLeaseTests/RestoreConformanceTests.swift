@@ -39,7 +39,7 @@ import Vocabulary
     @discardableResult
     private func restore(_ record: ObjectRecord, into bench: Bench) async throws -> ObjectRecord {
         let edit = SavedObject(record, cursor: Bench.at(120))
-            .edit(from: mark, gate: Bench.gate(nodeLoss: .retry(limit: 3)))
+            .edit(from: mark, policy: Bench.policy(nodeLoss: .retry(limit: 3)))
         return try await bench.store.commit([edit], id: bench.request(), author: "li").records[0]
     }
 

@@ -22,7 +22,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let grant = try await bench.run(session, bench.put(gate: Bench.gate(retries: 1)))
+        let grant = try await bench.run(session, bench.put(policy: Bench.policy(retries: 1)))
         bench.clock.advance(by: .seconds(2))
         let first = try await bench.finish(session, grant, as: .failed)
         guard case .recorded(retry: .some) = first else { throw Missing(what: "a retry") }
@@ -56,7 +56,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(retries: 2))
+        let job = try await bench.put(policy: Bench.policy(retries: 2))
         var grant = try await bench.run(session, job)
         for state in [RunState.failed, .timedOut] {
             try await bench.finish(session, grant, as: state, retryDelay: .seconds(7))
@@ -78,7 +78,7 @@ import Vocabulary
     func `that succeeded or was killed is not retried`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 5))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 5))
         let good = try await bench.run(session, job)
         #expect(try await bench.finish(session, good) == .recorded(retry: nil))
         let killed = try await bench.run(session, job, from: 60, at: 120)
@@ -89,7 +89,7 @@ import Vocabulary
     func `of a deleted job is not retried`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let grant = try await bench.run(session, bench.put(gate: Bench.gate(retries: 5)))
+        let grant = try await bench.run(session, bench.put(policy: Bench.policy(retries: 5)))
         try await bench.delete()
         #expect(try await bench.finish(session, grant, as: .failed) == .recorded(retry: nil))
     }
@@ -123,7 +123,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 5))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 5))
         let grant = try await bench.run(session, job)
         try await bench.finish(session, grant, as: .failed)
         let other = try await bench.run(session, job, from: 60, at: 120)
@@ -140,7 +140,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let (dead, taker) = (try await bench.session("a"), try await bench.session("b"))
-        let job = try await bench.put(gate: Bench.gate(nodeLoss: .retry(limit: 5)))
+        let job = try await bench.put(policy: Bench.policy(nodeLoss: .retry(limit: 5)))
         let grant = try await bench.run(dead, job)
         _ = try await bench.store.kill(bench.order(grant.run))
         try await bench.expire(dead)
@@ -152,7 +152,7 @@ import Vocabulary
     func `is listed newest first, by page and by filter`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         var grants: [Grant] = []
         for minute: Int64 in 1...5 {
             grants.append(
@@ -187,7 +187,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), keep: 2))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), keep: 2))
         var grants: [Grant] = []
         for minute: Int64 in 1...5 {
             grants.append(
@@ -212,7 +212,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), keep: 2))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), keep: 2))
         var ids: [RunID] = []
         for minute: Int64 in 1...6 {
             let grant = try await bench.run(session, job, from: minute * 60 - 60, at: minute * 60)
@@ -229,7 +229,7 @@ import Vocabulary
     func `of a new job stays above the fences of a pruned one`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let old = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let old = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         bench.advance(to: 180)
         let grants = try await bench.claim(session, bench.item(old, runs: [60, 120, 180])).grants
         for grant in grants { try await bench.finish(session, grant) }

@@ -72,7 +72,7 @@ import Vocabulary
         in backEnd: BackEnd
     ) async throws -> (Bench, UID) {
         let bench = try Bench(backEnd)
-        let job = try await bench.put(gate: Bench.gate(keep: keep))
+        let job = try await bench.put(policy: Bench.policy(keep: keep))
         let runs = (1...count).map { second in
             var run = RunRecord(
                 id: RunID(bench.fresh("run-")),

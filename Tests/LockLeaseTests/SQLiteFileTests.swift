@@ -23,7 +23,7 @@ import Vocabulary
             key: Bench.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [1, 2], gate: Bench.gate())
+            change: .put(body: [1, 2], policy: Bench.policy())
         )
         let batch = try await first.commit([edit], id: bench.request(), author: "ann")
         let identity = try await first.identify()
@@ -72,7 +72,7 @@ import Vocabulary
                 key: Bench.key("job"),
                 expecting: .any,
                 uid: UID("uid"),
-                change: .put(body: [], gate: Bench.gate())
+                change: .put(body: [], policy: Bench.policy())
             )
             _ = try await store.commit([edit], id: RequestID("\(round)"), author: "ann")
             let kept = try count()[0]
@@ -298,7 +298,7 @@ import Vocabulary
                 key: ObjectKey(tenant: "default", kind: .template, name: "\(prefix)-\(index)"),
                 expecting: .absent,
                 uid: UID("uid-\(prefix)-\(index)"),
-                change: .put(body: [UInt8](repeating: 7, count: 1_000), gate: nil)
+                change: .put(body: [UInt8](repeating: 7, count: 1_000), policy: nil)
             )
             _ = try await store.commit([edit], id: RequestID("\(prefix)-\(index)"), author: "ann")
         }

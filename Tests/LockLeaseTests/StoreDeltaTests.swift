@@ -19,7 +19,7 @@ extension Changes {
             key: Bench.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [], gate: Bench.gate(retries: 1))
+            change: .put(body: [], policy: Bench.policy(retries: 1))
         )
         let batch = try model.commit([edit], id: RequestID("1"), author: "a", at: Bench.start)
         let session = try model.openSession(

@@ -10,9 +10,9 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerBench(backEnd)
-        try await timers.change(.set(modified(timers.setting(0)) { $0.stamp = 0 }), "body")
+        try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
         var again = timers.setting(0)
-        again.alias = TimerSetting.Alias(TimerKey("body"), stamp: 77)
+        again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(3_600)
         #expect(try await timers.change(.set(again), "id") == .kept)
         try await timers.end(timers.take())

@@ -30,7 +30,7 @@ struct TimerBench {
     /// Due `seconds` after the bench's start.
     func setting(_ seconds: Int64, _ payload: String = "", replacing: Bool = false) -> TimerSetting
     {
-        var setting = TimerSetting(.at(Bench.at(seconds)), stamp: stamps.next())
+        var setting = TimerSetting(.at(Bench.at(seconds)), requestToken: stamps.next())
         setting.data.payload = payload
         setting.replaces = replacing
         return setting

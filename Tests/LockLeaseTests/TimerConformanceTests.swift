@@ -22,7 +22,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `starts once, not before its time, with its data`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(backEnd)
-        var setting = TimerSetting(.after(.seconds(5)), stamp: 1)
+        var setting = TimerSetting(.after(.seconds(5)), requestToken: 1)
         setting.data = TimerData(payload: #"{"order":1}"#, parameters: ["shop": "north"])
         #expect(try await timers.change(.set(setting), "a/b é") == .created)
         timers.bench.clock.advance(by: .milliseconds(4_999))
@@ -84,7 +84,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerBench(backEnd)
-        var first = TimerSetting(.after(.zero), stamp: 99)
+        var first = TimerSetting(.after(.zero), requestToken: 99)
         first.replaces = true
         try await timers.change(.set(first))
         let running = try await timers.take()

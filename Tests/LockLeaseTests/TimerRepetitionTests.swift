@@ -11,7 +11,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerBench(backEnd)
         var change = TimerChange(.cancel, TimerKey("k"))
-        change.stamp = 0xC1
+        change.requestToken = 0xC1
         let cancel = TimerOrder.Action.change([change], revision: timers.revision, capacity: .max)
         try await timers.set()
         if hasStarted { _ = try await timers.claim() }

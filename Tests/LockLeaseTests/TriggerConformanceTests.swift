@@ -27,7 +27,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `by hand names an instant of its own`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
         var instants: Set<Instant> = []
         for _ in 0..<5 {
             let trigger = try await bench.store.trigger(
@@ -44,7 +44,7 @@ import Vocabulary
     func `waits in sight of whoever asks for its job, due or not`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: 1)))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: 1)))
         let first = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         let second = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         _ = try await bench.claim(session, bench.item(job, first)).grant()
@@ -65,7 +65,7 @@ import Vocabulary
     func `can be taken back until somebody claims it`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.queue))
+        let job = try await bench.put(policy: Bench.policy(.queue))
         let first = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         let second = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         #expect(try await bench.store.cancel(second.id, of: UID("other")) == nil)
@@ -106,7 +106,7 @@ import Vocabulary
     func `by hand is refused while a run forbids it`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.forbid))
+        let job = try await bench.put(policy: Bench.policy(.forbid))
         let grant = try await bench.run(session, job)
         await #expect(throws: StoreError.jobBusy(grant.run)) {
             try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
@@ -124,8 +124,8 @@ import Vocabulary
     func `by hand waits under queue and kills under replace`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let queue = try await bench.put("queue", gate: Bench.gate(.queue))
-        let replace = try await bench.put("replace", gate: Bench.gate(.replace))
+        let queue = try await bench.put("queue", policy: Bench.policy(.queue))
+        let replace = try await bench.put("replace", policy: Bench.policy(.replace))
         let queued = try await bench.run(session, queue)
         let replaced = try await bench.run(session, replace)
         for job in [queue, replace] {
@@ -143,11 +143,11 @@ import Vocabulary
     func `starts a paused job only if it came by hand`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(retries: 1))
+        let job = try await bench.put(policy: Bench.policy(retries: 1))
         let failed = try await bench.run(session, job)
         try await bench.finish(session, failed, as: .failed)
         let retry = try #require(await bench.due().first)
-        let paused = try await bench.put(gate: Bench.gate(retries: 1, isEnabled: false))
+        let paused = try await bench.put(policy: Bench.policy(retries: 1, isEnabled: false))
         #expect(try await bench.due().isEmpty)
         #expect(try await bench.claim(session, bench.item(paused, retry)) == .disabled)
         let manual = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
@@ -155,7 +155,7 @@ import Vocabulary
         let grant = try await bench.claim(session, bench.item(paused, manual)).grant()
         try await bench.finish(session, grant)
         let pulse = try await bench.store.pulse().triggers
-        _ = try await bench.put(gate: Bench.gate(retries: 1))
+        _ = try await bench.put(policy: Bench.policy(retries: 1))
         #expect(try await bench.store.pulse().triggers > pulse)
         #expect(try await bench.due() == [retry])
     }
@@ -166,7 +166,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
+        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
         let failed = try await bench.run(session, job)
         try await bench.finish(session, failed, as: .failed, retryDelay: .seconds(30))
         bench.clock.advance(by: .seconds(30))
@@ -175,7 +175,7 @@ import Vocabulary
         let early = try await bench.claim(session, bench.item(job, retry))
         #expect(early == .early(clock: Bench.at(60)))
         bench.clock.advance(by: .seconds(30))
-        let new = try await bench.put(body: "[]", gate: Bench.gate(.allow(limit: nil)))
+        let new = try await bench.put(body: "[]", policy: Bench.policy(.allow(limit: nil)))
         #expect(
             try await bench.claim(session, bench.item(job, retry))
                 == .stale(current: new.revision)
@@ -198,7 +198,7 @@ import Vocabulary
     func `of one job does not hide those of others`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let many = try await bench.put("many", gate: Bench.gate(.queue))
+        let many = try await bench.put("many", policy: Bench.policy(.queue))
         let one = try await bench.put("one")
         bench.advance(to: 600)
         let missed = bench.item(many, runs: [60, 120, 180, 240], cause: .catchUp)
@@ -216,7 +216,7 @@ import Vocabulary
         let bench = try Bench(backEnd)
         var expected: [Trigger] = []
         for (name, count) in [("stuck", 5), ("also-stuck", 3), ("new", 1)] {
-            let job = try await bench.put(name, gate: Bench.gate(.allow(limit: nil)))
+            let job = try await bench.put(name, policy: Bench.policy(.allow(limit: nil)))
             for number in 1...count {
                 let start = try await bench.store.trigger(
                     job.key,

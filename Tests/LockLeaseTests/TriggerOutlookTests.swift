@@ -11,7 +11,7 @@ import Vocabulary
     ) async throws {
         let bench = try Bench(backEnd)
         let session = try await bench.session()
-        let run = try await bench.run(session, bench.put(gate: Bench.gate(retries: 1)))
+        let run = try await bench.run(session, bench.put(policy: Bench.policy(retries: 1)))
         try await bench.finish(session, run, as: .failed, retryDelay: .seconds(10))
         let due = Bench.at(70)
         bench.clock.step = .milliseconds(1)

@@ -30,7 +30,7 @@ struct `Members as a master tells of them` {
                 key: ObjectKey(tenant: "default", kind: .pool, name: "pool-\(number)"),
                 expecting: .absent,
                 uid: UID("pool-\(number)"),
-                change: .put(body: Array("{}".utf8), gate: nil)
+                change: .put(body: Array("{}".utf8), policy: nil)
             )
             _ = try await yard.store.commit([edit], id: RequestID("\(number)"), author: "li")
         }

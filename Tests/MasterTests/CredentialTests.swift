@@ -60,7 +60,7 @@ struct `Credentials in edits` {
             key: ObjectKey(tenant: "default", kind: .job, name: "a"),
             expecting: .absent,
             uid: UID("a"),
-            change: .put(body: body, gate: JobGate(try JobDocument.decodeBody(body)))
+            change: .put(body: body, policy: ClaimPolicy(try JobDocument.decodeBody(body)))
         )
         _ = try await yard.store.commit([edit], id: RequestID("a"), author: "li")
         #expect(try await apply("job", spec.with(["owner": "ada"]), in: yard).status == 200)

@@ -34,7 +34,7 @@ struct `What is accepted` {
             key: ObjectKey(tenant: "default", kind: kind, name: "a"),
             expecting: .absent,
             uid: UID("u"),
-            change: .put(body: Array(body.utf8), gate: kind == .job ? JobGate(job) : nil)
+            change: .put(body: Array(body.utf8), policy: kind == .job ? ClaimPolicy(job) : nil)
         )
         #expect(StoredBodyCheck.errors(of: edit).map(\.pointer) == [place])
     }
@@ -46,7 +46,7 @@ struct `What is accepted` {
             key: ObjectKey(tenant: "default", kind: .job, name: name),
             expecting: .any,
             uid: UID(name),
-            change: .put(body: Array(body.utf8), gate: JobGate(Job(spec: spec)))
+            change: .put(body: Array(body.utf8), policy: ClaimPolicy(Job(spec: spec)))
         )
         _ = try await yard.store.commit([edit], id: RequestID(name), author: "li")
         try await requireEventually { try await yard.names().contains(name) }

@@ -84,12 +84,12 @@ import Vocabulary
             let key = ObjectKey(tenant: "default", kind: .job, name: name)
             let record = try #require(try await yard.store.object(key))
             let padding = [UInt8](repeating: 0x20, count: Limits.unpagedJobsBytes / 3)
-            let gate = JobGate(try JobDocument.decodeBody(record.body))
+            let policy = ClaimPolicy(try JobDocument.decodeBody(record.body))
             let edit = ObjectEdit(
                 key: key,
                 expecting: .any,
                 uid: record.uid,
-                change: .put(body: record.body + padding, gate: gate)
+                change: .put(body: record.body + padding, policy: policy)
             )
             _ = try await yard.store.commit([edit], id: RequestID(name), author: "li", posting: [])
         }

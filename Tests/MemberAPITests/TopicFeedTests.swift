@@ -207,7 +207,7 @@ import Vocabulary
 
     /// Claims one run of each job in one commit, and ends them in another.
     private func run(_ names: String..., tenant: String = "default") async throws {
-        let gate = JobGate(
+        let policy = ClaimPolicy(
             isEnabled: true,
             overlap: .allow(limit: nil),
             retries: RetryPolicy(),
@@ -219,7 +219,7 @@ import Vocabulary
                 key: ObjectKey(tenant: tenant, kind: .job, name: name),
                 expecting: .any,
                 uid: UID("uid-\(name)"),
-                change: .put(body: [], gate: gate)
+                change: .put(body: [], policy: policy)
             )
         }
         let id = RequestID(names.joined())

@@ -87,7 +87,7 @@ extension ManifestKind {
             key: ObjectKey(tenant: "acme", kind: .job, name: "late"),
             expecting: .absent,
             uid: Editor.newUID(),
-            change: .put(body: body, gate: JobGate(job))
+            change: .put(body: body, policy: ClaimPolicy(job))
         )
         _ = try await workshop.store.commit([edit], id: RequestID("r"), author: "ada")
         try await apply([self.job("kept")], SetAssignment("shop"), pruning: [.job])

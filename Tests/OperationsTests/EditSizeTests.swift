@@ -24,7 +24,7 @@ import Vocabulary
             key: record.key,
             expecting: .any,
             uid: record.uid,
-            change: .put(body: body, gate: JobGate(job))
+            change: .put(body: body, policy: ClaimPolicy(job))
         )
         _ = try await shop.store.commit([edit], id: .random, author: "li")
     }
@@ -88,7 +88,7 @@ import Vocabulary
             key: b.key,
             expecting: .any,
             uid: b.uid,
-            change: .put(body: body, gate: JobGate(try Editor.decode(b)))
+            change: .put(body: body, policy: ClaimPolicy(try Editor.decode(b)))
         )
         _ = try await shop.store.commit([edit], id: .random, author: "li")
         let problem = await refusal([manifest("c", ["after": "a", "schedule": "@daily"])])
@@ -115,7 +115,7 @@ import Vocabulary
                 key: ObjectKey(tenant: "acme", kind: .calendar, name: name),
                 expecting: .absent,
                 uid: Editor.newUID(),
-                change: .put(body: body, gate: nil)
+                change: .put(body: body, policy: nil)
             )
             _ = try await shop.store.commit([edit], id: .random, author: "li")
         }

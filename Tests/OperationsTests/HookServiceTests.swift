@@ -60,13 +60,13 @@ import Vocabulary
     private func change(
         _ operation: TimerItem.Operation,
         _ key: String,
-        stamp: UInt64? = nil
+        requestToken: UInt64? = nil
     ) async throws -> TimerResponse.Result {
         try await operations.timers.changeTimers(
             of: "a",
             [TimerItem(operation, key)],
             as: .editor,
-            stamp: stamp
+            requestToken: requestToken
         )[0].result
     }
 
@@ -83,8 +83,10 @@ import Vocabulary
         #expect(try await states() == [.failed: 1])
         try await Self.apply(["key": "/id"], in: shop)
         if isResentFirst { #expect(await send(body) == ("accepted", "e1")) }
-        #expect(try await change(.retry, key, stamp: 7) == (isResentFirst ? .kept : .retried))
-        #expect(try await change(.retry, key, stamp: 7) == .retried)
+        #expect(
+            try await change(.retry, key, requestToken: 7) == (isResentFirst ? .kept : .retried)
+        )
+        #expect(try await change(.retry, key, requestToken: 7) == .retried)
         #expect(try await change(.rerun, key) == .refused)
         #expect(await send(body) == ("repeated", "e1"))
         #expect(try await states() == [.waiting: 1, .cancelled: 1])

@@ -45,7 +45,7 @@ import Vocabulary
             key: key,
             expecting: .absent,
             uid: Editor.newUID(),
-            change: .put(body: JSON.bytes(["spec": spec]), gate: nil)
+            change: .put(body: JSON.bytes(["spec": spec]), policy: nil)
         )
         _ = try await operations.editor.change([edit], as: .editor, .once)
         let manifest: Value = ["kind": "channel", "name": "old", "spec": spec]

@@ -198,7 +198,7 @@ extension Workshop {
         try await workshop.secret("db", ["value": "old"])
         let sealed = EncryptedValues.encrypt(["value": "new"], for: key, by: workshop.fleet.vault)
         try await commit(
-            .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), gate: nil)
+            .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), policy: nil)
         )
         #expect(await given(in: "acme") == ["db": "new"])
     }
@@ -215,7 +215,7 @@ extension Workshop {
         let vault = Vault(.random())
         let sealed = EncryptedValues.encrypt(["value": "new"], for: key, by: vault)
         try await commit(
-            .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), gate: nil)
+            .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), policy: nil)
         )
         let values = await given(in: "acme") { workshop.fleet.keys.withLock { $0 = vault } }
         #expect(values == ["db": "new"])

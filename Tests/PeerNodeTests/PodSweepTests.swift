@@ -15,7 +15,7 @@ import Vocabulary
     /// The run `r1` is open.
     init() async throws {
         let key = ObjectKey(tenant: "default", kind: .job, name: "a")
-        let gate = JobGate(Job(spec: JobSpec(task: .pod(PodTask(anyOf: "prod")))))
+        let gate = ClaimPolicy(Job(spec: JobSpec(task: .pod(PodTask(anyOf: "prod")))))
         let edit = ObjectEdit(
             key: key,
             expecting: .any,

@@ -139,7 +139,7 @@ final class Simulation {
                     key: key,
                     expecting: .any,
                     uid: UID(Digest(high: StableHash.of(name), low: 1).description),
-                    change: .put(body: Array("\(job)".utf8), gate: JobGate(job))
+                    change: .put(body: Array("\(job)".utf8), policy: ClaimPolicy(job))
                 )
             ],
             id: RequestID("edit \(name) \(order)"),

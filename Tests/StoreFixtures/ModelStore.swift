@@ -262,6 +262,6 @@ extension ModelStore {
 
     /// Lets the job have any number of concurrent runs, regardless of its overlap policy.
     package mutating func forgeCapacity(of job: UID) {
-        model.jobs[job]?.cursor.gate.overlap = .allow(limit: nil)
+        model.jobs[job]?.cursor.policy.overlap = .allow(limit: nil)
     }
 }

@@ -34,7 +34,7 @@ extension StoreModel {
         let closed = runs.values.map(\.record).filter { !$0.state.isOpen }
         var removed = 0
         for (uid, records) in Dictionary(grouping: closed, by: \.key.job) {
-            guard let keep = jobs[uid]?.cursor.gate.keep else { continue }
+            guard let keep = jobs[uid]?.cursor.policy.keep else { continue }
             var trim = RunPruner(keeping: keep.runs, for: keep.age, at: now)
             for run in records.sorted(by: { $0.id > $1.id })
             where trim.shouldPrune(

@@ -104,7 +104,7 @@ struct AgentEditor {
             uid: UID("uid-\(number % 200)"),
             change: .put(
                 body: body(bytes),
-                gate: JobGate(
+                policy: ClaimPolicy(
                     isEnabled: true,
                     overlap: .forbid,
                     retries: RetryPolicy(),

@@ -57,7 +57,7 @@ enum RaceJobs {
             uid: uid(number),
             change: .put(
                 body: body(number),
-                gate: JobGate(
+                policy: ClaimPolicy(
                     isEnabled: true,
                     overlap: .forbid,
                     retries: RetryPolicy(),

@@ -123,7 +123,7 @@ final class NodeCluster: Sendable {
                     key: ObjectKey(tenant: "default", kind: .job, name: item.name),
                     expecting: .absent,
                     uid: item.uid,
-                    change: .put(body: JobDocument.encodeBody(job), gate: JobGate(job))
+                    change: .put(body: JobDocument.encodeBody(job), policy: ClaimPolicy(job))
                 )
             }
             let first = part.first?.name ?? ""

@@ -58,7 +58,7 @@ struct Claimant {
     }
 
     private func makeJobs() async throws -> [ObjectRecord] {
-        let gate = JobGate(
+        let policy = ClaimPolicy(
             isEnabled: true,
             overlap: .allow(limit: nil),
             retries: RetryPolicy(),
@@ -70,7 +70,7 @@ struct Claimant {
                 key: ObjectKey(tenant: "default", kind: .job, name: "\(name)-\(number)"),
                 expecting: .any,
                 uid: UID("0123456789abcdef\(name)\(number)"),
-                change: .put(body: [], gate: gate)
+                change: .put(body: [], policy: policy)
             )
         }
         let id = RequestID("jobs-\(name)")

@@ -46,7 +46,7 @@ enum RaceJobs {
         var keep = Retention()
         keep.runs = 10_000_000
         keep.age = .seconds(86_400 * 365)
-        let gate = JobGate(
+        let policy = ClaimPolicy(
             isEnabled: isEnabled,
             overlap: plan.overlap,
             retries: retries,
@@ -57,7 +57,7 @@ enum RaceJobs {
             key: ObjectKey(tenant: tenant, kind: .job, name: plan.name),
             expecting: .any,
             uid: UID("uid-\(plan.name)"),
-            change: .put(body: Array("{\"edit\":\(body)}".utf8), gate: gate)
+            change: .put(body: Array("{\"edit\":\(body)}".utf8), policy: policy)
         )
     }
 

@@ -7,7 +7,7 @@ package import Platform
 /// A member's server, which listens before the rest starts because its port must be advertised.
 package struct MemberServer: Sendable {
     /// Rejects requests until it is opened with a router.
-    package let gate = RouterGate()
+    package let router = DeferredRouter()
     /// Where others dial this member, `host:port`.
     package let address: String
     /// The server's certificates; `nil` if it serves plain HTTP.
@@ -33,10 +33,10 @@ package struct MemberServer: Sendable {
         server = try HTTPServer(
             settings: HTTPServerSettings(listen: settings.listen),
             certificates: certificates
-        ) { [gate] in
-            await gate.respond($0)
-        } onOversized: { [gate] in
-            gate.oversizedReader(for: $0)
+        ) { [router] in
+            await router.respond($0)
+        } onOversized: { [router] in
+            router.oversizedReader(for: $0)
         }
         address = MemberAddress.advertised(by: settings, boundPort: server.port)
     }

@@ -29,7 +29,7 @@ package enum RunnerProcess {
         defer { loop.stop() }
         let sink = try settings.logStore.sink(
             dataFolder: settings.dataFolder,
-            reread: settings.logStoreSetting().current
+            currentURL: settings.logStoreSetting().current
         )
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }

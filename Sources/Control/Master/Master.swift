@@ -41,7 +41,10 @@ package struct Master: Sendable {
         let context = try await make(settings, api, server: server, log: log) { queue.yield($0) }
         // Tokens are in the job list, so sign-in needs an up-to-date replica.
         _ = await context.tailer.catchUp()
-        server.gate.open(MasterAPI.router(context), onOversized: context.operations.oversizedReader)
+        server.router.open(
+            MasterAPI.router(context),
+            onOversized: context.operations.oversizedReader
+        )
         return Master(context: context, server: server, positions: positions)
     }
 

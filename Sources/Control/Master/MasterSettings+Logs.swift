@@ -37,7 +37,7 @@ extension MasterSettings {
             members: { [gossip = services.gossip] in gossip.members },
             client: client,
             shared: try sharedLogStore.map {
-                try PostgresLogReader(url: $0.initial, reread: $0.current)
+                try PostgresLogReader(url: $0.initial, currentURL: $0.current)
             }
         )
     }

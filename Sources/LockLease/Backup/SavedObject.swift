@@ -17,17 +17,17 @@ package struct SavedObject: Equatable, Sendable {
     ///
     /// It conflicts with any object of the same name, even a deleted one. The same commit skips a
     /// job's scheduled times from ``cursor`` until now with the reason `history`, and raises its
-    /// fencing token. A job without a `gate` (the settings by which the store decides claims)
+    /// fencing token. A job without a `policy` (the settings by which the store decides claims)
     /// starts no runs until it is edited.
-    package func edit(from backup: BackupIdentity, gate: JobGate?) -> ObjectEdit {
-        let gate = record.key.kind == .job && !record.isDeleted ? gate ?? .closed : nil
+    package func edit(from backup: BackupIdentity, policy: ClaimPolicy?) -> ObjectEdit {
+        let policy = record.key.kind == .job && !record.isDeleted ? policy ?? .closed : nil
         var edit = ObjectEdit(
             key: record.key,
             expecting: .absent,
             uid: record.uid,
-            change: record.isDeleted ? .delete : .put(body: record.body, gate: gate)
+            change: record.isDeleted ? .delete : .put(body: record.body, policy: policy)
         )
-        edit.origin = ObjectOrigin(saved: self, gate: gate, backup: backup)
+        edit.origin = ObjectOrigin(saved: self, policy: policy, backup: backup)
         return edit
     }
 }

@@ -41,7 +41,7 @@ extension StoreModel {
 
     /// Counts an attempt that the store has opened without a claim.
     mutating func recordAttempt(_ key: RunKey) {
-        guard job(key.job)?.gate.flow != nil else { return }
+        guard job(key.job)?.policy.flow != nil else { return }
         var step = step(key.job, key.scheduledTime)
         step.attempt = max(step.attempt, key.attempt)
         save(step, key.job, key.scheduledTime)
@@ -58,7 +58,8 @@ extension StoreModel {
         at now: Instant
     ) {
         self.now = now
-        guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isShard
+        guard let job = jobs[key.job]?.cursor, !job.isDeleted,
+            job.policy.flow != nil || cause.isShard
         else { return }
         var step = step(job.uid, key.scheduledTime)
         step.lastRun = run ?? step.lastRun
@@ -78,7 +79,7 @@ extension StoreModel {
     /// Removes a trigger, and ends the step that was waiting for it.
     mutating func withdraw(_ trigger: Trigger) {
         pending[trigger.id] = nil
-        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isShard else {
+        guard jobs[trigger.key.job]?.cursor.policy.flow != nil || trigger.cause.isShard else {
             return
         }
         var step = step(trigger.key.job, trigger.key.scheduledTime)

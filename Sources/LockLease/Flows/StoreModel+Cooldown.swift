@@ -37,7 +37,7 @@ package struct Cooldown: StoreEncodable {
 extension StoreModel {
     /// Starts the cooldown of the job of `run`, if it has one.
     mutating func beginCooldown(after run: RunRecord) {
-        guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.gate.flow?.cooldown != nil
+        guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.policy.flow?.cooldown != nil
         else { return }
         updateCooldown(of: job) { [now] in $0.lastEnd = now }
     }
@@ -72,13 +72,13 @@ extension StoreModel {
 
     /// Records whether the latest start was a backfill, so that other starts get their turn.
     mutating func recordStartKind(of cause: Cause, _ job: JobCursor) {
-        guard job.gate.flow?.cooldown != nil, !cause.isShard else { return }
+        guard job.policy.flow?.cooldown != nil, !cause.isShard else { return }
         updateCooldown(of: job) { $0.wasBackfill = cause.isBackfill }
     }
 
     /// Moves up starts that were deferred by a longer cooldown than `job` has now.
     mutating func shortenCooldown(of job: JobCursor) {
-        guard job.gate.flow?.defersStart == true else { return }
+        guard job.policy.flow?.defersStart == true else { return }
         let end = cooldownEnd(of: job) ?? now
         let later = triggers(of: job.uid).filter {
             $0.notBefore > end && $0.cause != .after && !$0.cause.isShard
@@ -110,7 +110,7 @@ extension StoreModel {
     }
 
     private mutating func cooldownEnd(of job: JobCursor) -> Instant? {
-        guard let length = job.gate.flow?.cooldown else { return nil }
+        guard let length = job.policy.flow?.cooldown else { return nil }
         let end = cooldown(of: job).end(of: length, at: now)
         return end > now ? end : nil
     }

@@ -68,8 +68,8 @@ extension StoreModel {
     /// call that requests a fact.
     @discardableResult
     mutating func enterFlow(of job: JobCursor) -> Bool {
-        if job.gate.flow != nil { require(.ledger(StepIndex.key(job.uid))) }
-        return job.gate.flow != nil
+        if job.policy.flow != nil { require(.ledger(StepIndex.key(job.uid))) }
+        return job.policy.flow != nil
     }
 
     /// Returns the job unless it is deleted, and requests it if it is not loaded.
@@ -141,5 +141,5 @@ extension RunState {
 
 extension JobCursor {
     /// The job's flow or an empty one, so that running shards continue if an edit removes it.
-    var flow: JobFlow { gate.flow ?? JobFlow() }
+    var flow: JobFlow { policy.flow ?? JobFlow() }
 }

@@ -9,7 +9,7 @@ extension StoreModel {
     /// Its `open`, normally the number of unfinished runs, counts active scheduled times, so that
     /// all shards of one time count once.
     mutating func overlapView(_ job: JobCursor) -> JobCursor {
-        guard job.gate.flow?.defersStart == true else { return job }
+        guard job.policy.flow?.defersStart == true else { return job }
         var job = job
         // With a cooldown any start can wait a long time, and more would pile up behind it.
         let countsAll = job.flow.cooldown != nil
@@ -49,7 +49,7 @@ extension StoreModel {
             return poolRefusal(of: trigger, job)
         }
         guard job.hasCapacity else { return .taken(cursor: job.at) }
-        guard let flow = job.gate.flow else { return nil }
+        guard let flow = job.policy.flow else { return nil }
         guard !job.lacksNodes(in: claimContext) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
             activeTimes(of: job.uid, counting: \.isShard).count >= job.capacity

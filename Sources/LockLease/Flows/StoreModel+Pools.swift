@@ -248,6 +248,6 @@ extension JobCursor {
     package var isInPool: Bool { pool != nil }
 
     var pool: PoolName? {
-        gate.flow?.pool.map { PoolName(ObjectKey(tenant: name.tenant, kind: .pool, name: $0)) }
+        policy.flow?.pool.map { PoolName(ObjectKey(tenant: name.tenant, kind: .pool, name: $0)) }
     }
 }

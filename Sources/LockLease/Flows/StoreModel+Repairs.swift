@@ -68,7 +68,7 @@ extension StoreModel {
     /// Starts the next attempt of `step`, with its previous inputs.
     mutating func restart(_ step: FlowStep, of job: JobCursor, _ time: Instant, by author: String) {
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
-        if job.gate.flow == nil {
+        if job.policy.flow == nil {
             add(key, of: job.name, .manual(by: author), .manual, notBefore: now)
         } else if job.flow.within != nil, step.attempt == 0 || step.phase == .passed {
             // The precondition was never met, so it is evaluated when a node claims this trigger.
@@ -111,7 +111,7 @@ extension StoreModel {
         step.state = order.state
         step.replaceResults(manual: order.results)
         record(order, of: job, step)
-        if job.gate.flow != nil {
+        if job.policy.flow != nil {
             if !step.isStandalone { reopenFollowers(of: job, time) }
             end(step, of: job, time)
             recordBegun(time, of: job)
@@ -150,7 +150,7 @@ extension StoreModel {
 
     /// Returns the step, rebuilt if the job has no flow, since any stored one is then outdated.
     private mutating func currentStep(of job: JobCursor, _ time: Instant) -> FlowStep {
-        job.gate.flow == nil ? rebuiltStep(job.uid, time) : step(job.uid, time)
+        job.policy.flow == nil ? rebuiltStep(job.uid, time) : step(job.uid, time)
     }
 
     /// Whether `job` has an open run or a pending start for the scheduled time `time`.

@@ -8,7 +8,7 @@ package struct JobCursor: Equatable, Sendable {
     package var name: ObjectKey
     package var revision: Revision
     /// The job settings that the store needs to decide claims, such as overlap and retries.
-    package var gate: JobGate
+    package var policy: ClaimPolicy
     /// The digest of the job definition that a node must run after winning a claim.
     package var digest: Digest
     /// The time up to which every scheduled time has been run or skipped.
@@ -24,7 +24,7 @@ package struct JobCursor: Equatable, Sendable {
         uid: UID,
         name: ObjectKey,
         revision: Revision,
-        gate: JobGate,
+        policy: ClaimPolicy,
         digest: Digest,
         at: Instant,
         fence: FencingToken,
@@ -34,7 +34,7 @@ package struct JobCursor: Equatable, Sendable {
         self.uid = uid
         self.name = name
         self.revision = revision
-        self.gate = gate
+        self.policy = policy
         self.digest = digest
         self.at = at
         self.fence = fence
@@ -46,7 +46,7 @@ package struct JobCursor: Equatable, Sendable {
 
     /// How many runs may be open at once.
     var capacity: Int {
-        switch gate.overlap {
+        switch policy.overlap {
         case .forbid, .queue, .replace: 1
         case .allow(let limit): limit ?? .max
         }
@@ -59,7 +59,7 @@ package struct JobCursor: Equatable, Sendable {
     /// Manual starts run even while the job is paused, since they were requested explicitly after
     /// the pause, and so do shards. Everything else waits until the job is resumed, including
     /// retries and backfills: a backfill is many runs, and a pause means that none are wanted.
-    func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
+    func admits(_ cause: Cause) -> Bool { policy.isEnabled || !cause.waitsInPause }
 
     /// Counts a new open run, and returns its fencing token.
     mutating func issueFence() -> FencingToken {
@@ -83,16 +83,19 @@ package struct Lineage: Equatable, Sendable {
     package var losses = 0
 
     /// The next attempt after a run of this lineage ended as `state`, or `nil` if it was the last.
-    func next(after state: RunState, of run: RunID, gate: JobGate) -> (cause: Cause, lineage: Self)?
-    {
+    func next(
+        after state: RunState,
+        of run: RunID,
+        policy: ClaimPolicy
+    ) -> (cause: Cause, lineage: Self)? {
         var lineage = self
         switch state {
         case .failed, .timedOut:
-            guard retries < gate.retries.limit else { return nil }
+            guard retries < policy.retries.limit else { return nil }
             lineage.retries += 1
             return (.retry(of: run), lineage)
         case .lost:
-            guard case .retry(let limit) = gate.nodeLoss, losses < limit else { return nil }
+            guard case .retry(let limit) = policy.nodeLoss, losses < limit else { return nil }
             lineage.losses += 1
             return (.nodeLoss(of: run), lineage)
         case .returned: return (.nodeLoss(of: run), lineage)

@@ -31,11 +31,11 @@ struct OverlapPlan: Equatable {
     ///   - job: The job before the item.
     ///   - isQueued: Whether a trigger of cause `queued` waits for it.
     init(_ planned: [PlannedRun], job: JobCursor, isQueued: Bool) {
-        guard job.gate.overlap != .replace else {
+        guard job.policy.overlap != .replace else {
             replace(planned, open: job.open)
             return
         }
-        let queues = job.gate.overlap == .queue
+        let queues = job.policy.overlap == .queue
         var isQueued = isQueued
         var open = job.open
         for run in planned {

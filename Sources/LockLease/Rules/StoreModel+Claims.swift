@@ -60,7 +60,7 @@ extension StoreModel {
                 return .stale(current: newer)
             }
             guard job.at == from else { return .taken(cursor: job.at) }
-            guard job.gate.isEnabled || runs.isEmpty else { return .disabled }
+            guard job.policy.isEnabled || runs.isEmpty else { return .disabled }
             guard max(to, item.judgedAt ?? to) <= now + tolerance else { return .early(clock: now) }
             var progress = item.catchUp == nil ? nil : catchUpProgress(of: job.uid)
             skips += item.catchUp?.apply(to: &runs, &progress) ?? []
@@ -69,7 +69,7 @@ extension StoreModel {
             }
             let plan = OverlapPlan(runs, job: overlapView(job), isQueued: isQueued)
             let starts =
-                job.gate.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
+                job.policy.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant) else { return .overQuota }
             if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid) }
@@ -125,7 +125,7 @@ extension StoreModel {
         for (planned, verdict) in verdicts {
             let key = RunKey(job: job.uid, scheduledTime: planned.scheduledTime)
             switch verdict {
-            case .start where job.gate.flow?.defersStart == true:
+            case .start where job.policy.flow?.defersStart == true:
                 postpone(key, planned.cause, of: job)
             case .start:
                 grants.append(open(planned.run, key, planned.cause, Lineage(), for: session))
@@ -150,7 +150,7 @@ extension StoreModel {
         guard var job = jobs[uid]?.cursor else {
             preconditionFailure("cannot open a run of missing job \(uid)")
         }
-        let hasStep = job.gate.flow != nil || cause.isShard
+        let hasStep = job.policy.flow != nil || cause.isShard
         let step = hasStep ? begin(key, cause, of: job) : nil
         let node = if case .shard(let owner?) = cause { owner } else { session.node.name }
         let fence = job.issueFence()
@@ -170,8 +170,8 @@ extension StoreModel {
             claimedAt: startOfInterruptedApproval(before: key, cause) ?? now - length
         )
         if let step { record.values = step.values(for: key) }
-        record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
-        record.values.pod = job.gate.flow?.site.map {
+        record.values.outageGrace = job.policy.flow?.outageGrace ?? .zero
+        record.values.pod = job.policy.flow?.site.map {
             PodReference(site: $0, job: job.name.name, run: id)
         }
         runs[id] = StoredRun(record: record, lineage: lineage)
@@ -212,7 +212,7 @@ extension StoreModel {
 
     /// Orders the open runs of `job` killed; returns whether any run got a new order.
     private mutating func killOpenRuns(of job: UID, author: String) -> Bool {
-        if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
+        if let cursor = jobs[job]?.cursor, cursor.policy.flow?.shards != nil {
             for time in activeTimes(of: job, counting: \.isShard) { stop(cursor, time) }
         }
         return killRuns(by: author) { $0.job == job }
@@ -244,7 +244,7 @@ extension StoreModel {
         else { throw .noSuchJob(name) }
         var hasKilled = false
         if job.open > 0 {
-            switch job.gate.overlap {
+            switch job.policy.overlap {
             case .forbid:
                 let running = open { $0.key.job == job.uid }
                 if let run = running.first { throw .jobBusy(run.record.id) }
@@ -254,7 +254,7 @@ extension StoreModel {
         }
         let key = RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid))
         let trigger = add(key, of: name, .manual(by: author), .manual, notBefore: now)
-        if let flow = job.gate.flow {
+        if let flow = job.policy.flow {
             var step = step(job.uid, trigger.key.scheduledTime)
             step.inputs = inputs
             step.startParameters = inputs.under(InputName.parameterPrefix)
@@ -305,7 +305,7 @@ extension StoreModel {
         now = order.requestedAt
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key
-        if jobs[key.job]?.cursor.gate.flow != nil { require(.work(key.job)) }
+        if jobs[key.job]?.cursor.policy.flow != nil { require(.work(key.job)) }
         let next = pending.values.filter { waiting in
             let other = waiting.trigger.key
             let isNextAttempt =

@@ -76,7 +76,7 @@ extension StoreModel {
     private mutating func reopenStep(of run: RunRecord) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
-        guard job.gate.flow != nil || run.cause.isShard else { return true }
+        guard job.policy.flow != nil || run.cause.isShard else { return true }
         var step = step(job.uid, key.scheduledTime)
         guard !step.shards.isStopped else { return false }
         if run.cause.isShard {

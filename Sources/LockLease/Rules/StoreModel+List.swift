@@ -23,7 +23,7 @@ extension StoreModel {
             return ChangeBatch(previous: head, position: head, records: [])
         }
         let revision = Revision(epoch: epoch, sequence: head.revision.sequence + 1)
-        let stamp = EditStamp(revision: revision, at: now, author: author)
+        let commitInfo = CommitInfo(revision: revision, at: now, author: author)
         // Each edit sees the earlier ones, and either all are applied or none.
         var staged: [ObjectKey: ObjectRecord] = [:]
         var records: [ObjectRecord] = []
@@ -32,8 +32,8 @@ extension StoreModel {
         for edit in edits {
             let current = staged[edit.key] ?? objects[edit.key]
             let source = edit.formerKey.flatMap { staged[$0] ?? objects[$0] }
-            let record = try stamp.apply(edit, to: current, renaming: source)
-            if let tombstone = source.map(stamp.tombstone) {
+            let record = try commitInfo.apply(edit, to: current, renaming: source)
+            if let tombstone = source.map(commitInfo.tombstone) {
                 staged[tombstone.key] = tombstone
                 tombstones[records.count] = tombstone
             }
@@ -78,8 +78,8 @@ extension StoreModel {
             preconditionFailure("job \(edit.key) is in the job list, but has no scheduling state")
         }
         // Other jobs may have been waiting for the slots that this job held in its old pool.
-        let pool = before?.gate.flow?.pool
-        let leavesPool = pool != nil && pool != after.gate.flow?.pool
+        let pool = before?.policy.flow?.pool
+        let leavesPool = pool != nil && pool != after.policy.flow?.pool
         let affectsTriggers = leavesPool || hasPending(after.uid)
         if after.isDeleted { pending = pending.filter { $1.trigger.key.job != after.uid } }
         jobs[after.uid, default: Job(cursor: after)].cursor = after

@@ -29,7 +29,7 @@ extension ObjectRecord {
     }
 }
 
-extension EditStamp {
+extension CommitInfo {
     /// Returns the record after `edit`; for a rename, `source` is the record under the old key.
     ///
     /// A renamed job's version is greater than every version that either name has had.
@@ -86,7 +86,7 @@ extension StoreModel {
         guard var left = jobs[job]?.cursor else { return }
         left.uid = tombstone.uid
         left.revision = tombstone.revision
-        left.gate.flow = nil
+        left.policy.flow = nil
         left.open = 0
         left.deletedAt = tombstone.updatedAt
         jobs[left.uid] = Job(cursor: left)

@@ -6,7 +6,7 @@ package import Vocabulary
 struct ObjectOrigin: Equatable, Sendable {
     let saved: SavedObject
     /// The job settings that the store enforces; `nil` for a deleted job or another object.
-    let gate: JobGate?
+    let policy: ClaimPolicy?
     let backup: BackupIdentity
 
     /// Returns the saved record with a revision of this store.
@@ -35,7 +35,7 @@ extension StoreModel {
         job.fence = max(counters.minimumFence, origin.backup.minimumFence(at: now))
         job.revision = record.revision
         job.digest = record.digest
-        if let gate = origin.gate { (job.gate, job.deletedAt) = (gate, nil) }
+        if let policy = origin.policy { (job.policy, job.deletedAt) = (policy, nil) }
         jobs[job.uid, default: Job(cursor: job)].cursor = job
         guard !job.isDeleted, origin.saved.cursor < job.at else { return }
         let unknown = StoreHistory.unknown(from: origin.saved.cursor, through: job.at)
@@ -77,7 +77,7 @@ extension JobCursor {
             uid: uid,
             name: name,
             revision: .zero,
-            gate: .closed,
+            policy: .closed,
             digest: .zero,
             at: since,
             fence: FencingToken(0),
@@ -87,13 +87,13 @@ extension JobCursor {
     }
 }
 
-extension JobGate {
+extension ClaimPolicy {
     /// Placeholder settings that start nothing and keep all runs, for a job whose own are unknown.
     static var closed: Self {
-        var gate = Self(isEnabled: false)
-        gate.keep.runs = Int(Int32.max)
-        gate.keep.age = .seconds(3_650 * 86_400)
-        return gate
+        var policy = Self(isEnabled: false)
+        policy.keep.runs = Int(Int32.max)
+        policy.keep.age = .seconds(3_650 * 86_400)
+        return policy
     }
 }
 

@@ -181,7 +181,11 @@ extension StoreModel {
         // A run with a kill order is never retried, however it ended, because it was meant to stop.
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
             run.record.kill == nil,
-            let next = run.lineage.next(after: completion.state, of: run.record.id, gate: job.gate)
+            let next = run.lineage.next(
+                after: completion.state,
+                of: run.record.id,
+                policy: job.policy
+            )
         {
             let cause =
                 run.record.cause.isKept(after: completion.state) ? run.record.cause : next.cause

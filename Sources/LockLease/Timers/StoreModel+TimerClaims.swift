@@ -32,7 +32,7 @@ extension StoreModel {
             attempt.session = claim.session
             attempt.claimedAt = now
             attempt.ledgerKeys = admission.usageKeys
-            attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
+            attempt.outageGrace = job.policy.flow?.outageGrace ?? .zero
             timer.begin(attempt)
             if timer.buildFallback != .exhausted {
                 let isOlder = claim.builds != nil && lowestBuild < timer.plan.build

@@ -60,10 +60,10 @@ extension StoreModel {
             guard let view = sessions[claim.session]?.view, view.isLive else { throw .sessionLost }
             guard let job else { return TimerOutcome(.gone, at: now) }
             guard job.revision == claim.revision else { return TimerOutcome(.stale, at: now) }
-            guard job.gate.isEnabled else { return TimerOutcome(.paused, at: now) }
+            guard job.policy.isEnabled else { return TimerOutcome(.paused, at: now) }
             self.claim(claim, of: job, on: view.node.name, &call)
         case .finish(let ends):
-            for end in ends { finish(end, of: order.job, under: job?.gate, &call) }
+            for end in ends { finish(end, of: order.job, under: job?.policy, &call) }
         case .kill(let key, let kill, let cancels):
             var timer = timer(TimerID(key, of: order.job), call)
             timer?.kill(kill, cancelling: cancels)
@@ -144,8 +144,8 @@ extension StoreModel {
         case .move(let time):
             result = timer?.move(to: time.resolved(from: now), at: now) ?? .wrongState
         case .rerun: result = timer?.rerun(at: now) ?? .wrongState
-        case .resolve(let resolution, let stamp):
-            if var refused = timer, refused.requestStamp == stamp {
+        case .resolve(let resolution, let requestToken):
+            if var refused = timer, refused.requestToken == requestToken {
                 result = resolve(&refused, by: resolution, &call)
                 timer = refused
             } else {
@@ -203,7 +203,7 @@ extension StoreModel {
     private mutating func finish(
         _ end: TimerEnd,
         of job: UID,
-        under gate: JobGate?,
+        under policy: ClaimPolicy?,
         _ call: inout TimerCall
     ) {
         let completion = end.completion
@@ -223,7 +223,7 @@ extension StoreModel {
         // Writes that the store lost may have ended this run, and even run the timer's replacement.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
         let link = timer.plan.traceContext
-        timer.end(completion, under: isOfLostHistory ? nil : gate, at: now)
+        timer.end(completion, under: isOfLostHistory ? nil : policy, at: now)
         if let span = RunSpan(lastOf: timer, link: link) { call.outcome.spans.append(span) }
         if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
             timer.failUnconfirmed(at: now)

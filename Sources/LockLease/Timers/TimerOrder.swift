@@ -98,7 +98,7 @@ package struct TimerChange: Equatable, Sendable {
         /// Starts a finished timer again, with the same data.
         case rerun
         /// Applies a new evaluation of a refused delivery, if no other request has replaced it.
-        case resolve(Resolution, requestStamp: UInt64)
+        case resolve(Resolution, requestToken: UInt64)
     }
 
     /// What the job now makes of a webhook request that it had refused.
@@ -111,7 +111,7 @@ package struct TimerChange: Equatable, Sendable {
     package let key: TimerKey
     package let request: Request
     /// The idempotency token of the request; `set` has its own in ``TimerSetting``.
-    package var stamp: UInt64?
+    package var requestToken: UInt64?
     /// The state that the timer must have for the request to apply; `nil` for any.
     package var expectedState: TimerState?
 
@@ -161,12 +161,12 @@ package struct TimerSetting: Equatable, Sendable {
     /// A second key under which a webhook request may have been stored during an upgrade.
     package struct Alias: Equatable, Sendable {
         let key: TimerKey
-        /// A hash of the request's `Idempotency-Key`, which its timer keeps among its stamps.
-        let stamp: UInt64
+        /// A hash of the request's `Idempotency-Key`, which its timer keeps among its request tokens.
+        let requestToken: UInt64
 
-        package init(_ key: TimerKey, stamp: UInt64) {
+        package init(_ key: TimerKey, requestToken: UInt64) {
             self.key = key
-            self.stamp = stamp
+            self.requestToken = requestToken
         }
     }
 
@@ -182,15 +182,15 @@ package struct TimerSetting: Equatable, Sendable {
     /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
     /// An idempotency token: equal for retries of one request, and different otherwise.
-    package var stamp: UInt64
+    package var requestToken: UInt64
     /// The request's trace context, if it is traced.
     package var link: TraceContext?
     /// The build of the job's app that makes the request; 0 if it is not known.
     package var build = 0
 
-    package init(_ time: Time, stamp: UInt64) {
+    package init(_ time: Time, requestToken: UInt64) {
         self.time = time
-        self.stamp = stamp
+        self.requestToken = requestToken
     }
 }
 

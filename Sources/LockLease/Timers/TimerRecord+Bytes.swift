@@ -32,14 +32,14 @@ extension TimerRecord: StoreEncodable {
         writer.put(firstDueTime) { $0.put($1) }
         writer.put(isStopped)
         writer.put(mayHaveRun)
-        writer.put(requestStamp)
+        writer.put(requestToken)
         writer.put(UInt64(epoch))
         let hasBuilds = refusal != nil || plan.build > 0 || next?.build ?? 0 > 0
         let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
         let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
         let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
-        if hasLinks || !earlierRequestStamps.isEmpty {
-            writer.put(each: earlierRequestStamps) { $0.put($1) }
+        if hasLinks || !earlierRequestTokens.isEmpty {
+            writer.put(each: earlierRequestTokens) { $0.put($1) }
         }
         if hasLinks {
             writer.put(link: plan.traceContext)
@@ -71,10 +71,10 @@ extension TimerRecord: StoreEncodable {
         firstDueTime = try reader.optional { try $0.instant() }
         isStopped = try reader.flag()
         mayHaveRun = try reader.flag()
-        requestStamp = try reader.unsigned()
+        requestToken = try reader.unsigned()
         epoch = UInt32(clamping: try reader.unsigned())
         if !reader.isAtEnd {
-            earlierRequestStamps = try reader.list { try $0.unsigned() }
+            earlierRequestTokens = try reader.list { try $0.unsigned() }
         }
         if !reader.isAtEnd {
             plan.traceContext = try reader.link()

@@ -5,14 +5,14 @@ internal import Vocabulary
 extension TimerRecord {
     /// The maximum stored length of a reason, in bytes.
     private static let reasonBytes = 500
-    /// The number of idempotency tokens (stamps) kept in addition to the latest.
-    private static let formerStampLimit = 31
+    /// The number of idempotency tokens kept in addition to the latest.
+    private static let earlierTokenLimit = 31
 
     /// Creates a new timer from `setting`.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
-        requestStamp = setting.stamp
-        if let alias = setting.alias { earlierRequestStamps = [alias.stamp] }
+        requestToken = setting.requestToken
+        if let alias = setting.alias { earlierRequestTokens = [alias.requestToken] }
         if refusal != nil { state = .failed }
     }
 
@@ -38,11 +38,11 @@ extension TimerRecord {
             self = Self(id, setting, at: now)
             return .created
         }
-        guard setting.replaces, !remembers(setting.stamp) else {
+        guard setting.replaces, !remembers(setting.requestToken) else {
             return .kept
         }
         // Even if the request changes nothing now, a retry of it after a cancel would.
-        remember(setting.stamp)
+        remember(setting.requestToken)
         // Only a round that has not started passes its `latest` time on to the replacement.
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
@@ -69,7 +69,7 @@ extension TimerRecord {
 
     /// Returns the original result of a repeated request; `nil` for a new request.
     func earlierResult(of change: TimerChange) -> TimerResponse.Result? {
-        guard let request = change.stamp else { return nil }
+        guard let request = change.requestToken else { return nil }
         if remembers(~request) { return .started }
         guard remembers(request) else { return nil }
         return switch change.request {
@@ -80,9 +80,9 @@ extension TimerRecord {
         }
     }
 
-    /// Records the request's stamp; its bits are inverted to flag a cancel that came too late.
+    /// Records the request's request token; its bits are inverted to flag a cancel that came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
-        guard let request = change.stamp,
+        guard let request = change.requestToken,
             ![.nothingToRetry, .wrongState, .refused].contains(result)
         else {
             return
@@ -96,17 +96,19 @@ extension TimerRecord {
         guard let alias = setting.alias,
             state == .waiting || state == .running || now < at + (setting.keep ?? .zero)
         else { return false }
-        // Release 0.3.0 gave every delivery the stamp 0, and identified it by its body alone.
-        return remembers(alias.stamp) || remembers(0)
+        // Release 0.3.0 gave every delivery the request token 0, and identified it by its body alone.
+        return remembers(alias.requestToken) || remembers(0)
     }
 
     private func remembers(_ request: UInt64) -> Bool {
-        request == requestStamp || earlierRequestStamps.contains(request)
+        request == requestToken || earlierRequestTokens.contains(request)
     }
 
     private mutating func remember(_ request: UInt64) {
-        earlierRequestStamps = (earlierRequestStamps + [requestStamp]).suffix(Self.formerStampLimit)
-        requestStamp = request
+        earlierRequestTokens = (earlierRequestTokens + [requestToken]).suffix(
+            Self.earlierTokenLimit
+        )
+        requestToken = request
     }
 
     /// Prevents any further start; a run in progress continues.
@@ -164,8 +166,8 @@ extension TimerRecord {
         enter(.running, at: attempt.claimedAt)
     }
 
-    /// Ends the current run; `gate` has the job's retry settings, and `nil` forbids a retry.
-    mutating func end(_ completion: Completion, under gate: JobGate?, at now: Instant) {
+    /// Ends the current run; `policy` has the job's retry settings, and `nil` forbids a retry.
+    mutating func end(_ completion: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard var attempt = attempts.popLast() else { return }
         attempt.state = completion.state
         attempt.exit = completion.exit
@@ -179,17 +181,17 @@ extension TimerRecord {
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
-        guard let gate, attempt.kill == nil else { return enter(.failed, at: now) }
+        guard let policy, attempt.kill == nil else { return enter(.failed, at: now) }
         if buildFallback == .used, completion.ending.isPayloadUnreadable {
             buildFallback = .exhausted
             return enter(.waiting, at: now)
         }
         guard !completion.isFinal,
-            let further = lineage.next(after: attempt.state, of: attempt.run, gate: gate)
+            let further = lineage.next(after: attempt.state, of: attempt.run, policy: policy)
         else { return enter(.failed, at: now) }
         // The last retry is kept for the timer's own build.
         if buildFallback == .used, further.lineage.retries > retries,
-            further.lineage.next(after: attempt.state, of: attempt.run, gate: gate) == nil
+            further.lineage.next(after: attempt.state, of: attempt.run, policy: policy) == nil
         {
             buildFallback = .exhausted
         }
@@ -258,8 +260,8 @@ extension TimerRecord {
         var fresh = Self(id, plan, at: now)
         fresh.round = round + 1
         fresh.attempts = attempts
-        fresh.requestStamp = requestStamp
-        fresh.earlierRequestStamps = earlierRequestStamps
+        fresh.requestToken = requestToken
+        fresh.earlierRequestTokens = earlierRequestTokens
         fresh.epoch = epoch
         self = fresh
     }

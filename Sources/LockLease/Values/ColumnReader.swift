@@ -90,7 +90,7 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
             uid: UID(text(row)),
             name: ObjectKey(tenant: text(row), kind: .job, name: text(row)),
             revision: revision(row),
-            gate: gate(row),
+            policy: policy(row),
             digest: digest(row),
             at: instant(row),
             fence: FencingToken(integer(row)),
@@ -98,22 +98,22 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
             deletedAt: optionalInstant(row)
         )
         if let flow = row.bytes(at: next()), !flow.isEmpty {
-            job.gate.flow = require(ifValid { try JobFlow(flow) }, or: JobFlow()) as JobFlow
+            job.policy.flow = require(ifValid { try JobFlow(flow) }, or: JobFlow()) as JobFlow
         }
         return job
     }
 
     /// Reads the job's settings that the store enforces: enabled, overlap, retries and retention.
-    private mutating func gate(_ row: borrowing Row) -> JobGate {
-        var gate = JobGate(isEnabled: flag(row))
+    private mutating func policy(_ row: borrowing Row) -> ClaimPolicy {
+        var policy = ClaimPolicy(isEnabled: flag(row))
         let overlap = text(row)
         let limit = row.optionalInteger(at: next()).map { Int($0) }
-        gate.overlap = require(OverlapPolicy(columnValue: overlap, limit: limit), or: .forbid)
-        gate.retries.limit = Int(integer(row))
-        gate.nodeLoss = row.optionalInteger(at: next()).map { .retry(limit: Int($0)) } ?? .lost
-        gate.keep.runs = Int(integer(row))
-        gate.keep.age = .milliseconds(integer(row))
-        return gate
+        policy.overlap = require(OverlapPolicy(columnValue: overlap, limit: limit), or: .forbid)
+        policy.retries.limit = Int(integer(row))
+        policy.nodeLoss = row.optionalInteger(at: next()).map { .retry(limit: Int($0)) } ?? .lost
+        policy.keep.runs = Int(integer(row))
+        policy.keep.age = .milliseconds(integer(row))
+        return policy
     }
 
     /// Reads the columns that runs and triggers (pending starts) share.

@@ -22,11 +22,11 @@ package actor PostgresLogReader: LogReader {
 
     /// A reader of `url`: `postgres://user@host:port/database?schema=rota_logs`.
     ///
-    /// `reread` returns the URL as now configured, so that changed credentials need no restart.
+    /// `currentURL` returns the URL as now configured, so that changed credentials need no restart.
     ///
     /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
-    package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
-        let url = try SchemaAddress(log: text, reread: reread)
+    package init(url text: String, currentURL: (@Sendable () -> String?)? = nil) throws(LogError) {
+        let url = try SchemaAddress(log: text, currentURL: currentURL)
         self.init(url, pool: PostgresLogClient.pool(for: url))
     }
 

@@ -35,10 +35,10 @@ package actor PostgresLogSink: LogSink {
     /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
     package init(
         url text: String,
-        reread: (@Sendable () -> String?)? = nil,
+        currentURL: (@Sendable () -> String?)? = nil,
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
-        let url = try SchemaAddress(log: text, reread: reread)
+        let url = try SchemaAddress(log: text, currentURL: currentURL)
         let pool = PostgresLogClient.pool(for: url)
         self.clock = clock
         client = PostgresLogClient(url, pool: pool)

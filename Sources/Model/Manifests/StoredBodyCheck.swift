@@ -12,7 +12,7 @@ package enum StoredBodyCheck {
     /// Parses the edit's body and returns the errors, each with its location in the stored
     /// document.
     package static func errors(of edit: ObjectEdit) -> [FieldError] {
-        guard case .put(let body, gate: _) = edit.change else { return [] }
+        guard case .put(let body, policy: _) = edit.change else { return [] }
         do throws(FieldErrors) {
             if let type = edit.key.kind.manifestKind?.bodyType {
                 _ = try type.init(stored: body)

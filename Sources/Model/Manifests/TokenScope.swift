@@ -84,7 +84,7 @@ package struct TokenScope: Equatable, Sendable {
             key: Self.key(of: digest.description),
             expecting: .absent,
             uid: UID(digest.description),
-            change: .put(body: body, gate: nil)
+            change: .put(body: body, policy: nil)
         )
     }
 }

@@ -10,10 +10,11 @@ extension EtcdSettings {
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` with what to write instead; never with a password.
-    package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(StoreError) {
+    package init(url text: String, currentURL: (@Sendable () -> String?)? = nil) throws(StoreError)
+    {
         let parts = try URLParts(text)
         self.init(endpoints: try Self.endpoints(parts.hosts), prefix: try Self.prefix(parts.path))
-        self.reread = reread
+        self.currentURL = currentURL
         isEncrypted = parts.scheme == "etcds"
         try readUser(parts.user)
         for (name, value) in try parts.options() {

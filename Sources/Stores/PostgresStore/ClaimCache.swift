@@ -106,8 +106,8 @@ struct ClaimCache {
 extension ClaimCache.CachedJob {
     /// Whether a claim of the job's scheduled times depends only on the job's own row.
     fileprivate var isCacheable: Bool {
-        switch cursor.gate.overlap {
-        case .forbid, .allow: cursor.gate.flow == nil
+        switch cursor.policy.overlap {
+        case .forbid, .allow: cursor.policy.flow == nil
         case .queue, .replace: false
         }
     }

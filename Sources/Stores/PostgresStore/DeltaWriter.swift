@@ -150,11 +150,11 @@ struct DeltaWriter {
         let cursors = delta.cursors.put.map(\.value)
         guard delta.batches.isEmpty, !delta.cursors.put.contains(where: { $0.isNew }) else {
             if !cursors.isEmpty { add(Self.putCursor, "job_state", cursors.map(\.row)) }
-            let flows = cursors.filter { $0.gate.flow != before.jobs[$0.uid]?.cursor.gate.flow }
+            let flows = cursors.filter { $0.policy.flow != before.jobs[$0.uid]?.cursor.policy.flow }
             if !flows.isEmpty {
                 add(
                     Self.putFlow,
-                    [.texts(flows.map(\.uid)), .blobs(flows.map { $0.gate.flow?.bytes ?? [] })]
+                    [.texts(flows.map(\.uid)), .blobs(flows.map { $0.policy.flow?.bytes ?? [] })]
                 )
             }
             return

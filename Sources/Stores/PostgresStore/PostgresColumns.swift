@@ -126,10 +126,10 @@ extension JobCursor {
     var row: [Parameter] {
         [
             .text(uid), .text(name.tenant), .text(name.name), .epoch(revision),
-            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.columnValue),
-            .integer(gate.overlap.limit.map { Int64($0) }), .integer(gate.retries.limit),
-            .integer(gate.nodeLoss.columnValue), .integer(gate.keep.runs),
-            .integer(gate.keep.age.milliseconds), .digest(digest), .instant(at),
+            .sequence(revision), .flag(policy.isEnabled), .text(policy.overlap.columnValue),
+            .integer(policy.overlap.limit.map { Int64($0) }), .integer(policy.retries.limit),
+            .integer(policy.nodeLoss.columnValue), .integer(policy.keep.runs),
+            .integer(policy.keep.age.milliseconds), .digest(digest), .instant(at),
             .integer(fence.rawValue), .integer(open), .instant(deletedAt),
         ]
     }

@@ -113,7 +113,7 @@ extension PostgresLeaseStore {
     private func loadOverlapState(_ items: [ClaimItem], _ slice: inout Slice) throws {
         var (waiting, running): ([UID], [UID]) = ([], [])
         for case let job? in Set(items.map(\.job)).map({ slice.model.jobs[$0]?.cursor }) {
-            switch job.gate.overlap {
+            switch job.policy.overlap {
             case .forbid, .allow: break
             case .queue: waiting.append(job.uid)
             case .replace:

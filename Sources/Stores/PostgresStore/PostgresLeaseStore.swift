@@ -47,16 +47,16 @@ package actor PostgresLeaseStore: LeaseStore {
 
     /// Creates a store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///
-    /// `reread` returns the current URL for each new connection, to pick up its credentials.
+    /// `currentURL` returns the URL for each new connection, to pick up its credentials.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` for an invalid URL.
     package init(
         url text: String,
-        reread: (@Sendable () -> String?)? = nil,
+        currentURL: (@Sendable () -> String?)? = nil,
         settings: PostgresStoreSettings = PostgresStoreSettings()
     ) throws(StoreError) {
         var url = try SchemaAddress(store: text)
-        url.reread = reread
+        url.currentURL = currentURL
         let shared = ConnectionState(url, settings)
         self.shared = shared
         self.settings = settings

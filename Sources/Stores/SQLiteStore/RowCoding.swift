@@ -56,12 +56,12 @@ extension JobCursor {
     var values: [SQLValue] {
         [
             .text(uid.text), .text(name.tenant), .text(name.name), .epoch(revision),
-            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.columnValue),
-            .optional(gate.overlap.limit.map(Int64.init)), .integer(gate.retries.limit),
-            .optional(gate.nodeLoss.columnValue), .integer(gate.keep.runs),
-            .integer(gate.keep.age.milliseconds),
+            .sequence(revision), .flag(policy.isEnabled), .text(policy.overlap.columnValue),
+            .optional(policy.overlap.limit.map(Int64.init)), .integer(policy.retries.limit),
+            .optional(policy.nodeLoss.columnValue), .integer(policy.keep.runs),
+            .integer(policy.keep.age.milliseconds),
             .digest(digest), .instant(at), .integer(fence.rawValue), .integer(open),
-            .optional(deletedAt?.unixMilliseconds), .blob(gate.flow?.bytes ?? []),
+            .optional(deletedAt?.unixMilliseconds), .blob(policy.flow?.bytes ?? []),
         ]
     }
 }

@@ -83,7 +83,7 @@ extension StoreFile {
 
     private func loadOverlapState(_ job: JobCursor, into model: inout StoreModel) throws {
         let uid: [SQLValue] = [.text(job.uid.text)]
-        switch job.gate.overlap {
+        switch job.policy.overlap {
         case .forbid, .allow: break
         case .queue:
             try loadTriggers(where: "uid=? AND cause='queued' LIMIT 1", uid, into: &model)

@@ -106,7 +106,7 @@ extension StoreFile {
         let later: [SQLValue] = [.text(job.uid.text), .instant(now)]
         try loadRuns(where: "uid=? AND instant>=?", later, into: &model)
         try loadTriggers(where: "uid=? AND instant>=?", later, into: &model)
-        switch job.gate.overlap {
+        switch job.policy.overlap {
         case .queue, .allow: break
         case .forbid, .replace: try loadOpenRuns(of: job, into: &model)
         }

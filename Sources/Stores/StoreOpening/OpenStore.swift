@@ -13,14 +13,14 @@ internal import SQLiteStore
 ///
 /// With `mustExist`, an embedded store must already exist and is not created.
 ///
-/// `reread` returns the current URL, whose credentials are used for each new connection.
+/// `currentURL` returns the URL, whose credentials are used for each new connection.
 ///
 /// - Throws: ``StoreError/incompatible(_:)`` for a setting that names no store, and any error from
 ///   opening the store.
 package func openStore(
     _ url: String,
     mustExist: Bool = false,
-    reread: (@Sendable () -> String?)? = nil,
+    currentURL: (@Sendable () -> String?)? = nil,
     witness: HistoryWitness = HistoryWitness(),
     monitor: ActivityMonitor? = nil
 ) throws(StoreError) -> any LeaseStore {
@@ -32,8 +32,8 @@ package func openStore(
         switch try StoreURL(url) {
         case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)
         case .postgres(let url):
-            try PostgresLeaseStore(url: url, reread: reread, settings: postgres)
-        case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url, reread: reread))
+            try PostgresLeaseStore(url: url, currentURL: currentURL, settings: postgres)
+        case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url, currentURL: currentURL))
         }
     return WitnessedStore(store, witness: witness, monitor: monitor)
 }

@@ -21,7 +21,7 @@ package enum SharedStore {
         let witness = HistoryWitness(path: "\(folder)/history", log: log)
         let store = try openStore(
             url.initial,
-            reread: url.current,
+            currentURL: url.current,
             witness: witness,
             monitor: monitor
         )

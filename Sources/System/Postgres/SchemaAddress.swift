@@ -11,7 +11,7 @@ package struct SchemaAddress: Sendable {
     /// How many connections one process may have, if the setting says so.
     package private(set) var connections: Int?
     /// Reads the setting again, if it comes from a file; `nil` while that cannot be read.
-    package var reread: (@Sendable () -> String?)?
+    package var currentURL: (@Sendable () -> String?)?
     private let application: String
 
     /// Parses `text`.
@@ -71,7 +71,7 @@ package struct SchemaAddress: Sendable {
     ///
     /// Other hosts or another database take effect only at a restart.
     package func currentAddress() throws(PostgresError) -> ServerAddress {
-        guard let text = reread?(), text.hasPrefix("postgres") else { return address }
+        guard let text = currentURL?(), text.hasPrefix("postgres") else { return address }
         let current = try Self(text, schema: schema, application: application).address
         return current.hosts == address.hosts && current.database == address.database
             ? current : address

@@ -149,7 +149,7 @@ struct `Changing keys` {
         let edits = values.map { key, value in
             let sealed = EncryptedValues.encrypt(["v": value], for: key, by: old.vault)
             let body = Array(#"{"sealed":"\#(sealed)","spec":{}}"#.utf8)
-            let change = ObjectEdit.Change.put(body: body, gate: nil)
+            let change = ObjectEdit.Change.put(body: body, policy: nil)
             return ObjectEdit(
                 key: key,
                 expecting: .absent,
@@ -186,7 +186,7 @@ struct `Changing keys` {
                     key: key,
                     expecting: .any,
                     uid: UID(Hashing.digest(SecureRandom.bytes(16)).description),
-                    change: .put(body: Array("{}".utf8), gate: nil)
+                    change: .put(body: Array("{}".utf8), policy: nil)
                 )
             ])
             #expect(await yard.eachIsCurrent())
@@ -418,7 +418,7 @@ struct `Changing keys` {
                     key: EncryptedRing.key,
                     expecting: .any,
                     uid: UID(Hashing.digest(SecureRandom.bytes(16)).description),
-                    change: .put(body: record.body, gate: nil)
+                    change: .put(body: record.body, policy: nil)
                 )
             ],
             id: RequestID("restore"),

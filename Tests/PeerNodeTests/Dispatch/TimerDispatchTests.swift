@@ -146,7 +146,7 @@ import Vocabulary
         var node = try TimerNode()
         try node.set(in: .zero)
         let key = try #require(node.started.first?.grant.cause.timer)
-        var setting = TimerSetting(.after(.seconds(1)), stamp: 99)
+        var setting = TimerSetting(.after(.seconds(1)), requestToken: 99)
         setting.replaces = true
         for options in [TimerChange.Request.set(setting), .cancel] {
             try node.order(

@@ -48,7 +48,7 @@ struct TimerNode {
             key: key,
             expecting: .any,
             uid: Self.uid,
-            change: .put(body: [], gate: JobGate(job))
+            change: .put(body: [], policy: ClaimPolicy(job))
         )
         let record = try store.commit([edit], id: RequestID("1"), author: "ann", at: Self.start)
             .records[0]
@@ -96,7 +96,7 @@ struct TimerNode {
     mutating func set(_ count: Int = 1, in delay: Duration, isTold: Bool = true) throws {
         let changes = (0..<count).map {
             TimerChange(
-                .set(TimerSetting(.after(delay), stamp: 0)),
+                .set(TimerSetting(.after(delay), requestToken: 0)),
                 TimerKey("\(elapsed) \(delay) \($0)")
             )
         }

@@ -50,7 +50,10 @@ import Vocabulary
         _ spec: Value = ["shell": "true"]
     ) async throws -> [ObjectRecord] {
         let job = Job(spec: try JobDocument.decodeSpec(spec, zones: node.zones), pause: nil)
-        let change = ObjectEdit.Change.put(body: JobDocument.encodeBody(job), gate: JobGate(job))
+        let change = ObjectEdit.Change.put(
+            body: JobDocument.encodeBody(job),
+            policy: ClaimPolicy(job)
+        )
         let edits = names.map {
             ObjectEdit(
                 key: ObjectKey(tenant: "default", kind: .job, name: $0),

@@ -88,7 +88,7 @@ package struct TimerRoutes: Sendable {
             of: job,
             items,
             as: caller(call),
-            stamp: idempotencyHash,
+            requestToken: idempotencyHash,
             link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:)),
             builds: builds
         )

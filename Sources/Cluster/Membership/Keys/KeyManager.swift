@@ -236,7 +236,7 @@ package final class KeyManager: Sendable {
 
     /// An edit that writes `body`, or deletes the object if that is `nil`.
     static func edit(_ key: ObjectKey, _ body: [UInt8]?, expecting: EditExpectation) -> ObjectEdit {
-        let change: ObjectEdit.Change = body.map { .put(body: $0, gate: nil) } ?? .delete
+        let change: ObjectEdit.Change = body.map { .put(body: $0, policy: nil) } ?? .delete
         return ObjectEdit(key: key, expecting: expecting, uid: UID(randomID()), change: change)
     }
 

@@ -15,8 +15,8 @@ extension KeyRing {
         ]
         for entry in entries {
             let author = String(entry.author.filter { !$0.isWhitespace }.prefix(64))
-            let stamp = "\(entry.addedAt.unixMilliseconds)"
-            lines.append("key \(entry.id) \(entry.key.base64) \(stamp) \(author)")
+            let timestamp = "\(entry.addedAt.unixMilliseconds)"
+            lines.append("key \(entry.id) \(entry.key.base64) \(timestamp) \(author)")
         }
         return lines.joined(separator: "\n") + "\n"
     }

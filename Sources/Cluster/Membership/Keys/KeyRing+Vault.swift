@@ -82,7 +82,7 @@ extension KeyManager {
                     key: record.key,
                     expecting: .version(record.version),
                     uid: record.uid,
-                    change: .put(body: body, gate: nil)
+                    change: .put(body: body, policy: nil)
                 )
             )
         }

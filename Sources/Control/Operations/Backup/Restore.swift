@@ -113,7 +113,9 @@ package struct Restore: OperationService {
                 if uid != record.uid, !record.isDeleted { taken.append(record.key) }
                 continue
             }
-            edits.append(object.edit(from: backup, gate: record.salvagedJob.map { JobGate($0) }))
+            edits.append(
+                object.edit(from: backup, policy: record.salvagedJob.map { ClaimPolicy($0) })
+            )
         }
         let earlier = objects.first {
             $0.record.key.kind == .job && !$0.record.isDeleted

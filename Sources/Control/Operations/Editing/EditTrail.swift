@@ -109,6 +109,6 @@ package struct EditTrail {
 extension ObjectEdit {
     /// The body that the edit writes; `nil` for a deletion.
     var body: [UInt8]? {
-        if case .put(let body, gate: _) = change { body } else { nil }
+        if case .put(let body, policy: _) = change { body } else { nil }
     }
 }

@@ -12,7 +12,7 @@ extension Editor {
 
     /// Whether the edit is of a pool, or of a job with ``JobFlow`` settings such as `after`.
     static func touchesFlows(_ edit: ObjectEdit, _ former: ObjectRecord?) -> Bool {
-        if case .put(_, let gate) = edit.change, gate?.flow != nil { return true }
+        if case .put(_, let policy) = edit.change, policy?.flow != nil { return true }
         guard edit.key.kind == .job else { return edit.key.kind == .pool }
         return former?.salvagedJob.flatMap { JobFlow($0) } != nil
     }

@@ -155,13 +155,13 @@ package struct Editor: Sendable {
         author: String
     ) async throws(Problem) -> ChangeBatch {
         let position = await replica.position()
-        let stamp = EditStamp(revision: position.revision, at: clock.now, author: author)
+        let commitInfo = CommitInfo(revision: position.revision, at: clock.now, author: author)
         var records: [ObjectRecord] = []
         try await convertingErrors {
             for edit in edits {
                 let current = try await store.object(edit.key)
                 let source = edit.formerKey == nil ? nil : try await store.object(edit.sourceKey)
-                records.append(try stamp.apply(edit, to: current, renaming: source))
+                records.append(try commitInfo.apply(edit, to: current, renaming: source))
             }
         }
         return ChangeBatch(previous: position, position: position, records: records)
@@ -181,7 +181,7 @@ package struct Editor: Sendable {
 extension Editor {
     /// The edit that makes `body` the state of `key`, which is not a job.
     static func put(_ body: [UInt8], as key: ObjectKey, expecting: EditExpectation) -> ObjectEdit {
-        let change = ObjectEdit.Change.put(body: body, gate: nil)
+        let change = ObjectEdit.Change.put(body: body, policy: nil)
         return ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: change)
     }
 
@@ -217,15 +217,15 @@ extension EditExpectation {
 
 extension ObjectEdit.Change {
     static func storing(_ job: Job) -> Self {
-        .put(body: JobDocument.encodeBody(job), gate: JobGate(job))
+        .put(body: JobDocument.encodeBody(job), policy: ClaimPolicy(job))
     }
 }
 
 extension ObjectEdit {
     /// The same edit with its body rewritten; a deletion is returned unchanged.
     func mappingBody(_ transform: ([UInt8]) -> [UInt8]) -> Self {
-        guard case .put(let body, let gate) = change else { return self }
-        let rewritten = Change.put(body: transform(body), gate: gate)
+        guard case .put(let body, let policy) = change else { return self }
+        let rewritten = Change.put(body: transform(body), policy: policy)
         return Self(key: key, expecting: expecting, uid: uid, change: rewritten)
     }
 }

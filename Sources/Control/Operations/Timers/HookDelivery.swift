@@ -30,7 +30,7 @@ package struct HookDelivery: Sendable {
     /// The timer key to use if nothing identifies the request.
     private let ownKey: TimerKey
     /// Tells the timer that this request has set from that of a duplicate.
-    let stamp = SecureRandom.seed()
+    let requestToken = SecureRandom.seed()
 
     package init(headers: [(name: String, value: String)], body: [UInt8]) {
         var named = Dictionary(headers.map { ($0.name.lowercased(), $0.value) }) { first, _ in first
@@ -118,7 +118,7 @@ package struct HookDelivery: Sendable {
         by hook: HookSpec,
         of spec: JobSpec
     ) -> TimerSetting {
-        var setting = TimerSetting(.after(.zero), stamp: stamp)
+        var setting = TimerSetting(.after(.zero), requestToken: requestToken)
         setting.isDelivery = true
         setting.alias = alias(of: key, by: hook)
         setting.keep = spec.timers?.keep
@@ -210,7 +210,7 @@ package struct HookDelivery: Sendable {
         else { return nil }
         let keys = [false, true].compactMap { self.key(by: hook, .null, hasOldMembers: $0) }
         return keys.first { $0 != key }.map {
-            TimerSetting.Alias($0, stamp: Hashing.digest(Array(name.utf8)).low)
+            TimerSetting.Alias($0, requestToken: Hashing.digest(Array(name.utf8)).low)
         }
     }
 

@@ -32,12 +32,12 @@ struct HookVerifier: Sendable {
         case .github: break
         case .stripe:
             offered = given.split(separator: ",").map(String.init)
-            let stamp = String(offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? "")
-            (time, prefix) = (stamp, "\(stamp).")
+            let timestamp = String(offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? "")
+            (time, prefix) = (timestamp, "\(timestamp).")
         case .standard:
             offered = given.split(separator: " ").map(String.init)
-            let stamp = headers["webhook-timestamp"] ?? ""
-            (time, prefix) = (stamp, "\(headers["webhook-id"] ?? "").\(stamp).")
+            let timestamp = headers["webhook-timestamp"] ?? ""
+            (time, prefix) = (timestamp, "\(headers["webhook-id"] ?? "").\(timestamp).")
             keys = secrets.flatMap(WebhookSignature.keys)
         case .token: keys = []
         }

@@ -28,7 +28,7 @@ extension TimerRequest {
     /// Whether the request's time and data are valid for a timer of a job with `spec`.
     package func fitsTimer(ofJob spec: Value, at now: Instant) -> Bool {
         let context = TimerContext(job: "", spec: JobSpec(lenient: spec), now: now)
-        return ifValid { try setting(in: context, stamp: 0) } != nil
+        return ifValid { try setting(in: context, requestToken: 0) } != nil
     }
 
     fileprivate func time(at now: Instant) throws(Problem) -> TimerSetting.Time {
@@ -44,9 +44,9 @@ extension TimerRequest {
     }
 
     /// Validates the request against its job and converts it; errors point into the request.
-    func setting(in context: TimerContext, stamp: UInt64) throws(Problem) -> TimerSetting {
+    func setting(in context: TimerContext, requestToken: UInt64) throws(Problem) -> TimerSetting {
         let spec = context.spec
-        var setting = TimerSetting(try time(at: context.now), stamp: stamp)
+        var setting = TimerSetting(try time(at: context.now), requestToken: requestToken)
         setting.keep = spec.timers?.keep
         setting.link = context.link
         setting.build = context.builds.build(for: spec.task)
@@ -81,33 +81,36 @@ extension TimerRequest {
 extension TimerItem {
     /// Validates the item and converts it to a store change.
     ///
-    /// `stamp` is a number by which the store recognizes a repeated request. `isKeyed` is true if
+    /// `requestToken` is a number by which the store recognizes a repeated request. `isKeyed` is true if
     /// it is derived from the client's idempotency key, and false if it is random.
     func change(
         in context: TimerContext,
-        stamp: UInt64,
+        requestToken: UInt64,
         isKeyed: Bool
     ) throws(Problem) -> TimerChange {
         let key = try TimerKey(given: key)
         var unused = request
         var change: TimerChange
-        // Requests with an empty body and one idempotency key must still differ in their stamps.
+        // Requests with an empty body and one idempotency key must still differ in their request tokens.
         switch operation.known ?? .set {
         case .set:
-            change = TimerChange(.set(try request.setting(in: context, stamp: stamp)), key)
+            change = TimerChange(
+                .set(try request.setting(in: context, requestToken: requestToken)),
+                key
+            )
             unused = TimerRequest()
         case .cancel:
             change = TimerChange(.cancel, key)
-            change.stamp = isKeyed ? stamp : nil
+            change.requestToken = isKeyed ? requestToken : nil
         case .retry:
             change = TimerChange(.retry, key)
-            change.stamp = isKeyed ? stamp.byteSwapped : nil
+            change.requestToken = isKeyed ? requestToken.byteSwapped : nil
         case .rerun:
             change = TimerChange(.rerun, key)
-            change.stamp = stamp.byteSwapped &+ 1
+            change.requestToken = requestToken.byteSwapped &+ 1
         case .move:
             change = TimerChange(.move(try request.time(at: context.now)), key)
-            change.stamp = stamp.byteSwapped &+ 2
+            change.requestToken = requestToken.byteSwapped &+ 2
             (unused.at, unused.delay) = (nil, nil)
         }
         if let field = unused.value.object?.keys.min() {

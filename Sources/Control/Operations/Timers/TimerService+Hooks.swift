@@ -75,7 +75,7 @@ extension TimerService {
         case .ignored(let reason):
             await deliveries.record(.ignored, of: progress.job, reason)
             (view.result, view.reason) = (OpenEnum(.ignored), reason.text)
-        case _ where timer?.requestStamp != delivery.stamp:
+        case _ where timer?.requestToken != delivery.requestToken:
             let isCancelled = timer?.state == .cancelled && timer?.refusal?.successor == nil
             let reason = isCancelled ? Problems.timers.deliveryCancelled() : nil
             await deliveries.record(.repeated, of: progress.job, key: timer?.id.key, reason)
@@ -245,10 +245,10 @@ extension TimerService {
             case nil: .refuse(Problems.timers.hookRemoved())
             }
         return modified(
-            TimerChange(.resolve(resolution, requestStamp: timer.requestStamp), change.key)
+            TimerChange(.resolve(resolution, requestToken: timer.requestToken), change.key)
         ) {
             $0.expectedState = timer.state
-            $0.stamp = change.stamp ?? delivery.stamp
+            $0.requestToken = change.requestToken ?? delivery.requestToken
         }
     }
 }

@@ -20,7 +20,7 @@ package struct TimerService: OperationService {
     ///   - name: The job.
     ///   - items: The requested timer changes, in order.
     ///   - caller: The requester. Retries and batch cancellations are audited.
-    ///   - stamp: The idempotency key, if repeating the request must change nothing.
+    ///   - requestToken: The idempotency key, if repeating the request must change nothing.
     ///   - link: The request's trace context, which the timers' spans will link to.
     ///   - builds: The caller's builds; its timers are kept from the workers of older ones.
     /// - Returns: One result for each item.
@@ -31,7 +31,7 @@ package struct TimerService: OperationService {
         of name: String,
         _ items: [TimerItem],
         as caller: Caller,
-        stamp: UInt64? = nil,
+        requestToken: UInt64? = nil,
         link: TraceContext? = nil,
         builds: AppBuilds = AppBuilds()
     ) async throws(Problem) -> [TimerResponse] {
@@ -57,15 +57,19 @@ package struct TimerService: OperationService {
             writes += auditEntry(for: .cancel, ifAtLeast: 2) + auditEntry(for: .move, ifAtLeast: 2)
         }
         let now = clock.now
-        let firstStamp = stamp ?? SecureRandom.seed()
+        let firstToken = requestToken ?? SecureRandom.seed()
         let job = caller.job(name)
         var changes: [TimerChange] = []
         let responses = try await changeTimers(of: job, as: caller, posting: writes) { spec, _ in
             let context = TimerContext(job: name, spec: spec, now: now, link: link, builds: builds)
             changes = try items.enumerated().map { index, item in
-                let own = firstStamp &+ UInt64(index)
+                let own = firstToken &+ UInt64(index)
                 do throws(Problem) {
-                    return try item.change(in: context, stamp: own, isKeyed: stamp != nil)
+                    return try item.change(
+                        in: context,
+                        requestToken: own,
+                        isKeyed: requestToken != nil
+                    )
                 } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
             }
             return changes

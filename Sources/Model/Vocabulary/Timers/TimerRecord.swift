@@ -146,9 +146,9 @@ package struct TimerRecord: Equatable, Sendable {
     package var mayHaveRun = false
     package var buildFallback = BuildFallback.allowed
     /// Identifies the request that set the timer, so that repeating it changes nothing.
-    package var requestStamp: UInt64 = 0
-    /// The stamps of earlier requests, oldest first.
-    package var earlierRequestStamps: [UInt64] = []
+    package var requestToken: UInt64 = 0
+    /// The request tokens of earlier requests, oldest first.
+    package var earlierRequestTokens: [UInt64] = []
     /// The store's epoch, which grows with each restore, when the record was last written.
     package var epoch: UInt32 = 0
 

@@ -20,7 +20,7 @@ package struct EtcdSettings: Sendable {
     package var user: String?
     package var password: String?
     /// Reads the URL again, if it comes from a file.
-    var reread: (@Sendable () -> String?)?
+    var currentURL: (@Sendable () -> String?)?
     /// Overrides the store's clock; `nil` uses this machine's, capped by the time in etcd's
     /// responses.
     package var clock: (@Sendable () -> Instant)?
@@ -60,7 +60,7 @@ extension EtcdSettings {
     ///
     /// If the URL now names another store, its credentials are not sent to this one.
     func currentCredentials() -> (user: String?, password: String?) {
-        guard let text = reread?(), let current = ifValid({ try Self(url: text) }),
+        guard let text = currentURL?(), let current = ifValid({ try Self(url: text) }),
             current.prefix == prefix, current.endpoints.contains(where: endpoints.contains)
         else { return (user, password) }
         return (current.user, current.password)

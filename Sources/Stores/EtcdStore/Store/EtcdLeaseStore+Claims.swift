@@ -1,7 +1,7 @@
 // Claims in etcd: one transaction for many jobs, each of which is decided independently.
 //
 // A claim reads a slice (a partial copy of the store), decides on it in memory, and writes the
-// changes if nothing that it read has changed. A job's gate key holds its claim settings, and its
+// changes if nothing that it read has changed. A job's policy key holds its claim settings, and its
 // cursor key its last decided scheduled time and open runs.
 
 package import LockLease
@@ -200,12 +200,12 @@ extension EtcdLeaseStore {
         var slice = slice()
         slice.add(session: attempt.session, session)
         for item in attempt.openItems {
-            guard let stored = cache[item.job], let gate = stored.gate,
-                let cursor = stored.cursor, item.isDecidable(of: cursor, gate),
-                cache.quotas.isEmpty || !cache.quotas.contains(RunQuota.key(gate.name.tenant))
+            guard let stored = cache[item.job], let policy = stored.policy,
+                let cursor = stored.cursor, item.isDecidable(of: cursor, policy),
+                cache.quotas.isEmpty || !cache.quotas.contains(RunQuota.key(policy.name.tenant))
             else { return nil }
             slice.add(stored, of: item.job)
-            for name in item.calendarNames(in: gate.name.tenant) {
+            for name in item.calendarNames(in: policy.name.tenant) {
                 let key = keys.object(name)
                 guard let calendar = cache.calendars[key] else { return nil }
                 slice.model.objects[name] = calendar.record
@@ -293,18 +293,18 @@ extension EtcdLeaseStore {
         var wanted = runs
         var calendars: [ObjectKey] = []
         for item in items {
-            guard let stored = slice.storedJobs[item.job], let gate = stored.gate,
+            guard let stored = slice.storedJobs[item.job], let policy = stored.policy,
                 let cursor = stored.cursor
             else { continue }
             switch item.subject {
             case .trigger(let id, run: _): triggers.append(keys.waiting(id, of: item.job))
             case .scheduledTimes:
                 triggers += cursor.overlapTriggers.map { keys.waiting($0, of: item.job) }
-                if gate.gate.overlap == .replace {
+                if policy.policy.overlap == .replace {
                     wanted += try await openRuns(of: item.job, in: slice)
                 }
             }
-            calendars += item.calendarNames(in: gate.name.tenant)
+            calendars += item.calendarNames(in: policy.name.tenant)
         }
         calendars = Array(Set(calendars)).sorted()
         let ranges = triggers.map(KeyRange.one) + calendars.map { .one(keys.object($0)) }
@@ -341,7 +341,7 @@ extension EtcdSlice {
         var byJob: [UID: Set<EtcdKey>] = [:]
         let jobs = Set(jobs)
         for item in attempt.openItems where jobs.contains(item.job) {
-            guard let tenant = storedJobs[item.job]?.gate?.name.tenant else { continue }
+            guard let tenant = storedJobs[item.job]?.policy?.name.tenant else { continue }
             for name in item.calendarNames(in: tenant) {
                 all.insert(keys.object(name))
                 byJob[item.job, default: []].insert(keys.object(name))
@@ -357,13 +357,13 @@ extension EtcdSlice {
 }
 
 extension ClaimItem {
-    /// Whether this item can be decided from its job's cursor and gate keys alone.
-    fileprivate func isDecidable(of cursor: CursorValue, _ gate: GateValue) -> Bool {
+    /// Whether this item can be decided from its job's cursor and policy keys alone.
+    fileprivate func isDecidable(of cursor: CursorValue, _ policy: PolicyValue) -> Bool {
         switch subject {
         case .trigger: false
         case .scheduledTimes:
-            gate.gate.flow == nil && catchUp == nil && cursor.overlapTriggers.isEmpty
-                && (gate.gate.overlap != .replace || cursor.open.count == 0)
+            policy.policy.flow == nil && catchUp == nil && cursor.overlapTriggers.isEmpty
+                && (policy.policy.overlap != .replace || cursor.open.count == 0)
         }
     }
 }

@@ -48,6 +48,6 @@ extension EtcdLeaseStore {
 
 extension EtcdSlice.StoredJob {
     fileprivate func isLive(in tenant: String) -> Bool {
-        gate.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
+        policy.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
     }
 }

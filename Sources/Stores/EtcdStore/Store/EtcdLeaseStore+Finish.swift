@@ -107,7 +107,7 @@ extension EtcdLeaseStore {
         var slice = slice()
         for report in reports {
             guard let (run, stored) = cache[report.run], stored.cursor?.waiting == 0,
-                stored.gate?.gate.flow == nil, !run.record.cause.isShard
+                stored.policy?.policy.flow == nil, !run.record.cause.isShard
             else {
                 return nil
             }

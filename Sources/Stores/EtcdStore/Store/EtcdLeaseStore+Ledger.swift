@@ -82,7 +82,9 @@ extension EtcdLeaseStore {
             running += entries.map { UID(String(decoding: $0.value, as: UTF8.self)) }
         }
         // A job never changes its tenant, so the cache is reliable here.
-        var owners = running.reduce(into: [UID: String]()) { $0[$1] = cache[$1]?.gate?.name.tenant }
+        var owners = running.reduce(into: [UID: String]()) {
+            $0[$1] = cache[$1]?.policy?.name.tenant
+        }
         var others = self.slice()
         try await load(jobs: Array(Set(running).subtracting(owners.keys)), into: &others)
         owners.merge(others.model.jobs.mapValues(\.cursor.name.tenant)) { $1 }

@@ -131,7 +131,7 @@ extension EtcdLeaseStore {
         for uid in compared where comparesAll || slice.isRecreated(uid, in: delta) {
             transaction.conditions.append(slice.unchanged(cursorOf: uid))
         }
-        operations += slice.gateWrites(delta) + delta.ledgerOperations(keys)
+        operations += slice.policyWrites(delta) + delta.ledgerOperations(keys)
         let width = EtcdTransaction.width - transaction.conditions.count
         guard width >= 16 else {
             throw .tooLarge(
@@ -214,19 +214,19 @@ extension EtcdSlice {
     /// Whether a commit renames a job, or deletes it and reuses its name, in which case its fencing
     /// token must be carried over.
     fileprivate func isRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
-        guard let name = storedJobs[uid]?.gate?.name else { return false }
+        guard let name = storedJobs[uid]?.policy?.name else { return false }
         return delta.cursors.put.contains {
             $0.key == uid ? $0.value.name != name : $0.value.name == name && !$0.value.isDeleted
         }
     }
 
-    /// Returns a commit's writes for its jobs: their gates (settings that claims check), the
+    /// Returns a commit's writes for its jobs: their policies (settings that claims check), the
     /// cursors of new jobs, the skips of restored ones, and the removal of deleted jobs' waiting
     /// starts.
-    func gateWrites(_ delta: StoreDelta) -> [KeyOperation] {
+    func policyWrites(_ delta: StoreDelta) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
-            operations.append(.put(keys.gate(entry.key), entry.value.gateValue.bytes))
+            operations.append(.put(keys.policy(entry.key), entry.value.policyValue.bytes))
             if var cursor = storedJobs[entry.key]?.cursor, cursor.fence < entry.value.fence {
                 // Only a rename raises the fencing token, and then the commit compares the cursor.
                 cursor.fence = entry.value.fence

@@ -46,7 +46,7 @@ extension EtcdLeaseStore: MoveTarget {
         let delta = StoreDelta(from: slice.model, to: model)
         var operations =
             jobs.isEmpty
-            ? slice.gateWrites(delta)
+            ? slice.policyWrites(delta)
             : slice.jobWrites(delta, to: model).flatMap(\.operations)
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         operations += delta.ledgerOperations(keys)

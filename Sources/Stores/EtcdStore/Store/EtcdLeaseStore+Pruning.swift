@@ -35,8 +35,8 @@ extension EtcdLeaseStore {
                         storedJobs[uid, default: .init()].cursor = try CursorValue(entry.value)
                         storedJobs[uid, default: .init()].cursorRevision = entry.modified
                     } else {
-                        storedJobs[uid, default: .init()].gate = try GateValue(entry.value)
-                        storedJobs[uid, default: .init()].gateRevision = entry.modified
+                        storedJobs[uid, default: .init()].policy = try PolicyValue(entry.value)
+                        storedJobs[uid, default: .init()].policyRevision = entry.modified
                     }
                 }
             }
@@ -66,7 +66,7 @@ extension EtcdLeaseStore {
                     return (uid, try keys.runID(id))
                 }
                 let (_, summary) = try closedRun(entry)
-                guard let keep = jobs[uid]?.gate?.gate.keep else { continue }
+                guard let keep = jobs[uid]?.policy?.policy.keep else { continue }
                 if current?.job != uid {
                     current = (uid, RunPruner(keeping: keep.runs, for: keep.age, at: now))
                 }
@@ -120,7 +120,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Int {
         var kept = Set(jobs.keys)
         for (uid, stored) in jobs.sorted(by: { $0.key < $1.key }) {
-            guard let deletedAt = stored.gate?.deletedAt, deletedAt < oldest,
+            guard let deletedAt = stored.policy?.deletedAt, deletedAt < oldest,
                 stored.cursor?.open.count == 0
             else { continue }
             if try await purge(uid, stored) { kept.remove(uid) }
@@ -160,11 +160,11 @@ extension EtcdLeaseStore {
         head.fenceFloor = max(head.fenceFloor, stored.cursor?.fence ?? head.fenceFloor)
         let transaction = EtcdTransaction(
             conditions: [
-                slice.unchanged(keys.head), .modified(keys.gate(uid), at: stored.gateRevision),
+                slice.unchanged(keys.head), .modified(keys.policy(uid), at: stored.policyRevision),
                 .modified(keys.cursor(uid), at: stored.cursorRevision),
             ],
             success: [
-                .put(keys.head, head.bytes), .delete(keys.gate(uid)), .delete(keys.cursor(uid)),
+                .put(keys.head, head.bytes), .delete(keys.policy(uid)), .delete(keys.cursor(uid)),
             ]
         )
         cache.forget(uid)

@@ -29,7 +29,7 @@ extension EtcdLeaseStore {
         var model = slice.model
         model.restore(past: past, at: gateway.clock)
         let delta = StoreDelta(from: slice.model, to: model)
-        var operations = slice.gateWrites(delta)
+        var operations = slice.policyWrites(delta)
         for run in delta.runs.put {
             let record = run.value.record
             operations += [

@@ -48,7 +48,7 @@ extension EtcdLeaseStore {
                 }
                 var conditions = ids.map { slice.unchanged(keys.timer($0)) }
                 conditions.append(slice.unchanged(keys.ledger(HistoryAcceptance.key)))
-                conditions.append(slice.unchanged(gateOf: order.job))
+                conditions.append(slice.unchanged(policyOf: order.job))
                 if let claim = order.claim {
                     conditions += [.exists(keys.liveSession(claim.session))] + slice.quotaConditions
                 }

@@ -5,10 +5,10 @@ internal import Vocabulary
 
 /// An in-memory copy of the part of the store that one call has read.
 struct EtcdSlice {
-    /// A job's settings (`gate`) and run state (`cursor`), with their revisions, or 0 if missing.
+    /// A job's settings (`policy`) and run state (`cursor`), with their revisions, or 0 if missing.
     struct StoredJob: Equatable {
-        var gate: GateValue?
-        var gateRevision: Int64 = 0
+        var policy: PolicyValue?
+        var policyRevision: Int64 = 0
         var cursor: CursorValue?
         var cursorRevision: Int64 = 0
     }
@@ -45,8 +45,8 @@ struct EtcdSlice {
         .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)
     }
 
-    func unchanged(gateOf uid: UID) -> KeyCondition {
-        .modified(keys.gate(uid), at: storedJobs[uid]?.gateRevision ?? 0)
+    func unchanged(policyOf uid: UID) -> KeyCondition {
+        .modified(keys.policy(uid), at: storedJobs[uid]?.policyRevision ?? 0)
     }
 
     /// Whether the job has triggers waiting to be claimed.
@@ -99,8 +99,8 @@ extension EtcdSlice {
                 stored.cursor = try CursorValue(entry.value)
                 stored.cursorRevision = entry.modified
             case UInt8(ascii: "g"):
-                stored.gate = try GateValue(entry.value)
-                stored.gateRevision = entry.modified
+                stored.policy = try PolicyValue(entry.value)
+                stored.policyRevision = entry.modified
             default: throw UnreadableValue()
             }
         }
@@ -110,7 +110,7 @@ extension EtcdSlice {
     /// Adds a job without its runs.
     mutating func add(_ stored: StoredJob, of uid: UID) {
         storedJobs[uid] = stored
-        guard let gate = stored.gate, let cursor = stored.cursor else { return }
-        model.add(JobCursor(uid, gate, cursor))
+        guard let policy = stored.policy, let cursor = stored.cursor else { return }
+        model.add(JobCursor(uid, policy, cursor))
     }
 }

@@ -40,7 +40,7 @@ extension EtcdSlice {
 
     /// The conditions that a job is unchanged since it was read.
     func unchanged(job uid: UID) -> [KeyCondition] {
-        [unchanged(cursorOf: uid), unchanged(gateOf: uid)]
+        [unchanged(cursorOf: uid), unchanged(policyOf: uid)]
     }
 }
 

@@ -48,7 +48,7 @@ struct JobCache {
     }
 
     mutating func remember(_ stored: EtcdSlice.StoredJob, of uid: UID) {
-        guard stored.gate != nil, stored.cursor != nil else {
+        guard stored.policy != nil, stored.cursor != nil else {
             jobs[uid] = nil
             return
         }

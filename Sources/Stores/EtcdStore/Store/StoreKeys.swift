@@ -71,11 +71,11 @@ struct StoreKeys: Sendable {
 
     // MARK: Jobs
 
-    /// Two keys per job: its cursor (run state) and its gate (the settings that claims check).
+    /// Two keys per job: its cursor (run state) and its policy (the settings that claims check).
     var jobs: EtcdKey { key("j/") }
     func job(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/") }
     func cursor(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/c") }
-    func gate(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/g") }
+    func policy(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/g") }
 
     /// Triggers (starts that wait to be claimed), by job.
     var waiting: EtcdKey { key("w/") }

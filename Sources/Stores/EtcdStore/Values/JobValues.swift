@@ -3,14 +3,14 @@
 internal import LockLease
 internal import Vocabulary
 
-/// A job's gate: the settings that claims are checked against, which only edits write.
+/// A job's policy: the settings that claims are checked against, which only edits write.
 ///
 /// It is separate from the cursor so that edits and claims of a job do not block each other, and so
 /// that one commit can change any number of jobs: it compares the job list's head, not every job.
-struct GateValue: Equatable {
+struct PolicyValue: Equatable {
     var name: ObjectKey
     var revision: Revision
-    var gate: JobGate
+    var policy: ClaimPolicy
     var digest: Digest
     var deletedAt: Instant?
 }
@@ -59,38 +59,38 @@ struct OpenRuns: Equatable {
 }
 
 extension JobCursor {
-    init(_ uid: UID, _ gate: GateValue, _ cursor: CursorValue) {
+    init(_ uid: UID, _ policy: PolicyValue, _ cursor: CursorValue) {
         self.init(
             uid: uid,
-            name: gate.name,
-            revision: gate.revision,
-            gate: gate.gate,
-            digest: gate.digest,
+            name: policy.name,
+            revision: policy.revision,
+            policy: policy.policy,
+            digest: policy.digest,
             at: cursor.at,
             fence: cursor.fence,
             open: cursor.open.count,
-            deletedAt: gate.deletedAt
+            deletedAt: policy.deletedAt
         )
     }
 
     /// The part that edits write.
-    var gateValue: GateValue {
-        GateValue(
+    var policyValue: PolicyValue {
+        PolicyValue(
             name: name,
             revision: revision,
-            gate: gate,
+            policy: policy,
             digest: digest,
             deletedAt: deletedAt
         )
     }
 }
 
-extension GateValue: StoredValue {
+extension PolicyValue: StoredValue {
     func write(to writer: inout ByteWriter) {
         writer.put(job: name)
         writer.put(revision)
-        writer.put(gate.isEnabled)
-        switch gate.overlap {
+        writer.put(policy.isEnabled)
+        switch policy.overlap {
         case .forbid: writer.put(UInt64(0))
         case .queue: writer.put(UInt64(1))
         case .replace: writer.put(UInt64(2))
@@ -99,23 +99,23 @@ extension GateValue: StoredValue {
             writer.put(UInt64(4))
             writer.put(Int64(limit))
         }
-        writer.put(Int64(gate.retries.limit))
-        writer.put(gate.retries.backoff)
-        writer.put(gate.retries.backoffLimit)
-        writer.put(gate.nodeLoss.columnValue) { $0.put($1) }
-        writer.put(Int64(gate.keep.runs))
-        writer.put(gate.keep.age)
-        writer.put(Int64(gate.keep.logBytes))
+        writer.put(Int64(policy.retries.limit))
+        writer.put(policy.retries.backoff)
+        writer.put(policy.retries.backoffLimit)
+        writer.put(policy.nodeLoss.columnValue) { $0.put($1) }
+        writer.put(Int64(policy.keep.runs))
+        writer.put(policy.keep.age)
+        writer.put(Int64(policy.keep.logBytes))
         writer.put(digest)
         writer.put(deletedAt) { $0.put($1) }
-        if let flow = gate.flow { writer.put(flow.bytes) }
+        if let flow = policy.flow { writer.put(flow.bytes) }
     }
 
     init(from reader: inout ByteReader) throws(UnreadableValue) {
         name = try reader.jobName()
         revision = try reader.revision()
-        gate = JobGate(isEnabled: try reader.flag())
-        gate.overlap =
+        policy = ClaimPolicy(isEnabled: try reader.flag())
+        policy.overlap =
             switch try reader.unsigned() {
             case 0: .forbid
             case 1: .queue
@@ -124,16 +124,16 @@ extension GateValue: StoredValue {
             case 4: .allow(limit: Int(try reader.number()))
             default: throw UnreadableValue()
             }
-        gate.retries.limit = Int(try reader.number())
-        gate.retries.backoff = try reader.duration()
-        gate.retries.backoffLimit = try reader.duration()
-        gate.nodeLoss = try reader.flag() ? .retry(limit: Int(reader.number())) : .lost
-        gate.keep.runs = Int(try reader.number())
-        gate.keep.age = try reader.duration()
-        gate.keep.logBytes = Int(try reader.number())
+        policy.retries.limit = Int(try reader.number())
+        policy.retries.backoff = try reader.duration()
+        policy.retries.backoffLimit = try reader.duration()
+        policy.nodeLoss = try reader.flag() ? .retry(limit: Int(reader.number())) : .lost
+        policy.keep.runs = Int(try reader.number())
+        policy.keep.age = try reader.duration()
+        policy.keep.logBytes = Int(try reader.number())
         digest = try reader.digest()
         deletedAt = try reader.optional { try $0.instant() }
-        gate.flow = reader.isAtEnd ? nil : try JobFlow(reader.data())
+        policy.flow = reader.isAtEnd ? nil : try JobFlow(reader.data())
     }
 }
 

@@ -4,7 +4,7 @@ internal import Sealing
 package import Vocabulary
 
 /// The revision, time and author shared by all edits of one commit.
-package struct EditStamp {
+package struct CommitInfo {
     let revision: Revision
     let at: Instant
     let author: String
@@ -70,10 +70,10 @@ extension StoreModel {
             cursor.revision = record.revision
             cursor.deletedAt = record.updatedAt
             return cursor
-        case .put(body: _, let gate):
-            guard let gate else {
+        case .put(body: _, let policy):
+            guard let policy else {
                 preconditionFailure(
-                    "job \(edit.key) was stored without its claim settings (JobGate)"
+                    "job \(edit.key) was stored without its claim settings (ClaimPolicy)"
                 )
             }
             let existing = before?.uid == record.uid ? before : nil
@@ -82,7 +82,7 @@ extension StoreModel {
                 uid: record.uid,
                 name: record.key,
                 revision: record.revision,
-                gate: gate,
+                policy: policy,
                 digest: record.digest,
                 at: existing?.at ?? record.createdAt,
                 fence: existing?.fence ?? max(minimumFence, before?.fence ?? minimumFence),

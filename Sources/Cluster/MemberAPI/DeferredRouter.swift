@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Returns 503 until it is opened with a router.
 ///
 /// Gossip needs the bound port to advertise it, and the router needs gossip.
-package final class RouterGate: Sendable {
+package final class DeferredRouter: Sendable {
     private let router = Mutex<Router?>(nil)
     private let onOversized = Mutex<OversizedHandler?>(nil)
 
