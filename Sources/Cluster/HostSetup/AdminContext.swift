@@ -6,7 +6,7 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// Saves the context with which `rota` reaches the master on its own host.
+/// Saves the context (URL, token and CA certificate) with which `rota` reaches the local master.
 enum AdminContext {
     static func save(_ token: AccessToken, authority: String, for plan: HostPlan) async throws {
         try await save(

@@ -1,4 +1,6 @@
 // Writes a host's files and starts its members: what `init` and `join` have in common.
+//
+// Members are Rota's daemons: a master serves the API, and a node runs jobs.
 
 internal import CommandTable
 internal import Membership
@@ -182,7 +184,9 @@ struct HostInstaller {
         }
     }
 
-    /// Names the node's tags and other marks that the plan lacks, since setup removes no setting.
+    /// Prints the node's existing `tag` and `ephemeral` settings that were not asked for again.
+    ///
+    /// They stay in effect, since setup removes no setting.
     func reportKeptSettings() throws {
         guard let layout = installed?.layout else { return }
         let tags = try NodeTags.parse(layout.values(of: "tag", for: .node))

@@ -1,4 +1,7 @@
 // A joining host's requests to the masters.
+//
+// An invitation holds the masters' addresses, a hash of the cluster's CA certificate, and a ticket,
+// which is the secret that permits joining.
 
 internal import API
 internal import ClusterAccess

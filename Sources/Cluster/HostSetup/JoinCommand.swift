@@ -120,6 +120,7 @@ package enum JoinCommand {
         return isRemoved == false
     }
 
+    /// Checks that the store is reachable, then sets up `host` with the secrets in `response`.
     private static func install(
         _ response: AdmissionView,
         from master: String,

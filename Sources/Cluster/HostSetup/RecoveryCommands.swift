@@ -1,4 +1,7 @@
 // `rota-master recovery create` and `rota-master recover`.
+//
+// The recovery file holds a private key that an operator keeps elsewhere. Masters encrypt the
+// cluster's keys (the ring) for it in the store, so that a new master can read them.
 
 internal import ClusterAccess
 package import CommandTable
@@ -97,7 +100,7 @@ package enum RecoveryCommands {
         return 0
     }
 
-    /// Writes `file` for the caller's eyes only, and returns its path.
+    /// Writes `file` so that only the current user can read it, and returns its path.
     static func write(_ file: RecoveryFile, into folder: String) throws -> String {
         guard FileStore.names(in: folder) != nil else {
             throw MemberError("\(folder) is not a folder. Name a folder to create the file in")
@@ -108,6 +111,7 @@ package enum RecoveryCommands {
         return path
     }
 
+    /// Stores the file's public key, so that masters encrypt the cluster's keys for it.
     static func register(
         _ file: RecoveryFile,
         in store: any LeaseStore,

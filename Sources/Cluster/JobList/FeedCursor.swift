@@ -1,4 +1,8 @@
 // A watcher's position in the history of the job list.
+//
+// The job list holds all jobs and other objects, and is read from this member's copy (replica). A
+// bookmark is an item that carries only a revision from which to resume. The horizon is the oldest
+// such revision still kept, and a new epoch begins when the store is restored.
 
 internal import Manifests
 internal import Platform
@@ -175,6 +179,7 @@ package final class FeedCursor: Sendable {
         return items.isEmpty ? nil : items
     }
 
+    /// Returns a page of the changes made during the listing, or a bookmark once at `goal`.
     private func catchUp(
         at revision: Revision,
         goal: Revision

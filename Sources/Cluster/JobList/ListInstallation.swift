@@ -1,4 +1,7 @@
 // Installs a job list snapshot: first its chunks of rows, then the changes made meanwhile.
+//
+// A snapshot replaces a member's copy (replica) of all jobs and other objects. Its chunks may be
+// read at different positions; a position is a revision with a digest of the history up to it.
 
 package import Gossip
 internal import LockLease

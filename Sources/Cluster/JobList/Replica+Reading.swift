@@ -1,4 +1,7 @@
 // Reads from the replica (the local job list): single objects, pages of objects, and past changes.
+//
+// A revision (`epoch`, `sequence`) numbers a commit; a position adds a digest of the history up to
+// it. A horizon is the revision up to which changes, or records of deletions, have been dropped.
 
 package import Gossip
 internal import SQLite
@@ -139,6 +142,7 @@ extension Replica {
         }
     }
 
+    /// Returns up to `limit` commits after `revision`, from memory or else from the log on disk.
     package nonisolated func changes(
         after revision: Revision,
         limit: Int

@@ -1,4 +1,7 @@
 // The local on-disk replica of the job list, which follows the store commit by commit.
+//
+// The job list holds all jobs and other objects. A batch is the changes of one commit, and a
+// position is a commit's revision with a digest of the history up to it.
 
 package import Platform
 internal import SQLite
@@ -109,6 +112,7 @@ package actor Replica: ReplicatedList {
     /// The oldest revision after which all changes are kept.
     package var horizon: Revision { file.meta.horizon.revision }
 
+    /// Applies batches from the store, up to the first that does not continue this history.
     package func apply(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
         let result = try commit(batches)
         if case .refused(_, let why) = result { throw .refused(why) }
@@ -152,6 +156,9 @@ package actor Replica: ReplicatedList {
         }
     }
 
+    /// Applies batches from another member, and quarantines the revision of an invalid one.
+    ///
+    /// A quarantined revision is accepted only from the store from then on.
     package func applyFromPeer(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
         var known: (revision: Revision, why: String)?
         var accepted = batches

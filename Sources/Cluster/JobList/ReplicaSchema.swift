@@ -30,6 +30,12 @@ enum ReplicaSchema {
         PRAGMA user_version=\(version);
         """
 
+    /// The statements that create all tables; each `epoch` and `sequence` pair is a revision.
+    ///
+    /// `object` has the current jobs and other objects, and `log` the recent commits. `bucket` has
+    /// checksums of groups of objects. `quarantine` lists revisions that a peer sent in invalid
+    /// form. `meta` has the current revision, and those up to which commits (`floor_`) and records
+    /// of deletions (`tomb_`) have been dropped.
     static let tables = """
         CREATE TABLE object(
           number INTEGER PRIMARY KEY,

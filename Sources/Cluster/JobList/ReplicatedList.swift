@@ -1,4 +1,8 @@
 // The interface through which gossip and the change feed use a member's replica.
+//
+// A replica is a node's or master's copy of the job list, which holds all jobs and other objects. A
+// batch is the changes of one commit, and a position is a commit's revision with a digest of the
+// history up to it.
 
 package import Gossip
 package import Vocabulary

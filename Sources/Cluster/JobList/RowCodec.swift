@@ -9,7 +9,7 @@ internal import Vocabulary
 /// The head includes the body's digest, so two rows are equal exactly if their heads are. The
 /// head's digest is therefore the row's, and a chunk can be hashed without re-encoding.
 enum RowCodec {
-    /// The columns that ``append(_:to:)`` expects, in order.
+    /// The SQL columns that the functions taking a `Row` expect, in order.
     static let columns = """
         tenant, kind, name, uid, version, epoch, sequence, deleted, body, digest, created, \
         updated, author

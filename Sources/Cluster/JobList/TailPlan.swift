@@ -2,7 +2,9 @@
 
 package import Vocabulary
 
-/// The state of one catch-up, which picks each step from the replica's and store's positions.
+/// The state of one catch-up, which chooses between replaying changes and copying a snapshot.
+///
+/// It compares positions, each a commit's revision with a digest of the history up to it.
 package struct TailPlan: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
         case changes(after: Revision)

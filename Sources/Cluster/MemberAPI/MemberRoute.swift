@@ -1,4 +1,6 @@
 // The members-only HTTP route that reports a member's keys and its view of the cluster.
+//
+// Members (nodes and masters) encrypt gossip with a versioned set of shared keys, the key ring.
 
 internal import Gossip
 internal import Documents

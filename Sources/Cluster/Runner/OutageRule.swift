@@ -1,4 +1,6 @@
-// When a runner ends a task because its node has lost the store.
+// Decides when a running task must be stopped because its node cannot reach the store.
+//
+// A node holds its runs under a session, a lease in the store that it must keep renewing.
 
 package import Vocabulary
 

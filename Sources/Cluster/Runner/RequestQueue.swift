@@ -1,4 +1,4 @@
-// The order in which a runner executes its node's requests.
+// Orders the requests that a node sends to its runner, the process that executes its tasks.
 
 /// Keeps a node's requests in order while large ones are decoded on another thread.
 ///
@@ -23,25 +23,25 @@ struct RequestQueue {
     static let shortLine = 16 << 10
 
     /// For each long line that is being decoded, the short ones that wait behind it.
-    private var followers: ArraySlice<[Item]> = []
+    private var waitingBehindLongLines: ArraySlice<[Item]> = []
 
     /// Reserves a slot for a long line; ``decoded(_:)`` fills the slots in order.
     mutating func reserveSlot() {
-        followers.append([])
+        waitingBehindLongLines.append([])
     }
 
     /// Adds a short line, and returns the requests to execute now.
     mutating func add(_ item: Item) -> [Item] {
-        guard let last = followers.indices.last, item.request?.isUrgent != true else {
+        guard let last = waitingBehindLongLines.indices.last, item.request?.isUrgent != true else {
             return [item]
         }
-        followers[last].append(item)
+        waitingBehindLongLines[last].append(item)
         return []
     }
 
     /// Completes the oldest long line, and returns the requests to execute now.
     mutating func decoded(_ item: Item) -> [Item] {
-        [item] + (followers.popFirst() ?? [])
+        [item] + (waitingBehindLongLines.popFirst() ?? [])
     }
 }
 

@@ -1,4 +1,6 @@
 // The orders, processes and reports that a runner saves for recovery after a restart.
+//
+// The runner is the process that executes a node's tasks.
 
 internal import Documents
 internal import LockLease
@@ -70,6 +72,7 @@ package final class RunJournal {
     /// The runs of the previous process that are not forgotten yet, in creation order.
     package private(set) var entries: [Entry]
     private var prepared: [RunID: Intent] = [:]
+    /// The runs that have lines in the file and are not forgotten yet.
     private var journaled: Set<RunID> = []
     private var compactedSize = 0
 
@@ -114,6 +117,7 @@ package final class RunJournal {
         try record([.report: report.value], of: report.run)
     }
 
+    /// Drops `run` from the journal, and compacts the file if it has grown too large.
     func forget(_ run: RunID) {
         guard journaled.remove(run) != nil else { return }
         entries.removeAll { $0.run == run }
@@ -142,6 +146,7 @@ package final class RunJournal {
         return found.values.sorted { $0.run < $1.run }
     }
 
+    /// The text of the line that cancels all earlier lines of its run.
     private static let forgotten = "-"
 
     private func record(_ step: Step, of run: RunID) throws(SystemError) {

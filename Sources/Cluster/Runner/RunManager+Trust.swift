@@ -1,4 +1,7 @@
 // Decides which runs may start or continue, from how long the node's store session is valid.
+//
+// A session is a lease that the node keeps renewing; once it expires, other nodes may take over its
+// runs. The trust is the time until which the latest renewal rules that out.
 
 internal import LockLease
 internal import Platform
@@ -31,6 +34,7 @@ extension RunManager {
             ?? .zero
     }
 
+    /// Ends overdue runs repeatedly from `time` on, until `watched` is replaced or no run is left.
     private func checkOutage(of watched: SessionTrust, at time: MonotonicInstant) {
         schedule(at: time) { manager in
             guard manager.trust == watched, !manager.runs.isEmpty else { return }

@@ -1,4 +1,4 @@
-// The orders that the run manager receives, and the reports that it returns.
+// The start orders and outcome reports between a node and its runner, the process that runs tasks.
 
 package import LockLease
 package import Vocabulary
@@ -11,7 +11,7 @@ package struct RunOrder: Equatable, Sendable {
     /// The stored encoding of ``spec``, which avoids encoding it again.
     package var body = StoredBody()
     package let node: NodeName
-    /// The session that claimed the run, under which its end is reported.
+    /// The node's lease in the store under which the run was claimed and its end is reported.
     package let session: SessionID
     /// The values of the tenant secrets that the job uses; omitted from its JSON and the journal.
     package var secrets = DecryptedSecrets()

@@ -1,4 +1,7 @@
 // Plans: the compiled schedules and rules shared by jobs with the same outline.
+//
+// An outline is the part of a job's definition that scheduling needs. A job's seed is its uid, from
+// which its jitter and hashed cron fields are derived.
 
 internal import LockLease
 internal import Vocabulary
@@ -227,6 +230,7 @@ extension PlanLibrary {
         return nil
     }
 
+    /// The plan's past and current schedules, as they apply to the job with `seed`.
     func timeline(of index: JobPlan.Index, for seed: JobSeed) -> Timeline {
         let plan = plans[index]
         return Timeline(

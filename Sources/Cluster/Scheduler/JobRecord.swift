@@ -1,4 +1,7 @@
-// The 40-byte record that the index keeps for each job.
+// The 40-byte record that the scheduler keeps in memory for each job.
+//
+// To start a due run, a node must claim it in the store. Nodes take turns to try, in an order
+// (their rank) that depends on the job's shard, which is one of 1,024 fixed groups of jobs.
 
 internal import Vocabulary
 

@@ -40,6 +40,7 @@ struct JobTable: Sendable {
         _modify { yield &pages[slot >> Self.pageBits][slot & (Self.pageSize - 1)] }
     }
 
+    /// The job's unpacked state: how far its scheduled times are handled, and what it waits for.
     subscript(slot: JobSlot) -> JobState {
         get { self[record: slot].unpacked { overflow[slot]?.position } }
         set {

@@ -1,4 +1,7 @@
 // Claims in flight to the store, the slots they reserve, and whether more may be sent.
+//
+// A claim asks the store for the right to start runs, and a slot is capacity for one run. A worker
+// is an application process that executes runs in slots of its own.
 
 internal import LockLease
 internal import Vocabulary

@@ -99,6 +99,7 @@ extension SchedulerMachine {
         add(plan, of: slot, shared, to: &batch.request, at: now)
     }
 
+    /// Adds the runs and skips of `plan` to `request`, and marks the job as being claimed.
     private mutating func add(
         _ plan: VerdictPlan,
         of slot: JobSlot,
@@ -320,6 +321,7 @@ extension SchedulerMachine {
 
     // MARK: Outcomes
 
+    /// Applies the store's response to a claim, and returns a start action for each run won.
     mutating func applyOutcomes(
         _ id: RequestID,
         _ outcomes: [ClaimOutcome],
@@ -441,6 +443,7 @@ extension SchedulerMachine {
 
     // MARK: Failures
 
+    /// Backs off after an attempt to send a claim has failed without any effect in the store.
     mutating func handleRefusal(_ id: RequestID, at now: Moment) {
         // Only this attempt was refused. If an earlier one committed, we must start its runs.
         guard !pendingClaims.mayHaveCommitted(id) else { return handleUnknownOutcome(id, at: now) }

@@ -1,4 +1,8 @@
 // Finds due jobs and triggers (pending starts), and decides when it is this node's turn to claim.
+//
+// A node claims a run in the store before starting it. Eligible nodes try in order of rank, and one
+// without capacity announces a pass so that the next need not wait. A `JobSlot` is a row in the job
+// table, and a job's cursor is the time up to which its runs are decided: claimed or skipped.
 
 internal import Vocabulary
 
@@ -281,6 +285,7 @@ extension SchedulerMachine {
 
     // MARK: Triggers
 
+    /// Queues a due trigger for claiming, after waiting for any higher-ranked nodes to try first.
     private mutating func handleDue(_ entry: TriggerTable.Entry, at now: Moment) {
         let id = entry.trigger.id
         if case .shard(let owner?) = entry.trigger.cause,

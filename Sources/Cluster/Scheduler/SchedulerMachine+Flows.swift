@@ -1,4 +1,8 @@
 // The extra data that the store needs for claims of sharded jobs and chains of dependent jobs.
+//
+// A claim asks the store for the right to start runs, and a grant is that right for one run. A
+// chain is a scheduled first job and the jobs (followers) that run after it. A trigger is a stored
+// request for a run that the schedule does not start, such as a follower's run or one shard.
 
 internal import CronEval
 package import LockLease

@@ -1,4 +1,7 @@
 // Reads jobs' cursors from the store: the time up to which each job's runs are claimed or skipped.
+//
+// A slot is a job's row in the job table. Nodes try to claim a due run in order of rank, and read
+// the cursor to learn whether another node has already done so.
 
 internal import Vocabulary
 
@@ -63,6 +66,7 @@ extension SchedulerMachine {
         }
     }
 
+    /// Records the cursor, and goes on to claim any due run if this node's turn has come.
     private mutating func applyCursor(_ slot: JobSlot, _ cursor: Instant, at now: Moment) {
         fires.remove(slot, &jobs)
         let known = jobs[slot].knowsCursor ? jobs[slot].position : .endOfTime

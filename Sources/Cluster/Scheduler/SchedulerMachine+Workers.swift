@@ -1,4 +1,7 @@
-// The scheduler's account of workers' slots, which it shares with the claims of timers.
+// Tracks the free capacity (slots) of workers, the application processes that execute runs.
+//
+// Workers of one application share an app name, and a build numbers its release. Timers (one-off
+// starts of a job) are claimed in the store by other code, but use the same slots.
 
 package import Vocabulary
 

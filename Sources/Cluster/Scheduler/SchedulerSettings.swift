@@ -1,14 +1,17 @@
 // The scheduler's settings and their constraints.
+//
+// A node starts a run only after winning it with a claim, a write to the shared store. The nodes
+// that may run a job are ranked, and try one after another.
 
 /// Settings of ``SchedulerMachine``; the defaults suit a cluster on one network.
 package struct SchedulerSettings: Equatable, Sendable {
-    /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 10 s.
+    /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 2 s.
     ///
     /// It should exceed the time to claim a run and gossip the result, or the second node reads the
     /// store needlessly. It should also exceed the clock skew. Both are measured, and a stagger
     /// that is too short is raised, up to ``staggerLimit``.
     package var stagger = Duration.milliseconds(250)
-    /// The most that measurements may raise the stagger to; from `stagger` to 60 s.
+    /// The most that measurements may raise the stagger to.
     package let staggerLimit = Duration.seconds(2)
     /// The most catch-up runs that this node starts per second; 1 to 100,000.
     package var catchUpRate = 20

@@ -1,4 +1,4 @@
-// Finds a job's slot by its uid, in five to six bytes per job.
+// Finds a job's slot (its row in the job table) by its uid, in five to six bytes per job.
 
 /// A hash table of slots: 4,096 small tables with open addressing, each grown by a quarter.
 ///

@@ -1,4 +1,7 @@
 // Due runs that wait for a free worker slot.
+//
+// A worker is a process of an application (app) that takes runs from this node, one for each free
+// slot. The node claims a run in the store only when a suitable worker can take it.
 
 internal import Vocabulary
 

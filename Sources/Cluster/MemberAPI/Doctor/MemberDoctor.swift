@@ -53,7 +53,7 @@ package struct MemberDoctor: Sendable {
         // A previous process of this member may have left a report.
         var hasReport = true
         async let watching: Void = watchSelfCheck()
-        async let reviewing: Void = reviewLedger()
+        async let reviewing: Void = logUnreadableEntries()
         await monitor.loop("self-check", every: settings.timings.selfCheck) {
             let failures = await checkResults(probing: 2, more).compactMap {
                 $0.failure(foundBy: settings.name)
@@ -76,7 +76,7 @@ package struct MemberDoctor: Sendable {
     ///
     /// The ledger is the store's key-value data outside the job list. Keys go only to the log,
     /// since they contain user names and the secrets of ping URLs.
-    private func reviewLedger() async {
+    private func logUnreadableEntries() async {
         var logged: [String] = []
         await monitor.loop("ledger-check", every: settings.timings.selfCheck) {
             try await store.reviewUnreadableEntries()

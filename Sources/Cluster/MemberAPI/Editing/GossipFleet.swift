@@ -1,4 +1,4 @@
-// The gossip-backed view of the fleet that operations use.
+// Lets the code that handles user requests list the cluster's members and notify them by gossip.
 
 internal import Gossip
 internal import JobList
@@ -38,6 +38,7 @@ struct GossipFleet: Fleet {
     /// Tells all nodes that the store has a new outgoing message to deliver.
     func announceMessage() async { await gossip.announce(.notifier) }
 
+    /// Tells all nodes that some timers (one-off starts) of a job are due soon.
     func announce(_ hint: TimerHint) async { await gossip.announce(.timers(hint)) }
     /// Tells all nodes that the store has new requests to start jobs.
     func announceStarts() async { await gossip.announce(.triggers) }

@@ -1,4 +1,6 @@
-// A client's resume position across all the topics that it follows.
+// The point from which a client of the event stream resumes, for job changes and run events.
+//
+// Both are numbered `epoch.sequence`, where the epoch grows each time the store is restored.
 
 internal import LockLease
 internal import Vocabulary

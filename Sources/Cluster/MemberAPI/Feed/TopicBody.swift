@@ -160,6 +160,7 @@ final class TopicBody: HTTPBodyStream {
         return change(view == nil ? .delete : .put, "node", object, at: state.withLock(\.position))
     }
 
+    /// Encodes a bookmark, an event that carries only the position from which a client can resume.
     private func bookmark() -> [UInt8] {
         let position = state.withLock(\.position)
         return form.event(EventView(.bookmark, at: position), at: position)

@@ -19,7 +19,9 @@ struct LogLocator {
     private static let copyLimit = 16
     /// How long after a run ends its log may still arrive.
     private static let closeGrace = Duration.seconds(2)
-    /// The same for a node that is present, whose runner retries the log store for a minute.
+    /// How long a live node may still write a finished run's log to the shared log store.
+    ///
+    /// Such a node retries failed writes for a minute.
     private static let retryGrace = Duration.seconds(90)
     let proxy: LogProxy
 
@@ -69,6 +71,7 @@ struct LogLocator {
         }
     }
 
+    /// A reader for the log in the shared log store, whether or not the log exists there.
     private func sharedLog(of run: RunRecord) -> RemoteLog? {
         guard let shared = proxy.shared else { return nil }
         var log = remoteLog(of: run, at: "")
@@ -82,6 +85,7 @@ struct LogLocator {
         return log
     }
 
+    /// Tries the node that ran `run` and then the copies, or the copies first if that node is down.
     private func findOnNodes(_ run: RunRecord, asksAbsentNode: Bool) async throws(Problem) -> Found
     {
         let isAbsent = proxy.members().contains { $0.name == run.node && !$0.isPresent }

@@ -77,7 +77,7 @@ extension TimerRecord {
 }
 
 extension RefusedDelivery {
-    /// Why the timer that stands for this request does not start.
+    /// Why the timer that was stored for this refused webhook request does not start.
     var explanation: Reason {
         successor.map { Reasons.timers.deliveryMoved($0.text) }
             ?? Reasons.timers.deliveryRefused(reason)

@@ -1,4 +1,8 @@
 // The sockets, threads and files around the gossip state machine.
+//
+// Gossip tells nodes and masters who is alive, and spreads changes to their local copies (replicas)
+// of the job list. A position identifies a commit to that list, and a batch holds its changes.
+// Packets travel by UDP, and streams are TCP connections for larger exchanges.
 
 package import Gossip
 package import JobList
@@ -72,6 +76,7 @@ package actor GossipDriver {
     private var cipher: PacketCipher
     private let buffer = DatagramBuffer(maxLength: PacketCipher.maxLength)
     private var outgoing = PacketOutbox()
+    /// The state machine's replies to incoming stream requests, by request number.
     private var replies: [UInt64: StreamReply] = [:]
     private var requestCount: UInt64 = 0
     private var running: Task<Void, Never>?

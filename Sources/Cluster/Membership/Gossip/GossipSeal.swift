@@ -51,7 +51,7 @@ struct PacketCipher {
         header[3] = key.id.rawValue
         write(session, at: 4)
         write(counter, at: 12)
-        authenticate(header[...])
+        prepareNonceAndAdditionalData(header[...])
         return Sealer.seal(
             plain,
             after: header,
@@ -68,7 +68,7 @@ struct PacketCipher {
         }
         let id = KeyID(packet[3])
         guard let key = keys.view[id] else { return .refused(.unknownKey(id)) }
-        authenticate(packet[..<Self.headerLength])
+        prepareNonceAndAdditionalData(packet[..<Self.headerLength])
         let opened = Sealer.open(
             packet[Self.headerLength...],
             nonce: nonce,
@@ -85,7 +85,7 @@ struct PacketCipher {
     }
 
     /// Copies `header` into the additional data, and its session and counter into the nonce.
-    private mutating func authenticate(_ header: ArraySlice<UInt8>) {
+    private mutating func prepareNonceAndAdditionalData(_ header: ArraySlice<UInt8>) {
         for (index, byte) in header.enumerated() {
             additional[index] = byte
             if index >= 4 { nonce[index - 4] = byte }

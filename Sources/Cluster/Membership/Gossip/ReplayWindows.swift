@@ -1,6 +1,8 @@
 // Replay protection, which accepts each packet only once.
 
-/// Tracks each sender session's highest counter, and which of the last 1,024 have arrived.
+/// Tracks each sender's highest packet counter, and which of the last 1,024 packets have arrived.
+///
+/// A sender is identified by its session, a random number that its process chooses at startup.
 struct ReplayWindows {
     private struct Window {
         var highest: UInt64 = 0

@@ -1,4 +1,7 @@
 // Sends and serves stream requests between peers, on a dedicated thread.
+//
+// Peers exchange member lists, and read each other's copy (replica) of the job list: as batches of
+// changes, as a full snapshot in chunks, or as checksums to compare (an audit).
 
 internal import Gossip
 internal import JobList

@@ -1,4 +1,4 @@
-// Takes members off the register without changing the keys.
+// Removes the registration of a node or master from the store, without rotating the cluster's keys.
 
 package import LockLease
 internal import Manifests
@@ -28,7 +28,7 @@ extension KeyManager {
         try await commit(edits, audit: audit)
     }
 
-    /// Deletes the mark that ``forget(_:registeredAs:audit:)`` left, unless it has changed since.
+    /// Deletes the record that hides a forgotten member from listings, unless it has changed since.
     package func deleteMark(_ record: ObjectRecord) async throws(StoreError) {
         do {
             try await commit([Self.edit(record.key, nil, expecting: Self.unchanged(record))])

@@ -1,4 +1,7 @@
 // Keeps a member's keys up to date from the store, where they are encrypted for its identity.
+//
+// A member is a node or master, and its identity is its own key pair. The key ring is the versioned
+// set of keys that all members share, to encrypt gossip and stored secrets.
 
 internal import Gossip
 internal import JobList
@@ -76,7 +79,7 @@ package final class KeyManager: Sendable {
         } catch {
             isSynced.withLock { $0 = false }
             log.debug("keys.store-away", ["why": "\(error)"])
-            await findOthersInList()
+            await addContactsFromReplica()
         }
     }
 
@@ -89,7 +92,7 @@ package final class KeyManager: Sendable {
             await sync()
             timeout.cancel()
         }
-        if await timeout.value { await findOthersInList() }
+        if await timeout.value { await addContactsFromReplica() }
     }
 
     /// Calls ``sync()`` on each relevant change in the replica, until cancelled or removed.
@@ -288,7 +291,7 @@ package final class KeyManager: Sendable {
     }
 
     /// Gives gossip the members' addresses from the local replica, during a store outage.
-    private func findOthersInList() async {
+    private func addContactsFromReplica() async {
         var found: [NodeName: MemberDocument] = [:]
         do throws(ReplicaError) {
             let records = try await replica.records(

@@ -1,4 +1,4 @@
-// Resolves the interpreter that the host rule checks for a script.
+// Finds a script's interpreter, to check it against the programs that the host's owner allows.
 
 internal import Platform
 internal import Vocabulary

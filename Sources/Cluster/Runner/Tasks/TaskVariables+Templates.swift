@@ -1,4 +1,4 @@
-// The values for a task's templates.
+// Supplies the values for placeholders such as `{{job}}` in a task's definition.
 
 internal import Platform
 internal import LockLease
@@ -54,6 +54,7 @@ extension TaskVariables {
 }
 
 extension RunOrder {
+    /// The value of `variable` for this run; `nil` if it has none.
     subscript(variable: RunVariable) -> String? {
         switch variable {
         case .job: name.name

@@ -1,4 +1,6 @@
 // The requests by which one run is started, read and killed at an XXL-JOB executor.
+//
+// XXL-JOB is another scheduler; its executors are application processes that take jobs over HTTP.
 
 internal import Documents
 internal import HTTPClient

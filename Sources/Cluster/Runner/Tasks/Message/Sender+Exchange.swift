@@ -1,4 +1,4 @@
-// The HTTP or SMTP requests of one delivery attempt.
+// The HTTP or SMTP requests of one attempt to send a message to a chat or mail service (a channel).
 
 internal import HTTPClient
 internal import Messages
