@@ -24,7 +24,9 @@ package actor LastRuns {
     private let store: any LeaseStore
     /// The last ended run of each known job; `nil` if it has none.
     private var runs: [UID: Run?] = [:]
+    /// How far the event feed has been applied; `nil` if the cache must be rebuilt.
     private var position: EventPosition?
+    /// Whether a caller is updating the cache; it acts as a lock across suspension points.
     private var isReading = false
 
     package init(store: any LeaseStore) { self.store = store }
@@ -59,6 +61,7 @@ package actor LastRuns {
         return runs
     }
 
+    /// Applies the runs that ended since `position`, or clears the cache if those events are gone.
     private func applyEvents() async throws(StoreError) {
         while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
             for case .ended(let run, _) in batches.flatMap(\.events) {

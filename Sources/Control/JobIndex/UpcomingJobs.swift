@@ -25,8 +25,10 @@ package actor UpcomingJobs {
     private var summaries: [String: [String: JobSummary]] = [:]
     /// The names of each tenant's sharded jobs.
     private var shardedJobs: [String: Set<String>] = [:]
+    /// The reader of the job list's changes; `nil` before the first read and after a failed one.
     private var cursor: FeedCursor?
     private var hasReadJobList = false
+    /// Whether a caller is updating the index; it acts as a lock across suspension points.
     private var isReading = false
     /// Whether the job list is being read in the background.
     package private(set) var isIndexing = false
@@ -79,7 +81,7 @@ package actor UpcomingJobs {
         let isComplete = isIndexing ? false : await advance(at: now, for: .seconds(1))
         if !isComplete, !exchange(&isIndexing, with: true) {
             Task {
-                // Pause between slices, so that other callers get a turn.
+                // Pause between rounds, so that other callers get a turn.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
                     await Task.pause(for: .milliseconds(10))
                 }

@@ -3,15 +3,17 @@
 internal import LockLease
 internal import Vocabulary
 
-/// The operations on one subject, which reach the store and the fleet through an ``Editor``.
+/// A group of related operations, such as those on jobs, that use the store through an ``Editor``.
 package protocol OperationService: Sendable {
     var editor: Editor { get }
 }
 
 extension OperationService {
+    /// The cluster's members, for announcing changes and checking which features they support.
     var fleet: any Fleet { editor.fleet }
     var store: any LeaseStore { editor.store }
     var clock: any EditTime { editor.clock }
+    /// The store's key-value area for records other than the job list.
     var ledger: Ledger { editor.ledger }
 
     package var messageLog: MessageLog { MessageLog(store) }

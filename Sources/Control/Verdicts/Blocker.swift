@@ -8,9 +8,11 @@ package enum Blocker: Equatable, Sendable {
     /// No node is eligible; the value gives each node's reason, or is `nil` if there are no nodes.
     case noNode(Reason?)
     case noWorker(app: String)
-    /// The job's serial chain is busy with this scheduled time.
+    /// The job and its downstream jobs handle scheduled times one by one, and are busy with this.
     case busyChain(Instant)
+    /// The job's minimum gap after its last run has not passed.
     case cooldown(until: Instant)
+    /// The job's pool, a limit on concurrent runs that several jobs share, has no free slot.
     case fullPool(String, limit: Int)
     /// The job's pool is rate-limited, and nothing else blocks the job.
     case rateLimitedPool(String, rate: String)

@@ -72,6 +72,7 @@ package struct BlockerFinder {
         return try await isIdle(trigger.key.job)
     }
 
+    /// Whether the job has no run in progress.
     package mutating func isIdle(_ job: UID) async throws(Problem) -> Bool {
         if let known = idle[job] { return known }
         let filter = RunFilter.matching(job: job, states: [.open], limit: 1)
@@ -98,6 +99,7 @@ package struct BlockerFinder {
         return (record.uid, job)
     }
 
+    /// Returns the first blocker among pool size, quota, nodes, chain, cooldown and pool rate.
     private mutating func find(_ key: ObjectKey) async throws(Problem) -> Blocker? {
         guard let (uid, job) = try await job(key) else { return nil }
         let spec = job.spec
@@ -140,6 +142,7 @@ package struct BlockerFinder {
         return end > editor.clock.now ? .cooldown(until: end) : nil
     }
 
+    /// The blocker while a serial job or its downstream jobs still work on a scheduled time.
     private func chainBlocker(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
         let outcome = try await convertingErrors {

@@ -133,6 +133,7 @@ struct RunRoutes: RouteGroup {
 
     // MARK: Retrying
 
+    /// Predicts which jobs a retry of the run would start, without starting any.
     private func plan(
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
     ) async throws(Problem) -> RetryPlanView {

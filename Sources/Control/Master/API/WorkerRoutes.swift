@@ -11,6 +11,9 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/workers`, `/v1/declarations` and `/v1/apps`.
+///
+/// An app is a program that runs jobs in its own processes, called workers. A declaration is the
+/// list of jobs that a worker's code defines.
 struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 

@@ -14,6 +14,10 @@ struct ClusterIncidents {
     /// The tenant to report for; `nil` for all tenants.
     let tenant: String?
 
+    /// Lists the problems of members, restores, alert delivery and the store.
+    ///
+    /// If every live node has lost its session (its lease in the store), one entry about the store
+    /// replaces the problems that follow from that.
     func entries() async throws(Problem) -> [CurrentIncidents.Entry] {
         var entries = await members()
         if let incident = master.nodeWatch.outageReason {

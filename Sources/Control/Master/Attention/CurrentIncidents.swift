@@ -10,10 +10,11 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The incidents that the notifier has stored, merged with what this master currently observes.
+/// The stored incidents (ongoing problems), merged with what this master currently observes.
 ///
-/// The result is correct even while the notifier lags or is gone. `rota status`, the overview,
-/// `/v1/incidents` and the metrics all read it.
+/// The notifier, the node that sends alerts, stores them, but the result is correct even while it
+/// lags or is gone. Incidents are matched by topic: their kind, subject and tenant. `rota status`,
+/// the overview, `/v1/incidents` and the metrics all read this list.
 struct CurrentIncidents {
     /// One incident, with its view for users.
     struct Entry {
@@ -76,6 +77,7 @@ struct CurrentIncidents {
         }
     }
 
+    /// An entry for each job that has a problem with its timers (one-off starts).
     private static func timerIncidents(
         _ master: MasterContext,
         of tenant: String?

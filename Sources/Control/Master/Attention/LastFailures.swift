@@ -1,4 +1,4 @@
-// Finds the jobs whose last run failed, without relying on the notifier.
+// Finds the jobs whose last run failed, without relying on the node that sends alerts.
 
 internal import Notifier
 internal import JobIndex
@@ -45,16 +45,16 @@ enum LastFailures {
     ) async throws(Problem) -> [RunRecord] {
         let last = try await master.lastRuns(of: jobs)
         var newest: [UID] = []
-        var hidden: [RunID] = []
+        var failedShards: [RunID] = []
         for job in jobs.lazy.flatMap(\.values) {
             guard let run = last[job.uid] ?? nil, RunState.failures.contains(run.state),
                 !known.contains(run.id.text)
             else { continue }
-            if run.id == run.newest { newest.append(job.uid) } else { hidden.append(run.id) }
+            if run.id == run.newest { newest.append(job.uid) } else { failedShards.append(run.id) }
         }
         return try await master.withStore { store in
             var found = try await master.facts.lastEnds(of: newest)
-            for id in hidden {
+            for id in failedShards {
                 if let run = try await store.run(id) { found.append(run) }
             }
             return found

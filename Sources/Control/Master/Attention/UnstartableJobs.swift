@@ -21,6 +21,7 @@ struct UnstartableJobs: Sendable {
     let master: MasterContext
     let tenant: String
 
+    /// Returns an incident entry for each such job, and whether `scanLimit` cut the search short.
     func find() async throws(Problem) -> (entries: [CurrentIncidents.Entry], hasMore: Bool) {
         let members = master.members
         let nodes = members.aliveNodes.map { Candidate($0) }
@@ -37,16 +38,16 @@ struct UnstartableJobs: Sendable {
             records.append(record)
         }
         let uids = records.map(\.uid)
-        let (cursors, triggers) = try await master.withStore { store in
+        let (handledThrough, pendingStarts) = try await master.withStore { store in
             (try await store.cursors(of: uids), try await store.dueTriggers(perJob: 1))
         }
         var entries: [CurrentIncidents.Entry] = []
         for record in records {
             guard let job = ifValid({ try Editor.decode(record) }) else { continue }
-            var due = triggers.filter { $0.key.job == record.uid }.map(\.key.scheduledTime)
-            if job.pause(at: now) == nil, let cursor = cursors[record.uid],
+            var due = pendingStarts.filter { $0.key.job == record.uid }.map(\.key.scheduledTime)
+            if job.pause(at: now) == nil, let lastHandled = handledThrough[record.uid],
                 let next = try await master.schedules.schedule(of: record, job)?.next(
-                    after: cursor
+                    after: lastHandled
                 ), next <= now
             {
                 due.append(next)

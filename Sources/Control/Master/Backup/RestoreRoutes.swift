@@ -12,7 +12,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// The steps of a restore; a client may repeat each of them.
+/// The steps of a restore: check sizes, begin, send each page, and finish; each may be repeated.
 struct RestoreRoutes: RouteGroup {
     private static let unreadable = Problems.routes.backupPageUnreadable(rotaVersion)
 
@@ -73,6 +73,7 @@ struct RestoreRoutes: RouteGroup {
         Route(Endpoints.restoreSecrets, access, restoreSecrets)
     }
 
+    /// Re-encrypts for this cluster the stored secrets that the old keys in the request decrypt.
     private func restoreSecrets(
         _ request: APIRequest<Nothing, Nothing, SecretsRestoreRequest>
     ) async throws(Problem) -> RestoredView {

@@ -12,10 +12,11 @@ internal import Vocabulary
 
 /// Unregisters each ephemeral node that is absent in two checks in a row.
 ///
-/// Lists and alerts do not wait for this, since they ignore such a node as soon as it is gone.
+/// An ephemeral node is one whose host is expected to disappear, as under an autoscaler. Lists and
+/// alerts do not wait for this cleanup, since they ignore such a node as soon as it is gone.
 struct EphemeralNodeCleanup {
     private static let nodesPerCheck = 100
-    /// How long the mark of `rota node forget` is needed: longer than gossip remembers a member.
+    /// How long to keep the record that a node was forgotten; longer than gossip remembers it.
     private static let markRetention = Duration.seconds(4 * 86_400)
 
     let master: MasterContext
@@ -41,7 +42,7 @@ struct EphemeralNodeCleanup {
         }
     }
 
-    /// Forgets nodes concurrently, because each may need its session to run out first.
+    /// Unregisters nodes concurrently, since each may wait for its session (store lease) to expire.
     private func forget(_ records: [ObjectRecord]) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for record in records.prefix(Self.nodesPerCheck) {
@@ -53,7 +54,7 @@ struct EphemeralNodeCleanup {
 
     private func forget(_ record: ObjectRecord) async throws {
         let name = NodeName(record.key.name)
-        // A live session is left to the other nodes, if there are any: it may only lack gossip.
+        // A node with a live session may only be cut off from gossip; let other nodes expire it.
         let isLive = try await master.store.sessions().contains {
             $0.isLive && $0.node.name == name
         }

@@ -14,6 +14,9 @@ internal import Platform
 internal import Vocabulary
 
 /// Exchanges an invitation or a join token for the cluster's secrets.
+///
+/// The host presents a ticket, which is either a short-lived signed invitation or the secret of a
+/// join token, a stored credential that can be revoked.
 struct HostAdmission {
     let master: MasterContext
     let call: Call
@@ -24,7 +27,7 @@ struct HostAdmission {
     func admit() async throws(Problem) -> AdmissionView {
         guard call.request.body.count <= 4_096 else { throw Problems.hosts.joinTooLarge() }
         let request = JoinRequest(lenient: try call.document())
-        let ticket = try Self.refusing { try Ticket(request.ticket) }
+        let ticket = try Self.refusingOnError { try Ticket(request.ticket) }
         let token = try await verify(ticket, for: request)
         for name in request.names where !request.configuredNames.contains(name) {
             try await requireFree(name)
@@ -55,7 +58,9 @@ struct HostAdmission {
     ) async throws(Problem) -> JoinTokenView? {
         let now = master.clock.now
         guard case .joinToken(let name) = ticket.kind else {
-            try Self.refusing { try ticket.check(key: master.keys.keys.ring.activeKey, at: now) }
+            try Self.refusingOnError {
+                try ticket.check(key: master.keys.keys.ring.activeKey, at: now)
+            }
             return nil
         }
         guard let token = try await JoinTokens(master.store).token(name, digest: ticket.digest)
@@ -84,7 +89,10 @@ struct HostAdmission {
         _ = try await MemberRemover(master: master, name: name).forget(.automatic)
     }
 
-    private static func refusing<Result>(_ check: () throws -> Result) throws(Problem) -> Result {
+    /// Runs `check`, and converts any error to a refusal of the join request.
+    private static func refusingOnError<Result>(
+        _ check: () throws -> Result
+    ) throws(Problem) -> Result {
         do { return try check() } catch {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }

@@ -12,6 +12,9 @@ internal import Vocabulary
 /// Closes a member's runs and unregisters it, with or without a rotation of the keys.
 ///
 /// Every step is idempotent, so an interrupted removal is finished by repeating the request.
+///
+/// A member is a master or a node. A node holds its runs under a session, a lease that it renews in
+/// the store.
 struct MemberRemover: Sendable {
     /// Why a member is forgotten.
     enum Cause {

@@ -1,4 +1,4 @@
-// Routes for dry runs of templates and policies.
+// Routes for dry runs of message templates and of alert policies, which decide who is notified.
 
 internal import API
 internal import Notifier

@@ -1,4 +1,4 @@
-// Maintenance windows.
+// Routes that list, plan and end maintenance windows, which pause a set of jobs for a period.
 
 internal import API
 internal import MemberAPI

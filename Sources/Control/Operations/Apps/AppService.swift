@@ -8,6 +8,9 @@ internal import Manifests
 package import Vocabulary
 
 /// Manages the jobs that applications declare in their code.
+///
+/// Each worker process of an app regularly sends a declaration: the list of jobs that its code
+/// defines, together with its build, the version number of that code.
 package struct AppService: OperationService {
     package let editor: Editor
     let rejections: RejectionService

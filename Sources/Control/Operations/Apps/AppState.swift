@@ -5,10 +5,11 @@ internal import Fields
 internal import LockLease
 internal import Vocabulary
 
-/// An app's ledger entries as they were read, with the changes made to them since.
+/// The stored state of an app, a program whose workers send (declare) the jobs its code defines.
 ///
-/// They are separate entries because they change at different rates, and because nodes of earlier
-/// releases drop the fields that they do not know.
+/// This holds the app's entries in the ledger, the store's key-value area, as they were read and
+/// with the changes made since. They are separate entries because they change at different rates,
+/// and because nodes of earlier releases drop the fields that they do not know.
 struct AppState {
     /// The present name of a renamed job, and the build that gave up the former name.
     struct NewName: Document, Equatable {
@@ -32,7 +33,9 @@ struct AppState {
     var changedAt: Instant
     /// Each job's ``DeclaredSpec/entry``, and whether the code has `dropped` the job since.
     var jobs: [String: Value]
+    /// The job names that each kind of worker declares, which show when a job has been dropped.
     var sets: DeclaredSets
+    /// The recent declarations, with their senders and outcomes.
     var log: DeclarationLog
     /// The present name for each former name of a job that the code has renamed.
     var newNames: [String: NewName]

@@ -8,9 +8,12 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// What one process has declared, by job name.
+/// The jobs that an application's code defines, as one of its worker processes has sent them.
+///
+/// All dictionaries are keyed by job name.
 struct Declaration {
     let app: String
+    /// The version number of the app's code; a higher one is newer.
     let build: Int
     /// The worker's name; libraries before 0.4.0 send none.
     let process: String?
@@ -20,8 +23,9 @@ struct Declaration {
     var specs: [String: Value] = [:]
     var refused: [String: Problem] = [:]
     var warnings: [String: [Reason]] = [:]
+    /// The names in each job's `formerly` field, which asks to rename an existing job.
     var formerNames: [String: [String]] = [:]
-    /// The names that the process uses for jobs that have been renamed since.
+    /// For each job that has been renamed, the outdated name that the process still uses.
     var sentNames: [String: String] = [:]
 
     /// The jobs that must not be paused as undeclared.
@@ -83,7 +87,7 @@ extension AppService {
     /// The most former names of one job.
     static let formerNameLimit = 8
 
-    /// Validates each of `items` separately.
+    /// Parses the job definitions in `items`, and validates each one separately.
     func read(
         _ items: [Value],
         of app: String,

@@ -1,4 +1,6 @@
-// Renames the jobs that code declares with `formerly`, and keeps their former names working.
+// Renames a job when an app's code gives it a new name and lists the old one under `formerly`. Here
+// `code` is the list of jobs that a worker has sent (its declaration), and `state` is what is
+// stored about the app.
 
 internal import Fields
 internal import LockLease
@@ -25,9 +27,11 @@ extension DeclarationAttempt {
         }
     }
 
-    /// Warns of what stays with the former names, and keeps the timers there running.
+    /// Warns of alert policies and jobs that still use a former name.
     ///
-    /// Every declaration does this, since an outdated manifest may take a new name out of a policy.
+    /// If jobs exist under both names and the old one takes timers (one-off starts) but has no
+    /// schedule or `after`, it stays declared so that its timers still run. Every declaration
+    /// repeats these checks, since an outdated manifest may take a new name out of a policy.
     mutating func reviewFormerNames() async throws(Problem) {
         guard !code.formerNames.isEmpty else { return }
         let policies = try await RenameService(editor: editor).policies(in: caller.tenant)
@@ -54,6 +58,7 @@ extension DeclarationAttempt {
         }
     }
 
+    /// Commits one rename, with the matching changes to other jobs, policies and the app's state.
     private mutating func rename(_ record: ObjectRecord, to name: String) async throws(Problem) {
         let old = record.key.name
         guard case .worker(let task)? = record.jobSpec?.task, task.app == code.app else {
@@ -90,8 +95,8 @@ extension DeclarationAttempt {
         guard stored.build == state.build else { throw .concurrentChange }
         state = stored
         // After a rename by code, webhooks and timer requests may still use the former name.
-        let untrue = Problems.renames.addressChanges.code
-        code.warnings[name]? += steps.flatMap(\.warnings).filter { $0.code != untrue }
+        let inapplicableWarning = Problems.renames.addressChanges.code
+        code.warnings[name]? += steps.flatMap(\.warnings).filter { $0.code != inapplicableWarning }
     }
 
     /// Replaces former job names in the declaration, as code from before a rename sends them.

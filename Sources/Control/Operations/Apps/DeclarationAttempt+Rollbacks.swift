@@ -1,4 +1,5 @@
-// Gives an older build the jobs that no live worker of a newer build can run.
+// Keeps an app's jobs running after its code is rolled back to an older build (version number).
+// Here `code` is the list of jobs that a worker has sent, and `state` is the app's stored state.
 
 internal import API
 internal import LockLease
@@ -6,7 +7,10 @@ internal import Manifests
 internal import Vocabulary
 
 extension DeclarationAttempt {
-    /// Makes refused or superseded jobs runnable by this build, if no live worker can run them.
+    /// Adapts jobs to the sender's build if they need a newer one and no live worker can run them.
+    ///
+    /// This also applies to jobs whose definition in `code` was refused, or was ignored because a
+    /// newer build is active.
     ///
     /// - Returns: The jobs that have changed, each in a commit of its own.
     @discardableResult

@@ -7,6 +7,10 @@ internal import Manifests
 internal import Vocabulary
 
 /// One attempt to apply a declaration; it is repeated from the start after a concurrent change.
+///
+/// A declaration is the list of jobs that an app's code defines. Each worker process sends it
+/// regularly, with its build (the code's version number). It is superseded while a newer build is
+/// active. A job is contested if processes of the same build define it differently.
 struct DeclarationAttempt {
     /// The most dry runs that one attempt spends on finding the jobs that a commit refuses.
     private static let dryRunLimit = 100
@@ -15,10 +19,13 @@ struct DeclarationAttempt {
 
     let service: AppService
     let caller: Caller
+    /// Whether the app has just one live worker; this matters only if the sender gave no name.
     let isOnlyWorker: Bool
+    /// Asks the nodes which of the app's workers are alive.
     let liveWorkers: @Sendable () async -> LiveWorkers
     /// How long processes may disagree before that is reported.
     let grace: Duration
+    /// The declaration to apply, in which jobs are marked as refused as errors are found.
     var code: Declaration
     var state: AppState
     var dryRuns = 0
@@ -144,11 +151,11 @@ struct DeclarationAttempt {
     ) async -> [String: Problem] {
         let present = code.build == state.build ? present : [:]
         let differing = Set(code.specs.filter { present[$0] ?? $1 != $1 }.keys)
-        let matters =
+        let needsLiveWorkers =
             !next.log.owners(of: differing, against: code, among: .unknown, at: now).isEmpty
             || next.log.records.contains { $0 != code.id && $1.isReported }
         // Of many equal processes, only a few ask the nodes.
-        let asks = matters && (next.log.lists(code) || next.log != state.log)
+        let asks = needsLiveWorkers && (next.log.lists(code) || next.log != state.log)
         let live = asks ? await liveWorkers() : .unknown
         next.log.endReports(besides: code, among: live, at: now)
         var contested: [String: Problem] = [:]
@@ -164,6 +171,9 @@ struct DeclarationAttempt {
         return contested
     }
 
+    /// Commits `edits` together with the app's `next` state.
+    ///
+    /// `endsIncident` also clears the count of refused declarations, on which alerts are based.
     func commit(
         _ edits: [ObjectEdit],
         _ next: AppState,

@@ -5,10 +5,11 @@ internal import Documents
 internal import Fields
 internal import Vocabulary
 
-/// The recent declarations of one app, by their ids.
+/// The recent declarations of one app: the lists of jobs that its worker processes have sent.
 ///
-/// A job's definition stays for as long as a live process of the same build owns it, which is a
-/// process whose declaration has the job as `applied`.
+/// A process owns a job if its declaration has the job as `applied`. While an owner is alive,
+/// another definition from the same build (code version) is not applied, and is `contested`. A
+/// sender is "unlisted" if it gave no name, or if its record had no room for more names.
 struct DeclarationLog: Equatable {
     /// The most processes named for one declaration; each causes at most two writes a minute.
     static let senderLimit = 16
@@ -19,8 +20,10 @@ struct DeclarationLog: Equatable {
     /// The silence after which unlisted processes count as gone; each declares once a minute.
     private static let unlistedTimeout = Duration.seconds(100)
 
+    /// The records by declaration id, a hash of the build and its jobs.
     private(set) var records: [String: DeclarationRecord] = [:]
 
+    /// Whether any declaration has a refusal or a conflict that is reported to operators.
     var hasReports: Bool { records.values.contains(where: \.isReported) }
 
     /// Whether `job` is refused or contested in a declaration that the app's incident is about.

@@ -4,7 +4,10 @@ internal import API
 internal import Fields
 internal import Vocabulary
 
-/// One list of jobs of one build, shared by all processes that send exactly that list.
+/// A list of jobs that one build (version) of an app's code defines, and the workers that sent it.
+///
+/// All processes that send exactly the same list share one record. A job is contested if another
+/// process of the build defines it differently, and superseded if a newer definition is in force.
 struct DeclarationRecord: Equatable {
     /// When a process first sent the declaration, and when it last did.
     struct Sender: Equatable {
@@ -14,6 +17,7 @@ struct DeclarationRecord: Equatable {
 
     var build = 0
     var since = Instant.epoch
+    /// The worker processes that have sent the list, by name.
     var senders: [String: Sender] = [:]
     /// When a process last sent it that gave no name, or for which `senders` had no room.
     var unlistedSeen = Instant.epoch
@@ -23,9 +27,10 @@ struct DeclarationRecord: Equatable {
     var reasons: [String: Reason] = [:]
     /// Since when a job has been contested without interruption; `.epoch` if none is.
     var contestedSince = Instant.epoch
-    /// Whether the app's incident is about this declaration.
+    /// Whether a refusal or a lasting conflict in this declaration is reported to operators.
     var isReported = false
 
+    /// When any process last sent the list.
     var seen: Instant { senders.values.map(\.seen).reduce(unlistedSeen, max) }
 
     /// The most serious state of its jobs.

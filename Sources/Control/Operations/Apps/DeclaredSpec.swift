@@ -4,9 +4,10 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// A declared spec, with the build that last changed what the handler receives.
+/// A job's spec from an app's code, with the oldest build (code version) that may run the job.
 ///
-/// That build becomes the job's `worker.build`, unless the code sets that field itself.
+/// That is the build that last changed the job's payload or parameters, which older workers might
+/// not understand. It becomes the job's `worker.build`, unless the code sets that field itself.
 struct DeclaredSpec: Equatable {
     private static let task = TaskKind.worker.rawValue
     private static let buildField = WorkerTask.name(of: \.build)
@@ -30,7 +31,7 @@ struct DeclaredSpec: Equatable {
         spec = minimumBuild == 0 ? stored : Self.setting(build: nil, in: stored)
     }
 
-    /// The spec for the job.
+    /// The spec to give the job, with ``minimumBuild`` filled in as `worker.build`.
     var effective: Value { minimumBuild == 0 ? spec : Self.setting(build: minimumBuild, in: spec) }
 
     /// The stored form; `spec` includes the build, so that no release takes it for a user's change.
@@ -39,6 +40,7 @@ struct DeclaredSpec: Equatable {
             ? ["spec": spec] : ["spec": effective, "minimum_build": .of(minimumBuild)]
     }
 
+    /// The name of the function in the app that runs the job.
     static func handler(of spec: Value) -> String {
         spec[task]?.text(WorkerTask.name(of: \.handler)) ?? ""
     }

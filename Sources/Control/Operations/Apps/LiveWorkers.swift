@@ -4,11 +4,14 @@ package import API
 internal import Vocabulary
 
 /// The combined reports of all nodes about the workers of one app.
+///
+/// A worker is a process of an application that fetches runs from the nodes. It regularly sends
+/// (declares) the jobs that its code defines, and its build is that code's version number.
 package struct LiveWorkers: Sendable {
-    /// The state in which no process is known to be gone, except one that is leaving.
+    /// The value to use without reports, under which every worker may be alive.
     package static let unknown = Self([], isStarting: true)
 
-    /// The build of each worker that a node still knows, and that has told none that it leaves.
+    /// The build of each reported worker by name, except those that are shutting down.
     let builds: [String: Int]
     private let active: [WorkerView]
     private let leaving: Set<String>

@@ -1,16 +1,19 @@
-// Counts that a member collects in memory, and adds to a ledger entry exactly once.
+// Counts that are collected in memory, and then added exactly once to a total in the store.
 
 internal import Vocabulary
 
 /// Identifies one writer of counts for the life of its process.
 struct CountWriter: Sendable {
-    /// The number of writers whose last batch a ledger entry remembers.
+    /// The number of writers whose last batch a stored total remembers.
     fileprivate static let limit = 32
 
     fileprivate let id = Value.integer(.random(in: 0..<1 << 50))
 }
 
-/// The counts that are not yet saved in one ledger entry.
+/// The counts that have not yet been added to one stored total.
+///
+/// A write may succeed without being confirmed. The total therefore records the id of each writer's
+/// last batch, so that a repeated write is not counted twice.
 struct PendingCounts<Counts: Sendable>: Sendable {
     /// Counts that are sent unchanged until the store confirms them.
     struct Batch: Sendable {
@@ -30,6 +33,7 @@ struct PendingCounts<Counts: Sendable>: Sendable {
 
     /// The counts that are in no batch yet.
     var unsent: Counts?
+    /// The batch that is being written, until the store confirms it.
     private(set) var sent: Batch?
 
     var isEmpty: Bool { unsent == nil && sent == nil }

@@ -15,7 +15,7 @@ package struct BackfillProgress: Equatable, Sendable {
         package var pausedJob: String?
     }
 
-    /// The stored triggers, runs and skips of the chain's jobs.
+    /// The pending starts, runs and skipped times of the job and its downstream jobs (its chain).
     package struct ChainRecords {
         package var waiting: [Trigger] = []
         package var runs: [RunRecord] = []

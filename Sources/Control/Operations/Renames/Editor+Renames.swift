@@ -28,7 +28,9 @@ extension Editor {
         return (former, former == nil ? Problems.renames.nothingToRename(name) : nil)
     }
 
-    /// The writes that put new job names into the stored chain progress of downstream jobs.
+    /// The writes that rename upstream jobs in the stored progress of the jobs that wait for them.
+    ///
+    /// `steps` has the edits of one commit, each with the record that it replaces.
     func stepWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
         let renames = JobRenames(in: steps.map(\.0))
         guard !renames.newNames.isEmpty else { return [] }

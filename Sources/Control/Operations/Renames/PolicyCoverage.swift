@@ -35,11 +35,11 @@ struct PolicyCoverage {
         throw Problems.renames.policyInManifest(name, lost)
     }
 
-    /// The step that adds the new names to the stored `policy`; `nil` if it needs none.
+    /// The planned edit that adds the new names to the stored `policy`; `nil` if it needs none.
     ///
     /// The old names stay, for their open incidents and for later jobs of those names.
     ///
-    /// - Throws: If the policy has no room, or applying its set would undo the step.
+    /// - Throws: If the policy lists too many jobs, or the next `rota apply` would undo the edit.
     static func step(
         adapting policy: ObjectRecord,
         to renames: JobRenames

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// How far one start has come, across all its attempts and shards.
+/// The state of one requested execution of a job, across all its attempts and shards.
 package enum StartProgress: Equatable, Sendable {
     /// The first or a further attempt has yet to begin.
     case waiting
@@ -42,6 +42,7 @@ extension RunService {
         }
     }
 
+    /// Throws if the job depends on one outside the caller's app, which this start would bypass.
     private func requireNoForeignJob(
         before record: ObjectRecord,
         _ spec: JobSpec,
@@ -91,6 +92,7 @@ extension RunService {
 }
 
 extension LeaseStore {
+    /// Derives the progress from the runs, pending starts and shard totals; `nil` if none exist.
     fileprivate func progress(of key: RunKey) async throws(StoreError) -> StartProgress? {
         let time = key.scheduledTime
         let filter = RunFilter.matching(job: key.job, from: time, through: time)
@@ -102,7 +104,7 @@ extension LeaseStore {
         let last = try await runs(filter).max { $0.fence < $1.fence }
         if let last, !before.contains(where: { $0.id == last.id }) { return .running(last.id) }
         if let last, !last.cause.isShard {
-            // A returned run has no next attempt only if somebody has cancelled that.
+            // A run that its node handed back always gets another attempt, unless it is cancelled.
             return .ended(last.state == .returned ? .killed : last.state, last)
         }
         guard let step = try await dividedStep(of: key), step.phase != .passed else { return nil }

@@ -4,11 +4,14 @@ package import API
 internal import Messages
 package import Vocabulary
 
-/// Counts all requests, and lists the newest of each result, so that no result displaces another.
+/// The number of webhook requests with each result, and the newest requests of each.
+///
+/// Each result has its own list, so a flood of rejected requests cannot push out accepted ones.
 package struct DeliveryLog: Equatable, Sendable {
     /// Consecutive requests with the same result, timer and reason.
     package struct Entry: Equatable, Sendable {
         package var at: Instant
+        /// The key of the timer (the one-off start of the job) that holds the request, if any.
         package var key: TimerKey?
         /// `nil` if the result needs no explanation.
         package var reason: Reason?
@@ -28,7 +31,7 @@ package struct DeliveryLog: Equatable, Sendable {
         list([entry], as: result)
     }
 
-    /// Lists entries that are counted already.
+    /// Merges `more` into the entries of `result` without changing ``counts``.
     mutating func list(_ more: [Entry], as result: DeliveryResult) {
         var merged: [Entry] = []
         for var entry in (entries[result, default: []] + more).sorted(by: { $0.at < $1.at }) {

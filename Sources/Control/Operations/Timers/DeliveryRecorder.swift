@@ -7,10 +7,10 @@ internal import LockLease
 package import Platform
 package import Vocabulary
 
-/// Collects entries in memory, and keeps one commit per job in flight.
+/// Logs webhook requests (deliveries) in batches, with at most one commit per job in flight.
 ///
-/// A job's log is stored in several parts, which readers add up. A member writes to one part, and
-/// changes to another when it meets a second writer there.
+/// To avoid write conflicts, a job's log is stored in several parts, which readers merge. Each
+/// master or node writes to one part, and picks a new one at random after a conflict.
 package actor DeliveryRecorder {
     typealias Batch = PendingCounts<DeliveryLog>.Batch
 
@@ -36,7 +36,9 @@ package actor DeliveryRecorder {
 
     private nonisolated var ledger: Ledger { Ledger(editor.store) }
 
-    /// Logs a request and, unless it is unverified, waits until the store has the entry.
+    /// Logs a request and, unless it failed authentication, waits until the store has the entry.
+    ///
+    /// `key` identifies the timer (the one-off start of the job) that holds the request, if any.
     func record(
         _ result: DeliveryResult,
         of job: UID,
@@ -68,6 +70,7 @@ package actor DeliveryRecorder {
         try await Array(queues.keys).attemptEach { try await flush($0) }
     }
 
+    /// Saves the job's queued entries after any write in progress, and waits up to `timeout`.
     private func flush(_ job: UID) async throws(Problem) {
         if let queue = queues[job], !queue.isWriteWaiting {
             queues[job]?.isWriteWaiting = true
@@ -81,6 +84,7 @@ package actor DeliveryRecorder {
         if let failure { throw Problem(.unavailable, .relaying(failure)) }
     }
 
+    /// Resends the job's unconfirmed batch, if any, and then sends the entries queued since.
     private func write(_ job: UID) async throws(Problem) {
         queues[job]?.isWriteWaiting = false
         try await sendBatch(of: job)

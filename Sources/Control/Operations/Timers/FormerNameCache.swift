@@ -1,11 +1,13 @@
-// Finds renamed jobs for callers without a token, who must not cause a store read each.
+// Resolves a job's former name in a webhook's URL, after an application's code has renamed the job.
 
 internal import JobList
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Shares one read of a tenant's renames for a second, or until the job list changes.
+/// Caches each tenant's job renames for a second, or until the job list changes.
+///
+/// The lookup comes before authentication, so it must not cost a store read for every request.
 final class FormerNameCache: Sendable {
     private struct Read {
         let revision: Revision
@@ -36,6 +38,7 @@ final class FormerNameCache: Sendable {
         }
     }
 
+    /// Returns the tenant's cached read, which may be in progress, or starts one if it is outdated.
     private func read(_ tenant: String, at revision: Revision, _ editor: Editor) -> Read {
         let now = SystemClock.monotonic
         return reads.withLock { reads in

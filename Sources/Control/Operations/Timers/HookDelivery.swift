@@ -9,11 +9,11 @@ internal import Vocabulary
 
 /// A raw webhook request.
 package struct HookDelivery: Sendable {
-    /// What a job makes of an authenticated request.
+    /// The result of checking an authenticated request against the job's webhook settings.
     enum Evaluation: Equatable {
         case accepted(TimerSetting, TimerKey)
         case ignored(Reason)
-        /// The request is unusable; the key is its proper one if that could be found.
+        /// The request is invalid; the key is its deduplication key, or else `fallbackKey`.
         case refused(Problem, TimerKey)
     }
 
@@ -28,8 +28,8 @@ package struct HookDelivery: Sendable {
     let headers: [String: String]
     private let body: [UInt8]
     /// The timer key to use if nothing identifies the request.
-    private let ownKey: TimerKey
-    /// Tells the timer that this request has set from that of a duplicate.
+    private let fallbackKey: TimerKey
+    /// A random number stored with the timer, which shows if this request or a duplicate set it.
     let requestToken = SecureRandom.seed()
 
     package init(headers: [(name: String, value: String)], body: [UInt8]) {
@@ -41,7 +41,7 @@ package struct HookDelivery: Sendable {
         }
         self.headers = named
         self.body = body
-        ownKey = TimerKey("call-\(RequestID.random.text)")
+        fallbackKey = TimerKey("call-\(RequestID.random.text)")
     }
 
     /// Restores the refused request that `timer` holds; `nil` if it holds none.
@@ -49,7 +49,7 @@ package struct HookDelivery: Sendable {
         guard let refusal = timer.refusal, refusal.successor == nil else { return nil }
         headers = refusal.headers
         body = refusal.binaryBody + timer.plan.data.payload.utf8
-        ownKey = timer.id.key
+        fallbackKey = timer.id.key
     }
 
     /// Throws unless one of `secrets` authenticates the request and any timestamp is recent.
@@ -59,11 +59,16 @@ package struct HookDelivery: Sendable {
         try verifier.verify(at: now)
     }
 
-    /// Decides what the request does; with `hasOldMembers`, by the keys and sizes of release 0.3.0.
+    /// Decides whether the request starts the job, is filtered out, or is invalid.
+    ///
+    /// With `hasOldMembers`, it uses the deduplication keys and size limits of release 0.3.0.
     func evaluate(by hook: HookSpec, of spec: JobSpec, hasOldMembers: Bool = false) -> Evaluation {
         let problems = Problems.timers
         guard body.count <= TimerData.hookByteLimit else {
-            return .refused(problems.hookBodyTooLarge(body.count, TimerData.hookByteLimit), ownKey)
+            return .refused(
+                problems.hookBodyTooLarge(body.count, TimerData.hookByteLimit),
+                fallbackKey
+            )
         }
         // GitHub sends this once, when the webhook is made.
         if hook.scheme == .github, headers["x-github-event"] == "ping" {
@@ -89,10 +94,12 @@ package struct HookDelivery: Sendable {
             }
             guard let key else { throw problems.hookValueMissing(hook.keyPart?.text ?? "") }
             return .accepted(setting(data, as: key, by: hook, of: spec), key)
-        } catch { return .refused(error, key ?? ownKey) }
+        } catch { return .refused(error, key ?? fallbackKey) }
     }
 
-    /// The failed timer that keeps the request, without credentials; `nil` if it is too large.
+    /// A failed timer that stores this refused request for a retry; `nil` if it is too large.
+    ///
+    /// Headers that may carry credentials are left out.
     func kept(
         as key: TimerKey,
         because reason: Reason,
@@ -199,12 +206,14 @@ package struct HookDelivery: Sendable {
         // Members must agree on the key, or a redelivery to another member would run again.
         if hook.scheme == .token, !hasOldMembers || hook.duplicates != nil {
             if let key = key(named: headers[Self.idempotencyHeader]) { return key }
-            if body.isEmpty || hook.duplicates == .keep { return ownKey }
+            if body.isEmpty || hook.duplicates == .keep { return fallbackKey }
         }
         return TimerKey(Hashing.sha256(body).hexadecimal)
     }
 
-    /// The key that members choose instead of `key` if they differ on whether old members remain.
+    /// The other key under which a duplicate may be stored during an upgrade from release 0.3.0.
+    ///
+    /// The key depends on `hasOldMembers`, on which the cluster's members may briefly disagree.
     private func alias(of key: TimerKey, by hook: HookSpec) -> TimerSetting.Alias? {
         guard hook.scheme == .token, let name = headers[Self.idempotencyHeader], !name.isEmpty
         else { return nil }
@@ -214,6 +223,7 @@ package struct HookDelivery: Sendable {
         }
     }
 
+    /// The value of the header or the JSON field that `part` selects.
     private func text(of part: HookSelector, _ document: Value) -> String? {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }

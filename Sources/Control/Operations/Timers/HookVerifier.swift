@@ -15,8 +15,11 @@ struct HookVerifier: Sendable {
     private let hook: HookSpec
     private let secrets: [String]
     private let header: String
+    /// The signatures or the token that the request carries.
     private var offered: [String]
+    /// The signed timestamp in Unix seconds, if the scheme has one.
     private var time: String?
+    /// One running HMAC for each signing key.
     private var codes: [IncrementalHMAC] = []
 
     /// Begins with `headers`, whose names are lowercase, and tries at most `keyLimit` signing keys.

@@ -14,6 +14,7 @@ struct TimerContext {
     let now: Instant
     /// The request's trace context.
     var link: TraceContext?
+    /// The caller's code version for each app; older workers do not get its timers.
     var builds = AppBuilds()
 }
 
@@ -81,8 +82,8 @@ extension TimerRequest {
 extension TimerItem {
     /// Validates the item and converts it to a store change.
     ///
-    /// `requestToken` is a number by which the store recognizes a repeated request. `isKeyed` is true if
-    /// it is derived from the client's idempotency key, and false if it is random.
+    /// `requestToken` is a number by which the store recognizes a repeated request. `isKeyed` is
+    /// true if it is derived from the client's idempotency key, and false if it is random.
     func change(
         in context: TimerContext,
         requestToken: UInt64,
@@ -91,7 +92,7 @@ extension TimerItem {
         let key = try TimerKey(given: key)
         var unused = request
         var change: TimerChange
-        // Requests with an empty body and one idempotency key must still differ in their request tokens.
+        // Different operations need different tokens, even with the same idempotency key and body.
         switch operation.known ?? .set {
         case .set:
             change = TimerChange(

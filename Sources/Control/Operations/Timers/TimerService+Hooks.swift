@@ -7,7 +7,7 @@ internal import LockLease
 package import Vocabulary
 
 extension TimerService {
-    /// How far a request has come with the newest version of its job.
+    /// What is known about a request (a delivery) so far, kept so that a failure can be logged.
     private struct Progress {
         let job: UID
         /// `nil` until the request is authenticated.
@@ -195,9 +195,12 @@ extension TimerService {
         )
     }
 
-    /// Evaluates again the refused deliveries that `changes` have tried to retry or rerun.
+    /// Evaluates again the refused webhook requests that `changes` have tried to retry or rerun.
     ///
-    /// - Returns: `responses`, with the new result for each of those deliveries.
+    /// An authentic but invalid request is stored as a failed timer. It may start only once it
+    /// passes the job's current webhook settings.
+    ///
+    /// - Returns: `responses`, with the new result for each of those requests.
     func resolveRefusals(
         in responses: [TimerResponse],
         to changes: [TimerChange],
@@ -228,6 +231,7 @@ extension TimerService {
         return responses
     }
 
+    /// The change that accepts the request stored in `timer` under `spec`, or refuses it again.
     private func resolution(
         of timer: TimerRecord?,
         for change: TimerChange,

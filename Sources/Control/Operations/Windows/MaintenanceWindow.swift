@@ -13,9 +13,10 @@ package import Vocabulary
 ///
 /// The scheduler uses only the pauses, so a window works even with every master down.
 package struct MaintenanceWindow: Equatable, Sendable {
-    /// The maximum number of times that a window with catch-up may stop a chain midway.
+    /// The most times that a window with catch-up may stop a chain of dependent jobs midway.
     ///
-    /// Only a chain's last 100 scheduled times can be resumed, and new ones keep arriving.
+    /// Catch-up runs the skipped work after the window. Only a chain's last 100 scheduled times can
+    /// be resumed, and new ones keep arriving.
     static let interruptionLimit = 50
     /// The maximum number of job name patterns in a window.
     static let nameLimit = 50
