@@ -14,5 +14,6 @@ package enum CommitLane: Hashable, Sendable {
 }
 
 extension ClaimItem {
+    /// The queue for this item; only a job with a ``JobFlow`` has a `snapshot`.
     package var lane: CommitLane { snapshot.map { .flows(tenant: $0.tenant) } ?? .plain }
 }

@@ -1,4 +1,7 @@
 // The layout of a size-limited log: its head, its tail, and the dropped range between them.
+//
+// A log over its limit keeps its first bytes (head) and its last bytes (tail), up to half of the
+// limit each. A chunk is a group of consecutive lines that is stored and dropped as one.
 
 internal import Platform
 

@@ -77,7 +77,7 @@ package struct ProgressReader: Equatable, Sendable {
     private var names: Set<String> = []
     private var reserved: Set<String> = []
     /// The lines of the run's input that look like reports, with their whitespace collapsed.
-    private var quotations: [[UInt8]] = []
+    private var inputLines: [[UInt8]] = []
 
     /// The first few results whose latest `::set` was rejected.
     package private(set) var dropped: [String: ResultLoss] = [:]
@@ -96,17 +96,17 @@ package struct ProgressReader: Equatable, Sendable {
         for part in text.replacing("\\n", with: "\n").utf8.split(separator: LogLine.newline) {
             let line = Self.collapsingWhitespace(Array(part))
             let isResult = line.starts(with: "::set ".utf8) && line.contains(UInt8(ascii: "="))
-            if isResult || ProgressLine(line) != nil { quotations.append(line) }
+            if isResult || ProgressLine(line) != nil { inputLines.append(line) }
         }
     }
 
-    /// Whether `line` is one of the quotations, possibly followed by punctuation or further words.
-    private func isQuotation(_ line: [UInt8]) -> Bool {
-        guard !quotations.isEmpty else { return false }
+    /// Whether `line` is one of `inputLines`, possibly followed by punctuation or further words.
+    private func isEchoedInput(_ line: [UInt8]) -> Bool {
+        guard !inputLines.isEmpty else { return false }
         let line = Self.collapsingWhitespace(line)
-        return quotations.contains { quotation in
-            guard line.starts(with: quotation) else { return false }
-            let next = Character(Unicode.Scalar(line.dropFirst(quotation.count).first ?? 0))
+        return inputLines.contains { inputLine in
+            guard line.starts(with: inputLine) else { return false }
+            let next = Character(Unicode.Scalar(line.dropFirst(inputLine.count).first ?? 0))
             return !next.isLetter && !next.isNumber
         }
     }
@@ -125,7 +125,7 @@ package struct ProgressReader: Equatable, Sendable {
         var progress: ProgressLine?
         var results: [(name: String, line: ProgressLine)] = []
         Self.eachMarked(in: batch) { bytes in
-            guard !isQuotation(bytes) else { return }
+            guard !isEchoedInput(bytes) else { return }
             guard let line = ProgressLine(bytes) else { return recordRejection(of: bytes) }
             switch line {
             case .progress: progress = line

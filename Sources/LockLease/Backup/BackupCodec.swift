@@ -1,4 +1,5 @@
-// Objects, runs and skips as text in a backup.
+// Encodes a backup's contents as text: objects (job and other definitions), runs, skipped times,
+// timers (one-off starts), and entries of the ledger, the store's key-value table.
 
 package import Vocabulary
 

@@ -25,6 +25,7 @@ package enum FlowOrder: Equatable, Sendable {
     /// A dry run, which returns the order's outcome without changing anything.
     indirect case dryRun(Self)
 
+    /// A request to run a job again for one of its scheduled times.
     package struct Rerun: Equatable, Sendable {
         /// Which scheduled times may be rerun even though they succeeded.
         package enum Scope: Sendable {

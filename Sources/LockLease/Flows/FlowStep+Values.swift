@@ -1,4 +1,7 @@
 // Passes parameters and results between steps; a step is the state of one scheduled time of a job.
+//
+// Parameters are given when a job starts. Results are named values that its runs report, and that
+// downstream jobs receive as inputs. Shards are parallel runs of one step.
 
 internal import Vocabulary
 
@@ -45,7 +48,7 @@ extension FlowStep {
         shards.owners = shards.owners.filter { results[$0.key] != nil }
         for name in all.keys.sorted() where results[name] == nil { drop(name, .total) }
         for (name, loss) in lost.sorted(by: { $0.key < $1.key }) { drop(name, loss) }
-        if let shard { collect(given, of: shard) }
+        if let shard { appendToShardLists(given, of: shard) }
     }
 
     /// Tracks which of the dropped results `lost` were dropped only by failed shards.
@@ -100,7 +103,7 @@ extension FlowStep {
     }
 
     /// Adds a shard's results to the per-name lists, dropping the largest lists if over the limit.
-    private mutating func collect(_ given: [String: String], of shard: Int) {
+    private mutating func appendToShardLists(_ given: [String: String], of shard: Int) {
         for name in Set(shards.results.keys).union(given.keys)
         where dropped[ResultName.shardsPrefix + name] == nil {
             shards.results[name, default: [:]][shard] = given[name]

@@ -23,12 +23,14 @@ package struct JobFlow: Equatable, Sendable {
     var shards: Sharding?
     /// How long a shard waits for its node.
     var startDeadline = Duration.zero
+    /// The name of the pool, a concurrency limit that several jobs share.
     var pool: String?
     var priority = 0
     var pausedUntil: Instant?
     var plannedPauses: [Pause] = []
     /// Whether the job's chain must finish one scheduled time before it starts the next.
     var isSerial = false
+    /// The minimum delay between the end of a run and the job's next start.
     var cooldown: Duration?
     /// The extra time that a task may run while its node cannot reach the store.
     var outageGrace = Duration.zero

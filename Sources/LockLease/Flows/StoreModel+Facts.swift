@@ -1,4 +1,6 @@
 // Loads data on demand into a slice, the part of the store that one call holds in memory.
+//
+// A job's cursor is its scheduling state, and its triggers are its pending starts.
 
 package import Vocabulary
 
@@ -87,6 +89,7 @@ extension StoreModel {
         return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted(by: isOlder)
     }
 
+    /// Returns the list of scheduled times for which the state (step) of `job` is stored.
     mutating func index(of job: UID) -> StepIndex? {
         value(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
     }

@@ -1,4 +1,7 @@
 // Pools, which limit concurrent runs across several jobs.
+//
+// Each run takes one slot. A free slot is briefly reserved for the pending start (trigger) that is
+// next in line, so that priority and age decide rather than which node asks first.
 
 package import Vocabulary
 

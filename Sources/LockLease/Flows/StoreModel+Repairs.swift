@@ -5,6 +5,9 @@
 internal import Vocabulary
 
 extension StoreModel {
+    /// Queues the next attempt of a scheduled time, and makes downstream jobs wait for it again.
+    ///
+    /// If that is not allowed, nothing changes and the outcome says why.
     mutating func rerun(_ order: FlowOrder.Rerun) -> FlowOutcome {
         let time = order.scheduledTime
         let chain = chain(from: order.job)

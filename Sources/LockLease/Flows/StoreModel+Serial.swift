@@ -67,6 +67,7 @@ extension StoreModel {
         job.flow.followers.map { self.job($0)?.flow.isFollower == true }.contains(true)
     }
 
+    /// Whether the backfill of `time` must wait until the chain of `job` is done with other times.
     mutating func isSerialBackfill(of job: JobCursor, _ time: Instant) -> Bool {
         leadsChain(job)
             && !ParallelRanges(value(ParallelRanges.key(job.uid))).contains(time)

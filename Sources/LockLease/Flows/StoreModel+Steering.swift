@@ -95,6 +95,7 @@ extension StoreModel {
         return FlowOutcome(jobs: toRetry.map(\.name.name))
     }
 
+    /// Cancels those of `starts` that are queued by a backfill or depend on upstream jobs.
     private mutating func cancelStarts(_ starts: [RunKey]) -> FlowOutcome {
         guard let uid = starts.first?.job, require(.work(uid)), let job = job(uid) else {
             return FlowOutcome()
@@ -115,6 +116,7 @@ extension StoreModel {
         return outcome
     }
 
+    /// Whether `job` is idle for `time`, and has either failed or been kept from running.
     private mutating func needsRetry(_ job: JobCursor, _ time: Instant) -> Bool {
         var step = step(job.uid, time)
         // An edit may have added an upstream job that had already finished.

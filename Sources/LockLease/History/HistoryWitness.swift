@@ -17,9 +17,11 @@ package final class HistoryWitness: Sendable {
     }
 
     private struct State {
+        /// The furthest point that the store is known to have reached.
         var seen: HistoryCheckpoint?
         /// The number of times the store's history has been checked.
         var checkCount = 0
+        /// Why the store is refused, until an operator accepts it and so begins a new epoch.
         var refusal: StoreError?
         /// Whether the store's history must be checked before the store is used.
         var needsCheck = true

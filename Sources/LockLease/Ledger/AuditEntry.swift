@@ -1,4 +1,4 @@
-// The audit log: who did what, newest first in the ledger.
+// The audit log: who did what, kept newest first in the ledger (the store's key-value table).
 
 package import Vocabulary
 

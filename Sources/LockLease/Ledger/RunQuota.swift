@@ -1,4 +1,5 @@
-// The tenant quotas that claims enforce.
+// A tenant's limits on concurrent runs and on starts per hour, checked when a node claims a run.
+// The limits and their usage are kept in the ledger, the store's key-value table.
 
 package import Vocabulary
 

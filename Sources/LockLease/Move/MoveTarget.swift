@@ -78,6 +78,7 @@ package protocol MoveTarget: LeaseStore {
 }
 
 extension StoreError {
+    /// The error for a write to a target that a later attempt at the move has taken over.
     package static let overtakenMove = Self.incompatible(
         "another move has started writing to the new store. Run only one move at a time"
     )

@@ -87,6 +87,7 @@ package struct StoreMove {
         }
     }
 
+    /// Copies and verifies all data, and returns the ticket that identifies this copy.
     private func copy() async throws(StoreError) -> MoveTicket {
         let header = try source.header()
         let found = try await target.identify()
@@ -176,6 +177,7 @@ package struct StoreMove {
         }
     }
 
+    /// Writes `items` to the target, halving the batch for as long as it is too large.
     private func write(_ items: [MovedItem], _ header: MoveHeader) async throws(StoreError) {
         do throws(StoreError) {
             try await target.insert(moved: items, for: header.ticket)

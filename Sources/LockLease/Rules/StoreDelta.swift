@@ -22,17 +22,21 @@ package struct StoreDelta: Equatable {
     package let objects: Changes<ObjectKey, ObjectRecord>
     /// Commits that were added, oldest first.
     package let batches: [ChangeBatch]
+    /// The jobs' scheduling state.
     package let cursors: Changes<UID, JobCursor>
     /// Skips that were added or written anew.
     package let skips: [Skip]
     package let runs: Changes<RunID, StoredRun>
+    /// The pending starts.
     package let triggers: Changes<TriggerID, PendingTrigger>
     package let timers: Changes<TimerID, TimerRecord>
     /// The run events that were added, in order.
     package let events: [RunEvent]
     /// Request outcomes to store, so that a retry gets the same response.
     package let requests: [Request]
+    /// The entries of the store's key-value table.
     package let ledger: Changes<String, [UInt8]>
+    /// The position of the newest commit to the job list.
     package let head: Change<Position>
     package let counters: Change<StoreCounters>
 

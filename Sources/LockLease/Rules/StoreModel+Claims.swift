@@ -1,4 +1,7 @@
 // Decides claims (a node's requests to start runs), triggers (pending starts) and kills.
+//
+// A session is a node's lease. A job's cursor is its scheduling state, in which `at` is the time up
+// to which its schedule has been handled. Its flow is its dependencies, shards, pool and the like.
 
 package import Vocabulary
 
@@ -45,6 +48,7 @@ extension StoreModel {
         return outcomes
     }
 
+    /// Decides one item; winning scheduled times advances the cursor, so no other node can.
     private mutating func decide(
         _ item: ClaimItem,
         for session: SessionView,
@@ -116,6 +120,7 @@ extension StoreModel {
         return nil
     }
 
+    /// Starts, queues or skips each run as the overlap policy decided; returns those started.
     private mutating func applyVerdicts(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
@@ -195,6 +200,7 @@ extension StoreModel {
         return isContinued ? former.claimedAt : nil
     }
 
+    /// Records a range of skipped scheduled times, and emits its event.
     mutating func put(_ skip: SkipRange, of job: UID) {
         guard let name = jobs[job]?.cursor.name else { return }
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: now)

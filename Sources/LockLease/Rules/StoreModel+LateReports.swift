@@ -2,6 +2,8 @@
 //
 // The run stays lost, because alerts and downstream jobs may have acted on that. But the report is
 // shown with the run, proves that the work is over, and prevents a rerun that has not started.
+//
+// A step is the stored state of one scheduled time of a job, and a trigger is a pending start.
 
 internal import Sealing
 internal import Vocabulary
@@ -92,7 +94,7 @@ extension StoreModel {
             return false
         }
         if step.isFinished, !step.isStandalone {
-            guard !mayHaveFollowed(job, key.scheduledTime),
+            guard !mayHaveStartedDownstream(job, key.scheduledTime),
                 blockingTime(of: job, key.scheduledTime, evenAsFirst: true) == nil,
                 overtakingTime(of: step, job, key.scheduledTime) == nil
             else { return false }
@@ -111,7 +113,7 @@ extension StoreModel {
     }
 
     /// Whether a later job may have started because `job` was lost at `time`.
-    private mutating func mayHaveFollowed(_ job: JobCursor, _ time: Instant) -> Bool {
+    private mutating func mayHaveStartedDownstream(_ job: JobCursor, _ time: Instant) -> Bool {
         let members = chain(from: job.uid)
         let steps = members.dropFirst().map { step($0.uid, time) }
         if steps.contains(where: { $0.phase == .begun || $0.phase == .ended }) { return true }

@@ -1,4 +1,4 @@
-// The model's job list and its change history.
+// Commits edits to the job list (all job and other definitions), and reads its change log.
 
 package import Vocabulary
 
@@ -88,6 +88,7 @@ extension StoreModel {
 
     private var compactedRevision: Revision { Revision(epoch: epoch, sequence: compactedThrough) }
 
+    /// Returns up to `limit` commits after `revision`, or throws if they are no longer kept.
     package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
         guard revision == .zero || revision.epoch == epoch, revision.sequence >= compactedThrough
         else {

@@ -1,4 +1,6 @@
 // Node sessions (leases that nodes keep renewing in the store), and how their runs end.
+//
+// A trigger is a pending start, and a job's cursor is its scheduling state.
 
 package import Vocabulary
 
@@ -106,6 +108,9 @@ extension StoreModel {
         return lost.compactMap { runs[$0.record.id]?.record }
     }
 
+    /// Records the run results that a node reports, and queues any retries.
+    ///
+    /// A report counts only if it has the run's own session and fencing token.
     package mutating func finish(
         _ session: SessionID,
         completions: [Completion],
@@ -142,6 +147,7 @@ extension StoreModel {
         sessions[session]?.view.isLive
     }
 
+    /// Increments the session's renewal count (beat), and returns it.
     @discardableResult
     mutating func raiseBeat(of session: SessionID) -> Beat {
         guard let view = sessions[session]?.view else { return Beat(0) }

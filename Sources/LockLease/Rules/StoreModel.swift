@@ -8,6 +8,7 @@ package import Vocabulary
 /// passed to each call. A back end loads the data that the call reads, guards it against concurrent
 /// changes, makes the call, and writes the ``StoreDelta``.
 package struct StoreModel {
+    /// A node's lease, and when it ended.
     package struct Session: Equatable, Sendable {
         package var view: SessionView
         package var endedAt: Instant?
@@ -52,6 +53,7 @@ package struct StoreModel {
 
     /// The generation of the store's history, raised when the store is restored or moved.
     package var epoch: UInt32 = 1
+    /// The revision and digest of the newest commit to the job list.
     package var head = Position.start
     package var counters = StoreCounters()
     /// The sequence number up to which the job list's commits are no longer kept in `batches`.
@@ -67,6 +69,7 @@ package struct StoreModel {
 
     package var runs: [RunID: StoredRun] = [:]
     package var openRuns: Set<RunID> = []
+    /// The triggers: starts that wait for a node to claim them.
     package var pending: [TriggerID: PendingTrigger] = [:]
 
     package var timers: [TimerID: TimerRecord] = [:]
@@ -78,6 +81,7 @@ package struct StoreModel {
     /// The position up to which events have been discarded.
     package var eventsPrunedThrough = EventPosition(epoch: 1, commit: 0)
 
+    /// A general key-value table, for users, quotas, the state of chains and the like.
     package var ledger: [String: [UInt8]] = [:]
     /// The number of open runs of each tenant with a quota, for a slice that lacks some runs.
     package var runningByTenant: [String: Int] = [:]
@@ -113,6 +117,7 @@ package struct StoreModel {
         if kills { counters.killPulse += 1 }
     }
 
+    /// Keeps a request's outcome for retries, and discards up to two expired ones.
     mutating func remember(_ id: RequestID, _ outcome: RequestOutcome) {
         let oldest = now - requestMemory
         for old in requestAges.prefix(2).prefix(while: { $0.at < oldest }) {

@@ -1,4 +1,5 @@
-// Pool and quota accounting for timer runs.
+// Counts the runs of timers (one-off starts of a job) against their tenant's quota and their job's
+// pool, which is a concurrency and rate limit that several jobs share.
 
 package import Vocabulary
 

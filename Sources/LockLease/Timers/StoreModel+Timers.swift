@@ -1,4 +1,7 @@
 // How the store applies requests (orders) to timers, which are one-off starts of a job.
+//
+// A delivery is a webhook request stored as a timer. One that its job refused is kept as a failed
+// timer, so that it can be evaluated again.
 
 package import Vocabulary
 
@@ -124,6 +127,7 @@ extension StoreModel {
         return other.id
     }
 
+    /// Applies one change, and adds its response to `call`; `capacity` limits the new timers.
     private mutating func apply(
         _ change: TimerChange,
         of job: UID,

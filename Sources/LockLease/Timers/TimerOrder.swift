@@ -1,4 +1,7 @@
 // Requests that change one job's timers (one-off starts, each with a key), and their results.
+//
+// A delivery is a webhook request stored as a timer. A build is a numbered version of the user's
+// app, whose processes (workers) can run timers.
 
 package import Vocabulary
 
@@ -161,7 +164,7 @@ package struct TimerSetting: Equatable, Sendable {
     /// A second key under which a webhook request may have been stored during an upgrade.
     package struct Alias: Equatable, Sendable {
         let key: TimerKey
-        /// A hash of the request's `Idempotency-Key`, which its timer keeps among its request tokens.
+        /// A hash of the request's `Idempotency-Key`, by which its timer recognizes a repeat.
         let requestToken: UInt64
 
         package init(_ key: TimerKey, requestToken: UInt64) {

@@ -1,4 +1,5 @@
-// Queries that read timers.
+// Reads, counts and prunes timers, the one-off starts of a job. A session is a node's lease; a run
+// whose session has ended is lost.
 
 package import Vocabulary
 

@@ -22,6 +22,7 @@ extension TimerState {
 }
 
 extension TimerRecord: StoreEncodable {
+    /// Encodes the timer; each optional trailing field is written if it or a later one is needed.
     package func write(to writer: inout ByteWriter) {
         writer.put(state.code)
         writer.put(at)
@@ -36,16 +37,17 @@ extension TimerRecord: StoreEncodable {
         writer.put(UInt64(epoch))
         let hasBuilds = refusal != nil || plan.build > 0 || next?.build ?? 0 > 0
         let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
-        let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
-        let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
-        if hasLinks || !earlierRequestTokens.isEmpty {
+        let hasEndingDetails = hasGrace || attempts.contains { $0.ending.details != nil }
+        let hasTraceContexts =
+            hasEndingDetails || plan.traceContext != nil || next?.traceContext != nil
+        if hasTraceContexts || !earlierRequestTokens.isEmpty {
             writer.put(each: earlierRequestTokens) { $0.put($1) }
         }
-        if hasLinks {
+        if hasTraceContexts {
             writer.put(link: plan.traceContext)
             writer.put(link: next?.traceContext)
         }
-        if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
+        if hasEndingDetails { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
         if hasBuilds {
             for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }

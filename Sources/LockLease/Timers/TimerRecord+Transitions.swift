@@ -1,4 +1,9 @@
-// The state transitions of a timer; a round is one due time with all its attempts.
+// The state transitions of a timer, a one-off start of a job.
+//
+// A round is one due time with all its attempts. `plan` is the current round's time and data, and
+// `next` is a replacement that waits for the run to end. A delivery is a webhook request stored as
+// a timer. `buildFallback` tracks whether an older version (build) of the user's app than the one
+// that set the timer may run it.
 
 internal import Vocabulary
 
@@ -80,7 +85,7 @@ extension TimerRecord {
         }
     }
 
-    /// Records the request's request token; its bits are inverted to flag a cancel that came too late.
+    /// Records the change's idempotency token, with its bits inverted if a cancel came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
         guard let request = change.requestToken,
             ![.nothingToRetry, .wrongState, .refused].contains(result)
@@ -96,7 +101,7 @@ extension TimerRecord {
         guard let alias = setting.alias,
             state == .waiting || state == .running || now < at + (setting.keep ?? .zero)
         else { return false }
-        // Release 0.3.0 gave every delivery the request token 0, and identified it by its body alone.
+        // Release 0.3.0 gave every delivery the token 0, and identified it by its body alone.
         return remembers(alias.requestToken) || remembers(0)
     }
 

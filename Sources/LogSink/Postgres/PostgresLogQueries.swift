@@ -1,4 +1,7 @@
 // The SQL statements that read and write the central log store.
+//
+// A log is a row of `log`, plus rows of `chunk` that hold its lines. One that exceeds its size
+// limit keeps only its start (head) and its end (tail); the range between them is missing.
 
 internal import Postgres
 internal import Vocabulary

@@ -1,4 +1,7 @@
 // Lists the logs in a node's files by their origin, which is the node that wrote them.
+//
+// Nodes keep copies of each other's logs. A job's spare logs are the older copies that are kept
+// beyond its `keep.runs`, because the records of failed runs outlast that limit.
 
 internal import SQLite
 package import Vocabulary

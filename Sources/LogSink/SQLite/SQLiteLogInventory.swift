@@ -10,7 +10,7 @@ internal import Vocabulary
 struct SQLiteLogInventory {
     private let connection: Connection
     /// The file version and the policy's limits that the table was built for.
-    private var basis: [Int64] = []
+    private var builtFor: [Int64] = []
 
     init(_ connection: Connection) throws(SQLiteError) {
         self.connection = connection
@@ -24,8 +24,8 @@ struct SQLiteLogInventory {
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let (runs, age) = (Int64(max(0, policy.runsPerJob)), policy.age.storedAge)
         let present = [try connection.number("PRAGMA data_version"), runs, age]
-        if basis != present { try connection.execute(Self.rebuild) }
-        basis = present
+        if builtFor != present { try connection.execute(Self.rebuild) }
+        builtFor = present
         let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(age)]
         let found = try batch(Self.surplusOfDueJobs, times + [.integer(runs)])
         if found.isEmpty {

@@ -146,6 +146,7 @@ struct DeltaWriter {
         WHERE cursor.uid=v.uid
         """
 
+    /// Writes whole job rows after an edit or import, and otherwise only their scheduling state.
     private mutating func putCursors() {
         let cursors = delta.cursors.put.map(\.value)
         guard delta.batches.isEmpty, !delta.cursors.put.contains(where: { $0.isNew }) else {
@@ -346,6 +347,7 @@ struct DeltaWriter {
         UPDATE session SET live=false, ended_at=$2 WHERE id=$1 AND live
         """
 
+    /// Opens and ends sessions (nodes' leases), and counts the write in the caller's `tally` row.
     private mutating func putSessions() {
         var beats: Int64 = 0
         for entry in delta.sessions.put {
@@ -377,6 +379,7 @@ struct DeltaWriter {
     /// SQL that counts a write and sets the position of the job list's newest commit.
     private static let moveHead = "\(countInStore), head_epoch=$4, sequence=$5, digest=$6"
 
+    /// Updates the store's own row, if the write is counted there.
     private mutating func putMeta() {
         guard counter == .store || counter == .nobody && triggers > 0 else { return }
         guard delta.head.isChanged else { return add(Self.countInStore, counts) }

@@ -37,6 +37,7 @@ final class FlowLanes<Lane: Sendable>: Sendable {
         }
     }
 
+    /// Records that a call of `tenant` has finished on the lane at `laneIndex`.
     func leave(_ laneIndex: Int, for tenant: String) {
         entries.withLock { entries in
             guard let index = entries[laneIndex].tenants.firstIndex(of: tenant) else { return }

@@ -1,4 +1,6 @@
 // Encoding store values as arrays of rows, so that one statement writes any number of rows.
+//
+// A ``JobCursor`` is a job's scheduling state, and a ``PendingTrigger`` is a start that waits.
 
 internal import LockLease
 internal import Postgres

@@ -19,6 +19,7 @@ extension PostgresLeaseStore {
         }
     }
 
+    /// Locks the job, and reads its runs, pending starts and skipped times in the order's range.
     private func loadBackfill(_ order: BackfillOrder, _ id: RequestID) throws -> Slice {
         let bounds: [Parameter] = [
             .instant(order.scheduledTimes.first ?? .epoch),

@@ -1,4 +1,7 @@
 // Claims, by which a node wins runs: locking and loading the rows (the slice) that decide them.
+//
+// A session is the node's lease, and a trigger is a pending start. Jobs with a flow (a chain,
+// shards or a pool) need their tenant's lock, so they are claimed on a separate thread (lane).
 
 package import LockLease
 internal import Postgres
@@ -60,6 +63,7 @@ extension PostgresLeaseStore {
         LEFT JOIN tally AS t ON t.session=$1
         """
 
+    /// Reads all that is needed to decide `items`, or the outcomes if the request is a repeat.
     private func loadClaim(
         _ session: SessionID,
         _ id: RequestID,
@@ -86,8 +90,8 @@ extension PostgresLeaseStore {
         let results = try extend(&slice, with: reads)
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
         let packed = results[first + 1].first?.bytes(1)
-        let isInPlace = items.allSatisfy { slice.model.isStillClaimable($0) }
-        if packed != nil || !isInPlace {
+        let areAllClaimable = items.allSatisfy { slice.model.isStillClaimable($0) }
+        if packed != nil || !areAllClaimable {
             try recoverOutcomes(packed, session, id, items, &slice)
         }
         if !slice.isRepeated {

@@ -1,4 +1,6 @@
 // Jobs whose newest run failed, found without looking at the other jobs.
+//
+// The table `failure` lists the failed runs that may be their job's newest; `cursor` has all jobs.
 
 package import LockLease
 internal import Postgres

@@ -1,4 +1,5 @@
-// The job list in PostgreSQL: commits, change history, and snapshots.
+// The job list (all job and other definitions) in PostgreSQL: commits, change log and snapshots. A
+// batch is one commit in that log, and `floor` is the newest commit that was pruned from it.
 
 package import LockLease
 internal import Postgres
@@ -33,6 +34,7 @@ extension PostgresLeaseStore {
     private static let isNamed = "uid=ANY(ARRAY(SELECT o.uid FROM \(named) WHERE k='job'))"
     private static let objects = "SELECT \(ObjectRecord.postgresColumns.names()) FROM \(named)"
 
+    /// Locks the job list, and reads what `edits` affect and any earlier result of request `id`.
     private func loadCommit(_ edits: [ObjectEdit], _ id: RequestID) throws -> Slice {
         let named = Set(edits.flatMap(\.keys)).sorted()
         let keys: [Parameter] = [

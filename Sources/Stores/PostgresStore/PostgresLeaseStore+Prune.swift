@@ -1,4 +1,7 @@
 // Deleting data that is past its retention period.
+//
+// A sweep is a maintenance transaction that never queues for a lock. The table `cursor` has one row
+// per job, with its retention settings and its latest fencing token.
 
 package import LockLease
 internal import Postgres

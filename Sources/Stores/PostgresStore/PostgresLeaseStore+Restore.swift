@@ -1,4 +1,4 @@
-// Restoring a backup's runs and skips into PostgreSQL.
+// Restores a backup's runs and skipped scheduled times into PostgreSQL.
 
 package import LockLease
 internal import Postgres

@@ -1,4 +1,7 @@
 // Timers (one-off starts of a job) in PostgreSQL, which lock their own rows but never the job's.
+//
+// Writes run on separate threads (lanes), so that they do not delay scheduled runs. Each is decided
+// on a slice, an in-memory copy of the rows that it has read.
 
 package import LockLease
 internal import Postgres

@@ -1,4 +1,6 @@
 // Triggers (pending runs outside the schedule, such as manual starts) and kills in PostgreSQL.
+//
+// Each write is decided on a slice, an in-memory copy of the rows that it has read.
 
 package import LockLease
 internal import Postgres

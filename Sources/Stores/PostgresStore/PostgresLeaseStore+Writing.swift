@@ -125,6 +125,7 @@ extension PostgresLeaseStore {
         }
     }
 
+    /// Ends the transaction: writes the decision's changes, makes a dummy write, or rolls back.
     private func commitIfNeeded<Answer>(
         _ initial: Decision<Answer>,
         _ call: WriteCall<Answer>,
@@ -140,14 +141,14 @@ extension PostgresLeaseStore {
         if !decision.delta.isEmpty {
             try commit(decision, call, slice)
         } else if slice.isRepeated || client.shared.isUnconfirmed {
-            _ = try client.commit([Self.touch])
+            _ = try client.commit([Self.dummyWrite])
         } else if lockMode == .locking {
             client.rollBack()
         }
         return decision.result
     }
 
-    private static let touch = Step("UPDATE meta SET touched=touched+1")
+    private static let dummyWrite = Step("UPDATE meta SET touched=touched+1")
 
     private func commit<Answer>(
         _ decision: Decision<Answer>,

@@ -37,6 +37,9 @@ actor PostgresRenewalLane {
         where: "session=$1 AND kill_author IS NOT NULL ORDER BY id"
     )
 
+    /// Raises the session's renewal count (beat), and returns it with the node's kill orders.
+    ///
+    /// The result also has the job list's newest commit and the store's write count.
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         let id: [Parameter] = [.integer(session)]
         let steps = [Step(Self.incrementBeat, id), Step(Self.killOrders, id), Step(Self.state)]

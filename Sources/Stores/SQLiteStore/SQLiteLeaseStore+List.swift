@@ -1,4 +1,5 @@
-// The job list in SQLite: commits, change history, and snapshots.
+// The job list (all job and other definitions) in SQLite: commits, change log and snapshots. A
+// batch is one commit, a cursor is a job's scheduling state, and a trigger is a pending start.
 
 package import LockLease
 internal import SQLite

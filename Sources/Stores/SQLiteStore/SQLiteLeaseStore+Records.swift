@@ -1,4 +1,6 @@
 // Reading and pruning run records, and skips: the ranges of scheduled times that did not run.
+//
+// The table `cursor` has one row per job, with its retention settings and its latest fencing token.
 
 package import LockLease
 internal import SQLite
@@ -108,7 +110,7 @@ extension SQLiteLeaseStore {
         let file = try file()
         let prunable = try file.prunableSessions(at: now)
         count += try file.write {
-            try file.pruneList(retention, prunable, at: now)
+            try file.pruneAllButRuns(retention, prunable, at: now)
         }
         for session in prunable { locks.clear(session) }
         return count
@@ -215,7 +217,7 @@ extension StoreFile {
     }
 
     /// Removes old skips, dead sessions, tombstones and commits; called inside a transaction.
-    fileprivate func pruneList(
+    fileprivate func pruneAllButRuns(
         _ retention: StoreRetention,
         _ sessions: [SessionID],
         at now: Instant

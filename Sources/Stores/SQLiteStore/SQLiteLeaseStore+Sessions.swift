@@ -54,7 +54,7 @@ extension SQLiteLeaseStore {
         }
     }
 
-    /// The file that a runner locks to show that it still supervises the session's runs.
+    /// The file that the process supervising the session's runs locks to show that it is alive.
     package func holdFile(of session: SessionID) -> String? {
         locks.holdFile(of: session)
     }

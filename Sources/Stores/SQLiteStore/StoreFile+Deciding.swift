@@ -1,4 +1,7 @@
 // Applying the store's rules to one call: load their inputs, decide, and write the difference.
+//
+// A cursor is a job's scheduling state, a trigger is a pending start, and the ledger is a key-value
+// table. A session is a node's lease, and its beat counts its renewals.
 
 internal import LockLease
 internal import SQLite
@@ -65,8 +68,8 @@ extension StoreFile {
         try put(delta.ledger)
         for entry in delta.cursors.put {
             // Only edits and new jobs need the whole row written.
-            let isMoved = delta.batches.isEmpty && !entry.isNew
-            if isMoved { try move(entry.value) } else { try put(entry.value) }
+            let isRunStateOnly = delta.batches.isEmpty && !entry.isNew
+            if isRunStateOnly { try move(entry.value) } else { try put(entry.value) }
         }
         for entry in delta.runs.put {
             switch (entry.isNew, entry.value.record.state.isOpen) {
@@ -148,11 +151,11 @@ extension StoreFile {
     /// Inserts an ended run that is imported from a backup.
     private func restore(_ saved: StoredRun) throws {
         // Backups omit the manual flag, so set it where the unique index would otherwise clash.
-        let twin = try first(
+        let runWithSameKey = try first(
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values
         ) { $0.integer(0) }
-        try open(modified(saved) { $0.lineage = twin == nil ? .scheduled : .manual })
+        try open(modified(saved) { $0.lineage = runWithSameKey == nil ? .scheduled : .manual })
         try update(saved)
     }
 

@@ -4,6 +4,9 @@ package import LockLease
 package import Vocabulary
 
 extension EtcdLeaseStore {
+    /// Queues the runs of `order`, and returns the decision for each scheduled time.
+    ///
+    /// It reads and decides again after each write conflict. A repeated `id` gets its first result.
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,

@@ -13,6 +13,9 @@ extension EtcdLeaseStore {
             .sorted { $0.id > $1.id }
     }
 
+    /// Returns the jobs to check: those that the run index or newer changes show as failing.
+    ///
+    /// If there are few jobs, or the index is unusable, it returns all of the tenant's jobs.
     private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
         // Reading a few jobs is faster than querying etcd's history.
         let probe = KeyRange.all(under: keys.jobs, limit: min(50, settings.pageSize), .keysOnly)

@@ -1,4 +1,8 @@
 // Closes runs in etcd when their node reports a result, is found dead, or ends its session (lease).
+//
+// Each call reads a slice (a partial copy of the store), decides on it in memory, and writes the
+// difference. It retries after a conflict, and its turn is its place among the competing writers.
+// Pulses are the change counters that nodes watch; a flow is a chain, shards or a pool.
 
 package import LockLease
 package import Vocabulary
@@ -29,6 +33,7 @@ extension EtcdLeaseStore {
         return outcomes
     }
 
+    /// Records one batch of results, trying cached state first and retrying jobs that conflict.
     private func finish(
         _ session: SessionID,
         batch completions: [Completion]

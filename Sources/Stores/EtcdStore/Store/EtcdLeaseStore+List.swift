@@ -1,4 +1,6 @@
 // The job list (all job and other definitions) in etcd: its commits, and its head, the newest one.
+//
+// A slice is the part of the store that a call has read into memory; a trigger is a pending start.
 
 package import LockLease
 package import Vocabulary

@@ -25,6 +25,7 @@ extension EtcdLeaseStore {
         return count
     }
 
+    /// Reads the two keys of every job: its run state (cursor) and its settings (policy).
     func allJobs() async throws(StoreError) -> [UID: EtcdSlice.StoredJob] {
         var storedJobs: [UID: EtcdSlice.StoredJob] = [:]
         try await allPages(under: keys.jobs) { entries in

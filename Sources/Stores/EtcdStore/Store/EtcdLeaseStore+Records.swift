@@ -46,6 +46,7 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
+    /// Lists the matching runs of one job, merging its open and closed ones newest first.
     private func runs(
         of job: UID,
         _ filter: RunFilter,
@@ -114,6 +115,7 @@ extension EtcdLeaseStore {
         )
     }
 
+    /// Whether `job` has more closed runs than the index `list`, which is then quicker to scan.
     private func hasMoreRuns(_ job: UID, than list: RunList) async throws(StoreError) -> Bool {
         let prefixes = [keys.closed(of: job), keys.runs(in: list)]
         let responses = try await read(prefixes.map { .all(under: $0, .countOnly) }).responses

@@ -1,4 +1,6 @@
 // Changing timers (one-off starts of a job) in etcd, with a retry after each write conflict.
+//
+// A slice is the part of the store that a call has read into memory.
 
 package import LockLease
 internal import Vocabulary
@@ -29,6 +31,7 @@ extension EtcdLeaseStore {
         }
     }
 
+    /// Reads, decides and writes an order that fits one transaction, repeating on a conflict.
     private func execute(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]

@@ -1,4 +1,7 @@
 // Triggers (pending runs outside the schedule, such as manual starts) and kill orders in etcd.
+//
+// Each write reads a slice (a partial copy of the store), decides on it in memory, and stores the
+// difference. It retries after a conflict, and its turn is its place among the competing writers.
 
 package import LockLease
 package import Vocabulary

@@ -44,6 +44,7 @@ struct Turn {
     fileprivate var reservation: EtcdKey?
     /// The jobs and ledger (key-value) records that the last attempt failed to write.
     fileprivate var contested = JobGroup()
+    /// Whether the call has given way to another's reservation, and so must join the queue.
     fileprivate var hasYielded = false
 
     /// Returns the reservations that overlap `group` and are ahead of this call, oldest first.
