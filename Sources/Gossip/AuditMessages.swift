@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The fields of one live row that are needed for comparison.
+/// The version and checksum of one object in the job list, such as a job or a calendar.
 package struct RowDigest: Equatable, Sendable {
     package var key: ObjectKey
     package var revision: Revision
@@ -15,6 +15,7 @@ package struct RowDigest: Equatable, Sendable {
     }
 }
 
+/// A step of a comparison, which needs both replicas at one position in the history of edits.
 package enum ReplicaAuditRequest: Equatable, Sendable {
     /// Asks whether the checksum of the peer's whole replica is this one, at this position.
     case root(Digest, at: Position)

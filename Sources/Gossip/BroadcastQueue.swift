@@ -16,7 +16,7 @@ struct BroadcastQueue: Equatable, Sendable {
     private static let skipLimit = 3
 
     /// Two FIFO queues per transmit count, the urgent one first; a slice drops its head in O(1).
-    private var lanes: [ArraySlice<Broadcast>] = []
+    private var queues: [ArraySlice<Broadcast>] = []
     private var serials: [NodeName: UInt64] = [:]
     private var lastSerial: UInt64 = 0
     private var entries = 0
@@ -42,7 +42,7 @@ struct BroadcastQueue: Equatable, Sendable {
 
     /// Discards all updates, for when there is no member to send them to.
     mutating func removeAll() {
-        lanes = []
+        queues = []
         serials = [:]
         entries = 0
     }
@@ -64,9 +64,9 @@ struct BroadcastQueue: Equatable, Sendable {
         var frames: [Frame] = []
         var dequeued: [(Broadcast, Int)] = []
         var skipped = 0
-        for lane in lanes.indices where left > 32 && skipped < Self.skipLimit {
-            for _ in 0..<lanes[lane].count where left > 32 && skipped < Self.skipLimit {
-                guard let broadcast = lanes[lane].popFirst() else { break }
+        for rank in queues.indices where left > 32 && skipped < Self.skipLimit {
+            for _ in 0..<queues[rank].count where left > 32 && skipped < Self.skipLimit {
+                guard let broadcast = queues[rank].popFirst() else { break }
                 entries -= 1
                 guard serials[broadcast.about] == broadcast.serial else { continue }
                 guard let frame = frame(broadcast.about, broadcast.accuser),
@@ -77,12 +77,12 @@ struct BroadcastQueue: Equatable, Sendable {
                 }
                 guard size <= left else {
                     skipped += 1
-                    dequeued.append((broadcast, lane / 2))
+                    dequeued.append((broadcast, rank / 2))
                     continue
                 }
                 left -= size
                 frames.append(frame)
-                dequeued.append((broadcast, lane / 2 + 1))
+                dequeued.append((broadcast, rank / 2 + 1))
             }
         }
         for (broadcast, times) in dequeued {
@@ -96,14 +96,14 @@ struct BroadcastQueue: Equatable, Sendable {
     }
 
     private mutating func enqueue(_ broadcast: Broadcast, transmitCount: Int) {
-        let lane = 2 * transmitCount + (broadcast.isUrgent ? 0 : 1)
-        while lanes.count <= lane { lanes.append([]) }
-        lanes[lane].append(broadcast)
+        let rank = 2 * transmitCount + (broadcast.isUrgent ? 0 : 1)
+        while queues.count <= rank { queues.append([]) }
+        queues[rank].append(broadcast)
         entries += 1
     }
 
     private mutating func dropSuperseded() {
-        lanes = lanes.map { lane in lane.filter { serials[$0.about] == $0.serial }[...] }
-        entries = lanes.reduce(0) { $0 + $1.count }
+        queues = queues.map { queue in queue.filter { serials[$0.about] == $0.serial }[...] }
+        entries = queues.reduce(0) { $0 + $1.count }
     }
 }

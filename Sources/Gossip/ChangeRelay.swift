@@ -6,6 +6,7 @@ internal import Vocabulary
 
 /// Tracks the replica's position, the batches waiting to be applied, and any repair in progress.
 struct ChangeRelay: Equatable, Sendable {
+    /// The progress of fetching missing batches from a peer.
     enum Repair: Equatable, Sendable {
         case idle
         /// A batch is missing, but a push may still deliver it.
@@ -19,6 +20,7 @@ struct ChangeRelay: Equatable, Sendable {
         case applying(from: PeerAddress, before: Revision)
     }
 
+    /// A received batch that waits to be applied, with its encoded size.
     struct Held: Equatable, Sendable {
         let batch: ChangeBatch
         let size: Int
@@ -40,6 +42,7 @@ struct ChangeRelay: Equatable, Sendable {
     static let maxBatchesPerApply = 1_000
     static let maxQuarantined = 64
 
+    /// The replica's position: its last revision, and a digest of the history up to it.
     var applied: Position
     /// Received and not applied yet, in order of revision.
     private(set) var held: [Held] = []

@@ -1,4 +1,7 @@
 // Applies gossiped commits (batches) to the local job list (the replica), and fetches missing ones.
+//
+// A position identifies a point in the history of commits. Fetching is called repair, and replacing
+// the whole replica with a peer's snapshot is called installing.
 
 package import Vocabulary
 
@@ -44,6 +47,7 @@ extension GossipMachine {
         outbox.append(.apply(chain))
     }
 
+    /// Continues after the replica has tried to apply batches, and recovers if it could not.
     mutating func handleApplied(_ outcome: ReplicaApplyResult, at now: MonotonicInstant) {
         changes.applyingThrough = nil
         switch outcome {
@@ -229,6 +233,7 @@ extension GossipMachine {
         }
     }
 
+    /// Asks a peer for the missing batches when due; a timed-out request is repeated by stream.
     mutating func repairIfDue(at now: MonotonicInstant) {
         if case .requesting(let source, _, let until) = changes.repair, until <= now {
             return fallBackToStream(from: source)

@@ -1,4 +1,6 @@
 // Joining, comparing rosters (member lists), reconnecting and leaving.
+//
+// A statement is an update about one member, and a contact is an address where one may be found.
 
 internal import Vocabulary
 
@@ -133,7 +135,7 @@ extension GossipMachine {
         outbox.append(.respond(request, .roster(snapshot)))
     }
 
-    /// - Returns: Corrections for the sender's outdated statements.
+    /// Merges a peer's statements into the roster, and returns corrections for the outdated ones.
     @discardableResult
     mutating func mergeRoster(
         _ theirs: RosterSnapshot,

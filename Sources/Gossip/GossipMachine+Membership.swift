@@ -1,4 +1,7 @@
 // Handles received frames, and merges statements (updates about members) into the member table.
+//
+// Statements are ordered by the member's boot epoch, which grows with each restart, and then by its
+// incarnation, a counter that it raises to override earlier statements about itself.
 
 internal import Vocabulary
 

@@ -118,7 +118,9 @@ package enum GossipNotice: Equatable, Sendable {
 
 /// One peer's pure gossip state machine for membership, change dissemination and signals.
 ///
-/// The roster is its table of members, and the replica is its local copy of the job list.
+/// The roster is its table of members, and the replica is its local copy of the job list. A batch
+/// is one commit to that list, and a position identifies a point in the history of commits. A
+/// signal is a kill order or a scheduling hint.
 package struct GossipMachine: Sendable {
     /// The purpose of a stream request in progress.
     enum Purpose: Equatable, Sendable {

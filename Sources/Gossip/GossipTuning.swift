@@ -1,6 +1,9 @@
 // All intervals, counts and limits of the gossip protocol.
 
 /// The gossip protocol's parameters, with defaults for a local network.
+///
+/// A probe is a ping that checks a member, and a roster is a peer's table of members. A batch is
+/// one commit to the job list; it is either pushed to peers, or announced for them to fetch.
 package struct GossipTuning: Equatable, Sendable {
     /// The interval between probes; failure detection takes about six intervals.
     package var probeInterval = Duration.milliseconds(500)

@@ -3,9 +3,9 @@
 extension Member {
     /// How a member may go away without being reported as missing.
     package enum Transience: String, Sendable {
-        /// It must leave gracefully.
+        /// The member is forgotten after a graceful stop, but is still reported if it fails.
         case forgottenAfterStop = "yes"
-        /// It may also vanish without leaving.
+        /// The member is forgotten even if it disappears without a graceful stop.
         case ephemeral
 
         /// The name of the tag that carries the value.

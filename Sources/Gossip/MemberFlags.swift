@@ -6,7 +6,7 @@
 package struct MemberFlags: OptionSet, Sendable {
     /// The member accepts no new runs.
     package static let draining = Self(rawValue: 1)
-    /// The member's replica is too stale to base decisions on.
+    /// The member's copy of the job list is too stale to base decisions on.
     package static let stale = Self(rawValue: 2)
     /// The member's wall clock skew exceeds the limit.
     package static let clockSkewed = Self(rawValue: 4)
@@ -14,9 +14,9 @@ package struct MemberFlags: OptionSet, Sendable {
     package static let diskFull = Self(rawValue: 8)
     /// The member has finished runs that the store has not recorded for a while.
     package static let resultsDelayed = Self(rawValue: 16)
-    /// The member's runner is unresponsive, so it cannot start runs.
+    /// The member's runner, the process that executes its tasks, is unresponsive.
     package static let runnerUnresponsive = Self(rawValue: 32)
-    /// The store has not renewed the member's session for a while, so it starts no runs.
+    /// The member has not renewed its proof of life in the store for a while, so it starts no runs.
     package static let sessionLost = Self(rawValue: 64)
 
     package let rawValue: UInt8

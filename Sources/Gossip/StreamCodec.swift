@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Encodes and decodes stream messages.
+/// Encodes and decodes the messages by which peers synchronize rosters (member lists) and jobs.
 package enum StreamCodec {
     /// The size limit for a whole message, which the transport enforces and splits into frames.
     package static let messageLimit = 64 << 20

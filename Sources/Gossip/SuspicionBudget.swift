@@ -23,7 +23,9 @@ struct SuspicionBudget: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    /// Whether to accept a suspicion, which needs budget and an accuser that is itself healthy.
+    /// Whether to accept a gossiped update about a member.
+    ///
+    /// One that suspects a present member needs a healthy author and, if it is new, a token.
     mutating func acceptsSuspicion(_ statement: Statement, at now: MonotonicInstant) -> Bool {
         guard [.suspect, .failed].contains(statement.member.state) else { return true }
         guard let held = roster[statement.member.name]?.member, held.isPresent else { return true }

@@ -1,4 +1,7 @@
 // The wire format of members and job list entries.
+//
+// A statement is an update about one member. A batch is one commit to the job list, and a position
+// identifies a point in the history of those commits.
 
 internal import Vocabulary
 
@@ -98,7 +101,7 @@ extension ByteReader {
         UInt32(try unsigned(what, upTo: UInt64(UInt32.max)))
     }
 
-    /// Reads a boot epoch, bounded so that it can always be incremented.
+    /// Reads a boot epoch, which grows with each restart of a member, leaving room to increment it.
     mutating func bootEpoch() throws(UnreadableValue) -> UInt64 {
         try unsigned("a boot epoch", upTo: 1 << 62)
     }

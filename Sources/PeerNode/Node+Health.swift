@@ -107,6 +107,7 @@ extension NodeContext {
         await updateCandidates(gossip.members)
     }
 
+    /// Compares this node's clock with the other members', and records whether it is too far off.
     private func checkClock(at members: [Member], _ clock: inout ClockWatch) {
         let others = members.filter { $0.state == .alive && $0.name != settings.member.name }
         let offsets = others.compactMap(\.certainClockOffset)
@@ -207,6 +208,7 @@ extension NodeContext {
         await gossip.setZoneData(zones.release, missing: missing)
     }
 
+    /// Logs nodes with another time zone database, and records if ours is not the most common.
     private func compareZoneData(_ members: [Member], _ zoneData: inout ZoneDataWatch) {
         let alive = members.aliveNodes
         let own = zones.release

@@ -44,6 +44,7 @@ extension NodeContext {
         eventQueue.close()
     }
 
+    /// Copies this node's run logs to nodes that keep running, and reports if that fails.
     private func handOverLogs() async {
         await copier?.finish(within: Self.stepLimit)
         let keepsDisk = Member.Transience(tags: settings.tags) != .ephemeral
@@ -60,6 +61,7 @@ extension NodeContext {
 
     private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }
 
+    /// Whether run results, output mails or the state of sent alerts still have to be stored.
     private var hasWorkForStore: Bool {
         get async { await completions.count > 0 || unmailedRuns > 0 || !notifierWakeUp.hasStopped }
     }

@@ -16,6 +16,10 @@ internal import Synchronization
 internal import Vocabulary
 
 /// One `rota-node`, from startup to shutdown.
+///
+/// Its dispatcher claims due runs in the shared store, and its runner, a separate process, executes
+/// them. Its session is its proof of life in the store. Its broker offers runs to workers, the
+/// application processes that poll for them.
 package struct Node: Sendable {
     let context: NodeContext
     let server: MemberServer
@@ -116,6 +120,7 @@ extension NodeContext {
         JobListFollower(replica: replica, feed: feed, consumer: dispatcher, me: name, log: log)
     }
 
+    /// Polls the store for job edits, kill orders and triggers (pending runs such as retries).
     var watch: StoreWatch {
         let isTailer: @Sendable () -> Bool = {
             TailerChoice.includes(name, among: members.filter { $0.state == .alive }.map(\.name))

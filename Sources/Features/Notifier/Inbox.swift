@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Cycles through the inbox page by page, so one tenant's backlog cannot starve the others.
 struct Inbox: Sendable {
-    /// The inbox entries for one message.
+    /// Whether one message is to be sent (posted), cancelled (withdrawn), or both.
     struct Item: Equatable {
         let id: String
         let isPosted: Bool
@@ -19,6 +19,7 @@ struct Inbox: Sendable {
     static let messageShare = 100
     static let byteShare = 1 << 20
 
+    /// The key after which the next page begins, or `nil` to start over.
     private var cursor: String?
 
     /// The next items; they stay in the store until their keys are removed.

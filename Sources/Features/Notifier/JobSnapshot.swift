@@ -34,6 +34,7 @@ package struct JobSnapshot: Sendable {
     var isPingMissing = false
     /// The next time at which a ping can become missing.
     var pingDeadline: Instant?
+    /// The problem with the job's timers (one-off delayed starts), if there is one.
     package var timers: TimerIncident?
 
     /// A job that cannot be read.

@@ -96,7 +96,7 @@ extension SendingHost {
     }
 }
 
-/// Caches the message rules, and reloads them when the replica changes.
+/// Caches the channels, templates and alert policies until the local job list (replica) changes.
 package actor MessageRuleCache {
     private let replica: Replica
     private var rules = MessageRules()
@@ -104,6 +104,8 @@ package actor MessageRuleCache {
 
     package init(_ replica: Replica) { self.replica = replica }
 
+    /// Returns the rules, reloading them first if the job list has changed.
+    ///
     /// - Throws: If the replica cannot be read.
     package func current() async throws(Problem) -> MessageRules {
         let now = await replica.position()

@@ -9,7 +9,9 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Serves the reads of ``NotifierMachine`` from the store and the replica; makes no decisions.
+/// Performs the reads that ``NotifierMachine`` asks for, and makes no decisions.
+///
+/// It reads the store's ledger (its key-value area) and the replica (the local job list).
 actor NotifierReader {
     private let host: any NotifierHost
     private let rules: MessageRuleCache
@@ -102,6 +104,7 @@ actor NotifierReader {
         return input
     }
 
+    /// Reads the next requests to send or cancel messages that members have left in the store.
     private func readInbox() async throws -> InboxContents {
         var inbox = inbox
         let items = try await inbox.next(in: host.store)

@@ -7,10 +7,13 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// The state of the node that sends alerts, which works in rounds of limited size per tenant.
+/// The state of the elected node that sends alerts, for as long as it has that role.
 ///
-/// The event position is committed with the incidents that the events changed, and an incident with
-/// its messages, so each event is counted once.
+/// It works in rounds of limited size per tenant. Each reads run events from the store, and may
+/// include a scan, which looks for problems that produce no event.
+///
+/// The position in the event feed is committed with the incidents that the events changed, and an
+/// incident with its messages, so each event is counted once.
 struct NotifierTerm {
     /// The number of changes after which the remaining events wait for the next round.
     private static let changeLimit = 300
@@ -108,6 +111,7 @@ struct NotifierTerm {
         if isAcknowledged { committer.record.lostEventsAt = nil }
     }
 
+    /// Updates incidents from the round's scan, and reports failing scans and lost events.
     private mutating func apply(scanOf input: RoundInput, _ members: [Member], at now: Instant) {
         guard input.snapshot != nil || input.scanError != nil else { return }
         failedScans = input.snapshot == nil ? failedScans + 1 : 0

@@ -1,4 +1,4 @@
-// The queues of all channels, and the requests in flight.
+// The outgoing messages of the notifier (the elected node that sends alerts), queued by channel.
 
 internal import LockLease
 internal import Messages
@@ -93,7 +93,7 @@ struct Outbox {
         }
     }
 
-    /// Applies the posts and withdrawals read from the inbox.
+    /// Applies other members' requests to send or cancel messages, and queues their removal.
     mutating func apply(_ post: InboxContents) {
         for message in Self.ordered(post.messages) {
             let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
@@ -190,6 +190,7 @@ struct Outbox {
         responses[channel] = attempt
     }
 
+    /// Records the response to a channel's request, and reports its effect on incidents.
     private mutating func finish(
         _ attempt: Attempt,
         at key: ObjectKey,

@@ -7,7 +7,7 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Posts the messages of runs for the notifier to send, on whichever node it is.
+/// Queues runs' messages in the store for the notifier, the one elected node that sends them.
 package struct RunMessages: Sendable {
     private let host: any NotifierHost
     private var log: MessageLog { MessageLog(host.store) }

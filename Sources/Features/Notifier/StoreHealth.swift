@@ -12,7 +12,7 @@ struct StoreHealth {
 
     private var readTicks: Int?
     private var writeTicks: Int?
-    /// The number of ticks for which no node has had a session, so none can be the notifier.
+    /// The number of ticks for which no node has had a session, its proof of life in the store.
     private var sessionlessTicks: Int?
     /// The error with which a full store rejected the last write.
     private var refusal: String?

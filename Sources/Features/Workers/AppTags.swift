@@ -3,6 +3,8 @@
 package import Vocabulary
 
 /// Builds the tags for a node's current and recently departed apps.
+///
+/// An app is a user's application, and its workers are its processes that poll a node for runs.
 package struct AppTags: Equatable, Sendable {
     /// The size limit for tags, since a member and all its tags must fit in one datagram.
     private static let byteLimit = 600

@@ -111,7 +111,7 @@ package struct OfferMachine: Sendable {
         let hasClaimedRun = waiting.contains {
             offers[$0].map { poll.slots.serves($0.need) } == true
         }
-        guard !isBound(poll), !hasClaimedRun,
+        guard !isBusyLegacyWorker(poll), !hasClaimedRun,
             redirects.refuses(poll.worker, coverage(of: poll), at: now)
         else { return nil }
         return Problems.workers.jobsExcludeNode()
@@ -260,7 +260,7 @@ package struct OfferMachine: Sendable {
     /// The reason, if any, that the worker must send `poll` to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
-        if let restriction, !isBound(poll), !restriction.apps.contains(poll.worker.app) {
+        if let restriction, !isBusyLegacyWorker(poll), !restriction.apps.contains(poll.worker.app) {
             return restriction.refusal
         }
         let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
@@ -269,7 +269,7 @@ package struct OfferMachine: Sendable {
     }
 
     /// Whether `poll` is from a busy worker of 0.2.0, which would move its reports too if refused.
-    private func isBound(_ poll: WorkPoll) -> Bool {
+    private func isBusyLegacyWorker(_ poll: WorkPoll) -> Bool {
         poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
     }
 

@@ -4,9 +4,10 @@ internal import Vocabulary
 
 /// Keeps workers moving from node to node, until they find one that may run all of their jobs.
 ///
-/// A worker with some jobs at this node stays for ``visitTime``, and is then refused once. A worker
-/// with none is refused at once. If it still comes back after ten seconds, it knows no better node,
-/// and gets one poll, which keeps it healthy and listed.
+/// A worker is an application process that polls for runs, and tries another node if refused. One
+/// with some jobs at this node stays for ``visitTime``, and is then refused once. One with none is
+/// refused at once. If it still comes back after ten seconds, it knows no better node, and gets one
+/// poll, which keeps it healthy and listed.
 struct WorkerRedirects: Sendable {
     static let visitTime = Duration.seconds(3)
     private static let searchTime = Duration.seconds(10)
@@ -29,7 +30,7 @@ struct WorkerRedirects: Sendable {
         }
     }
 
-    /// Whether `period` has passed since the worker's first poll; if so, it begins anew.
+    /// Whether `period` has passed since the worker's first poll; if so, that poll is forgotten.
     private mutating func hasElapsed(
         _ period: Duration,
         for worker: WorkerID,

@@ -6,7 +6,7 @@ internal import Vocabulary
 /// A node's answer to the question which of some logs it holds.
 struct Holdings: Equatable, Sendable {
     var lengths: [RunID: LogLength] = [:]
-    /// If the node is short of space, the copies that it would remove again at once.
+    /// If the node is short of space, the tenant and time up to which it would prune new copies.
     var cutoff: LogCutoff?
 }
 
@@ -37,7 +37,9 @@ extension Holdings {
     }
 }
 
-/// What the other candidates for one origin's logs hold.
+/// Which logs of one origin (the node that wrote them) other nodes already hold.
+///
+/// A candidate is a node that may store that origin's logs, and a holder is one that has a log.
 struct HolderSurvey {
     struct Decision: Equatable {
         /// How many more holders the log needs.
@@ -48,12 +50,12 @@ struct HolderSurvey {
 
     /// How many of the other candidates should hold each log.
     var wanted: Int
-    /// The answers of the candidates that are staying, in the order of placement.
+    /// The answers of the candidates that are not shutting down, the most preferred first.
     var answers: [(node: NodeName, holdings: Holdings)]
     /// Whether a candidate that gave no answer may soon return with its logs.
     var awaitsCandidate = false
 
-    /// Picks the nodes that get a log; without a `tenant`, no cutoff applies.
+    /// Picks the nodes that get the log of `run`; without a `tenant`, lack of space is ignored.
     func decide(_ run: RunID, length: LogLength, time: Instant, tenant: String?) -> Decision {
         let lacking = answers.filter { $0.holdings.lengths[run]?.covers(length) != true }
         let shortfall = max(0, wanted - (answers.count - lacking.count))

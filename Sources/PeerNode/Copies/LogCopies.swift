@@ -44,7 +44,7 @@ struct LogCopies: Sendable {
         try await sink.add(logs.map { log in modified(log) { $0.keep = Self.clamped($0.keep) } })
     }
 
-    /// Adds a part of a log that another holder sends; `time` is its ``HeldLog/time`` there.
+    /// Adds a part of a log sent to replace a lost copy; its age counts from the original `time`.
     func store(_ log: SavedLog, keep: Retention, time: Instant) async throws(LogError) {
         let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: Self.clamped(keep))
         guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }

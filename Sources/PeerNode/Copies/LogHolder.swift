@@ -1,4 +1,4 @@
-// All logs on this node's disk, and the routes through which other holders count and add to them.
+// The run logs on this node's disk, and the routes by which other nodes query and add to them.
 
 internal import LogSink
 internal import MemberAPI
@@ -7,7 +7,9 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// This node's own logs, its copies and its restored logs.
+/// Gives access to this node's own logs, its copies of others' logs, and logs from backups.
+///
+/// A log's origin is the node that wrote it, and its holders are the nodes that store it.
 final class LogHolder: Sendable {
     static let surveyPath = "/v1/member/log-holdings"
     static let storePath = "/v1/member/held-logs"
@@ -16,7 +18,7 @@ final class LogHolder: Sendable {
     private static let cutoffLifetime = Duration.seconds(10)
 
     let name: NodeName
-    /// The runner's file; beside a shared log store, it has the logs that did not go there.
+    /// The logs of this node's own runs, except those that went to a shared log store.
     let own: SQLiteLogReader
     /// The copies of other nodes' logs; `nil` if their file cannot be opened.
     let copies: LogCopies?
@@ -111,7 +113,9 @@ final class LogHolder: Sendable {
         return holdings.value
     }
 
-    /// Returns a recent cutoff, since computing one reads the row of every copy.
+    /// Returns which copies would be pruned for lack of space, or `nil` if there is room.
+    ///
+    /// The result is cached, since computing it reads the row of every copy.
     private func cutoff(of copies: LogCopies) async throws(LogError) -> LogCutoff? {
         if let last = lastCutoff.withLock({ $0 }), SystemClock.monotonic < last.expiry {
             return last.value

@@ -8,9 +8,11 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Copies the logs on this node that have too few holders.
+/// Copies the run logs on this node to other nodes, if too few nodes hold them.
 ///
-/// Nothing records who holds a log. The candidates are asked, so any step can be repeated.
+/// Logs are grouped by origin, the node that wrote them, and an origin's candidates are the nodes
+/// that may store its logs. Nothing records who holds a log. The candidates are asked, so any step
+/// can be repeated.
 struct LogRepair: Sendable {
     private static let interval = Duration.seconds(3)
     private static let handOverAttempts = 3
@@ -69,7 +71,7 @@ struct LogRepair: Sendable {
         }
     }
 
-    /// Makes sure that a node that stays has each log, and returns why not if that fails.
+    /// Before shutdown, makes sure that another node has each log; returns the reason on failure.
     ///
     /// It does not use the store, and takes about `limit` at most. The last node of a cluster may
     /// stop with its own logs if it `keepsDisk`.
@@ -106,6 +108,7 @@ struct LogRepair: Sendable {
         return why ?? whyOfSpares
     }
 
+    /// Hands over the logs of the origins `all`, with retries; returns why any were not taken.
     private func send(_ all: [NodeName], for purpose: RepairPass.Purpose) async throws -> String? {
         var origins = all
         var why: String?

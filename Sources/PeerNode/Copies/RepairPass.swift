@@ -7,12 +7,15 @@ internal import LogSink
 internal import MemberAPI
 internal import Vocabulary
 
-/// One pass of ``LogRepair``, in which a node that fails is not called again.
+/// One attempt to replicate this node's run logs, in which a node that fails is not called again.
+///
+/// A log's origin is the node that wrote it. Its candidates are the nodes that may store it, and
+/// its holders are those that do.
 struct RepairPass {
     enum Purpose: Equatable {
         /// Two candidates should hold each log; with `waits`, nothing is sent while one is away.
         case repair(waits: Bool)
-        /// One other candidate should hold each log, which later makes the second copy.
+        /// This node is stopping, so one other candidate should hold each log and copy it later.
         ///
         /// It covers either the `spares`, which are the copies beyond `keep.runs`, or the rest.
         case handOver(spares: Bool)
@@ -51,6 +54,7 @@ struct RepairPass {
 
     init(_ repair: LogRepair) { self.repair = repair }
 
+    /// Why one of the nodes did not store what it was sent, or `nil` if all did.
     var refusal: String? { refusing.min().flatMap { excluded[$0] } }
 
     /// Copies those logs of `origin` that have too few holders, newest first.
@@ -104,6 +108,7 @@ struct RepairPass {
         return outcome
     }
 
+    /// Lists by file the local logs of `origin`; a repair includes spares if the origin is down.
     private func lists(
         of origin: NodeName,
         among candidates: HolderCandidates,
@@ -147,6 +152,7 @@ struct RepairPass {
         return (shares, left)
     }
 
+    /// Asks `peers` in parallel which of `logs` they hold, and excludes those that fail.
     private mutating func ask(
         _ peers: [Peer],
         about logs: ArraySlice<HeldLog>

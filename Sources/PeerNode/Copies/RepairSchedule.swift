@@ -1,10 +1,10 @@
-// Decides when the holders of one origin's logs are counted again.
+// Decides when to check again that enough nodes hold copies of run logs.
 
 internal import Gossip
 internal import LogSink
 internal import Vocabulary
 
-/// The nodes that may hold the logs of one origin.
+/// The nodes that may hold the logs of one origin, which is the node that wrote them.
 struct HolderCandidates: Equatable, Sendable {
     struct Node: Equatable, Sendable {
         let name: NodeName
@@ -13,7 +13,7 @@ struct HolderCandidates: Equatable, Sendable {
         let bootEpoch: UInt64
     }
 
-    /// The candidates that are alive, in the order of placement.
+    /// The candidates that are alive, the most preferred first.
     let alive: [Node]
     /// Whether a node that would be a candidate is away, and may return with its disk.
     let hasAbsent: Bool
@@ -66,7 +66,7 @@ struct CandidateTracker {
     }
 }
 
-/// The state of the repair of one origin's logs.
+/// Schedules the checks that find and copy one origin's logs that too few nodes hold.
 struct RepairSchedule {
     /// The time between checks while the candidates stay the same, and after an unfinished one.
     private static let interval = Duration.seconds(3_600)
@@ -100,6 +100,7 @@ struct RepairSchedule {
     /// Whether an absent candidate is still waited for; further absences do not extend the wait.
     func waitsForAbsent(at now: MonotonicInstant) -> Bool { now < (unfinishedSince ?? now) + grace }
 
+    /// Records a check after which `left` logs lack copies; an unfinished one is retried soon.
     mutating func record(
         _ candidates: HolderCandidates,
         isFinished: Bool,

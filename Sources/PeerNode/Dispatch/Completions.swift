@@ -110,6 +110,7 @@ package actor Completions: EventLoopActor {
         }
     }
 
+    /// Sends the lane's batches until it is empty, retrying failures and splitting rejected ones.
     private func deliverAll(of lane: Lane) async {
         // Wait briefly, so that runs that end together share one commit.
         if lanes[lane]?.contains(where: \.isAwaited) == false {

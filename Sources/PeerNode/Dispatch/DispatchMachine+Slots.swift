@@ -1,4 +1,5 @@
-// How many more runs a node accepts.
+// Counts how many more runs a node accepts. Each run takes one of its slots, unless it only waits
+// for a person's approval or executes in a worker (an application process that polls for runs).
 
 internal import Scheduler
 internal import Vocabulary
@@ -13,6 +14,7 @@ extension DispatchMachine {
         openRuns.count - workerRuns.count - min(approvals.count, Self.freeApprovals)
     }
 
+    /// The slots that are neither in use nor reserved for claims of timers (one-off runs).
     var freeSlots: Int { acceptsRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
 
     /// How many more runs this node may hand to workers.

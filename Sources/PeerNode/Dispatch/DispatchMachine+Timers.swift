@@ -39,6 +39,9 @@ package enum TimerAction: Sendable {
 }
 
 /// The timer state of a ``DispatchMachine``.
+///
+/// The summary is the store's periodically read overview of all jobs' timers. An audit reads one
+/// job's running timers. The session is this node's proof of life in the store.
 struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator
@@ -143,6 +146,7 @@ extension DispatchMachine {
         return actions
     }
 
+    /// Claims the due timers of `jobs`, dividing the free slots evenly among the jobs.
     private mutating func claimTimers(
         _ jobs: [UID],
         by session: SessionID,

@@ -23,7 +23,7 @@ package struct DispatchMachine: Sendable {
         /// The triggers (pending runs such as retries and manual starts) that may be claimed now,
         /// and each job's number of pending starts.
         case triggers([Trigger], waiting: [UID: Int])
-        /// The session, and until when it may be relied on; `nil`: there is none.
+        /// This node's session (its proof of life in the store), if any, and how long it is valid.
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)
@@ -202,6 +202,7 @@ package struct DispatchMachine: Sendable {
         return schedule(.slots(free: freeSlots), at: now)
     }
 
+    /// Records the session and how long it is valid; just after an outage, claims still wait.
     private mutating func updateTrust(
         _ session: SessionID?,
         until: MonotonicInstant?,
@@ -468,6 +469,7 @@ package struct DispatchMachine: Sendable {
         return order
     }
 
+    /// Records a run that the store has granted to this node as open, before it is started.
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)

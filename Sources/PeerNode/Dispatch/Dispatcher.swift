@@ -18,10 +18,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case pass([SettledNote])
         /// Notify the other nodes of where these jobs have started.
         case placement([LastNode])
-        /// The replica of these jobs is behind the store.
+        /// This node's copy of these jobs is behind the store.
         case refresh([UID])
         case finish(Completions.Item)
-        /// A claim has created triggers, which this node or others can claim.
+        /// A claim has created pending runs (triggers), which this node or others can claim.
         case triggered
         /// The store has an order to end a timer's run here.
         case kill(KillOrder)
@@ -135,7 +135,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// Whether this process claimed `run` but never received a response that it had won.
     func isUnconfirmed(_ run: RunID) -> Bool { machine.unconfirmedRuns.contains(run) }
 
-    /// The session, while it may be relied on.
+    /// This node's session (its proof of life in the store), while it is certain to be alive.
     var trustedSession: SessionID? { isTrusted ? machine.session : nil }
 
     /// Whether the session may be relied on right now.

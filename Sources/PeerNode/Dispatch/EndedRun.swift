@@ -9,6 +9,7 @@ package struct EndedRun: Sendable {
     package let session: SessionID
     package let report: RunReport
     package let retries: RetryPolicy
+    /// The queue in which the completion waits to be sent to the store.
     var lane = CommitLane.plain
     /// The timer that started the run, if any.
     package var timer: TimerKey?
@@ -31,6 +32,7 @@ package struct EndedRun: Sendable {
         return completion
     }
 
+    /// The delay before a retry, honouring any that the task asked for, as by `Retry-After`.
     private func advisedDelay(chance: Double) -> Duration {
         switch report.retry {
         case .after(let chosen): return chosen
@@ -43,6 +45,7 @@ package struct EndedRun: Sendable {
         }
     }
 
+    /// The delay under the job's retry policy, or a short one for a run given back to be reclaimed.
     private func delay(chance: Double) -> Duration {
         let attempt = report.key.attempt
         guard report.state == .returned else {

@@ -16,7 +16,7 @@ final class NodeHealth: Sendable {
         var areClocksSplit = false
         /// The most common time zone data release, if this node's is different.
         var otherZoneData: String?
-        /// Whether the runner is not responding.
+        /// Whether the runner, the process that executes this node's tasks, is not responding.
         var isRunnerUnresponsive = false
         /// The time since which the node cannot be sure that its store session is alive.
         var untrustedSince: MonotonicInstant?
@@ -47,8 +47,9 @@ final class NodeHealth: Sendable {
 }
 
 extension [Member] {
-    /// Returns the live nodes as candidates, giving `me` its local state, which gossip may not have
-    /// yet.
+    /// Returns the live nodes as the scheduler sees them when it chooses who claims a run.
+    ///
+    /// The entry for `me` uses its local state, which gossip may not have yet.
     func candidates(
         _ me: NodeName,
         isDraining: Bool,

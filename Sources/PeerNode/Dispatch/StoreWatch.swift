@@ -1,4 +1,4 @@
-// Watches the store for what gossip may have missed: edits, triggers, kills.
+// Watches the store for what gossip may have missed: job edits, pending runs and kill orders.
 
 package import LockLease
 package import JobList

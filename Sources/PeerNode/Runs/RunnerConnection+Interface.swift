@@ -1,4 +1,4 @@
-// The inputs and outputs of a node's connection to its runner.
+// The inputs and outputs of a node's connection to its runner, the process that executes tasks.
 
 package import Platform
 package import Runner

@@ -1,4 +1,5 @@
-// Detection of jobs and deliveries that a runner of release 0.2.0 cannot parse.
+// Detects jobs and messages that an old runner (the process that executes tasks) cannot parse. A
+// runner of release 0.2.0 may still be running after its node was upgraded.
 
 internal import Gossip
 internal import Messages

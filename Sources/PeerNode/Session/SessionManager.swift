@@ -6,6 +6,9 @@ internal import Runner
 internal import Vocabulary
 
 /// Maintains this node's session, and expires the sessions of dead nodes.
+///
+/// A session is a node's proof of life in the store, which it must keep renewing. Once it has
+/// expired, another node takes over its open runs.
 actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
     enum Update: Sendable {

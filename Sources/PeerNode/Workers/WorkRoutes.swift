@@ -1,4 +1,4 @@
-// The node endpoints that workers call.
+// The endpoints by which workers (application processes) poll for runs and report on them.
 
 internal import API
 internal import Documents
@@ -184,7 +184,7 @@ final class WorkRoutes: Sendable {
         )
     }
 
-    /// Handles an executor's callback, forwarded by the member that received it.
+    /// Ends a run with an XXL-JOB executor's result, forwarded by the member that received it.
     private func end(_ call: Call) async throws(Problem) -> HTTPResponse {
         let body = try call.document()
         let outcome = CallbackOutcome(

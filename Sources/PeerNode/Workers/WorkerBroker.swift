@@ -8,7 +8,10 @@ internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
-/// Mediates between workers, the dispatcher and the runner, on the same loop as the latter two.
+/// Connects workers, the application processes that poll for runs, to the rest of the node.
+///
+/// It tells the dispatcher, which claims runs, of the workers' free slots, and passes their reports
+/// to the runner, which supervises runs. All three share one event loop.
 actor WorkerBroker: EventLoopActor {
     nonisolated let loop: EventLoop
     private let runner: RunnerConnection
@@ -53,7 +56,7 @@ actor WorkerBroker: EventLoopActor {
         if admission != .all, !machine.isIdle { stepSoon() }
     }
 
-    /// Sets which workers are sent on because their jobs exclude this node.
+    /// Sets where jobs may run, so that workers whose jobs exclude this node are redirected.
     func place(_ placement: WorkerPlacement) {
         machine.place(placement, at: SystemClock.monotonic)
         if !placement.elsewhere.isEmpty, !machine.isIdle { stepSoon() }

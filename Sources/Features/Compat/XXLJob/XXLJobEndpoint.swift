@@ -9,7 +9,9 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// The registry and callbacks below `/api`; everything else is ``XXLJobForms``.
+/// Lets executors, the processes that run XXL-JOB's jobs, register and report results at `/api`.
+///
+/// All other paths are passed to ``XXLJobForms``.
 ///
 /// - SeeAlso: XXL-JOB 2.2 to 3.4, "RESTful API".
 struct XXLJobEndpoint: Endpoint {

@@ -30,6 +30,7 @@ struct ServiceCommands {
     private var files: [String] = []
     private var successCodes: [Int] = []
 
+    /// Sets the imported job's shell command to a script that runs all commands of `unit` in order.
     static func read(_ it: inout Translation, of unit: UnitName) {
         guard it[section + "ExecStart"] != nil else {
             return it.refuse(section + "ExecStart", "this is missing")

@@ -3,6 +3,8 @@
 internal import Manifests
 internal import Vocabulary
 
+/// Imports the service that a systemd timer starts as a shell task.
+///
 /// - SeeAlso: systemd.service(5), systemd.exec(5), systemd.kill(5).
 enum SystemdService {
     static let section = "service.Service."
@@ -85,6 +87,7 @@ enum SystemdService {
         if let size { it.map(section + "MemoryMax", as: "shell.limits.memory") { _ in size } }
     }
 
+    /// Translates the timeouts, and what happens to processes that outlive the command.
     private static func readTermination(_ it: inout Translation) {
         let type = it[section + "Type"]?.string
         it.ignore([section + "Type"], "a run lasts as long as its command")

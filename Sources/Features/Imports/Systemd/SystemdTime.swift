@@ -2,6 +2,8 @@
 
 internal import Vocabulary
 
+/// Parses systemd's calendar events, and writes the equivalent cron expressions.
+///
 /// - SeeAlso: systemd.time(7).
 enum SystemdTime {
     private static let shorthands = [

@@ -2,6 +2,8 @@
 
 internal import Vocabulary
 
+/// Translates a timer unit and its service into a job, recording differences in behavior.
+///
 /// - SeeAlso: systemd.timer(5).
 enum SystemdTimer {
     /// Translates a timer; `source` holds its sections, its `service`, and whether it is `enabled`.

@@ -2,6 +2,8 @@
 
 internal import Vocabulary
 
+/// Reports how an imported systemd service behaves without the settings that Rota lacks.
+///
 /// - SeeAlso: systemd.directives(7).
 enum UnsupportedSettings {
     /// The effect of dropping a setting, with its explanation for the user.

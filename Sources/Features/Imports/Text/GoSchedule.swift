@@ -2,6 +2,8 @@
 
 internal import Vocabulary
 
+/// Rewrites the parts of a schedule that robfig/cron and Rota interpret differently.
+///
 /// - SeeAlso: robfig/cron 3.0, `parser.go` and `spec.go`.
 enum GoSchedule {
     /// Translates a schedule into a Rota schedule that fires at the same times.

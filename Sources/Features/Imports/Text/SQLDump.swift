@@ -34,6 +34,8 @@ struct SQLDump {
         }
     }
 
+    /// Reads the rows of the tables whose names end in one of `tables`.
+    ///
     /// - Throws: If the rows of `tables` cannot be determined without executing the SQL.
     init(_ text: String, tables: [String]) throws(Untranslatable) {
         func position(ofTableIn tokens: [SQLTokens.Token]) -> Int? {

@@ -1,4 +1,7 @@
 // Tracks which recipients have been notified of an incident, and which are next.
+//
+// A listener is one recipient, and the audience is all of them. A round is one wave of alerts, such
+// as the first, an escalation or a reminder.
 
 internal import Vocabulary
 

@@ -196,7 +196,7 @@ extension Incident: Document {
         $0.facts = [:]
     }
 
-    /// The fields of an incident as stored in the ledger.
+    /// The fields of an incident as kept in the store.
     package static let table = FieldTable<Self>(
         Topic.table.fields.map { $0.within(\.topic) },
         basicFields,

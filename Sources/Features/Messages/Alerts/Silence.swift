@@ -44,7 +44,7 @@ package struct Silence: Equatable, Sendable {
 extension Silence: Document {
     package static let blank = Self()
 
-    /// The fields of a silence as stored in the ledger.
+    /// The fields of a silence as kept in the store.
     package static let table = FieldTable<Self>([
         Field("id", \.id, .anyText, help: "The id used to end the silence.").markedRequired,
         Field("tenant", \.tenant, .anyText, help: "The silence's tenant.").markedRequired,

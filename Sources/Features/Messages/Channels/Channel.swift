@@ -1,4 +1,4 @@
-// Notification channels.
+// Notification channels: configured destinations for messages, such as a mail server or a chat.
 
 internal import Fields
 package import Vocabulary

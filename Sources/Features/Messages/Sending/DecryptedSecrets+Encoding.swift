@@ -1,4 +1,4 @@
-// Encodes decrypted secrets in the protocol between a node and its runner.
+// Encodes the decrypted secrets that a node sends to its runner, the process that executes tasks.
 
 internal import Sealing
 package import Vocabulary

@@ -26,6 +26,8 @@ package struct Mailing {
     private let template: MessageTemplate
     package let channel: Channel
 
+    /// Looks up the channel and the template of `task`.
+    ///
     /// - Throws: If `task` names a channel or template that is not in `rules`.
     package init(
         _ task: MessageTask,

@@ -229,7 +229,7 @@ extension Message: Document {
 extension Message.Alert: Document {
     package static let blank = Self(incident: "", kind: .failed, subject: "", isRecovery: false)
 
-    /// The fields of an alert as stored in the ledger and sent to webhooks.
+    /// The fields of an alert as kept in the store and sent to webhooks.
     package static let table = FieldTable<Self>([
         Field("incident", \.incident, .anyText, help: "The incident's id.").alwaysEncoded,
         Field("kind", \.kind, .enumeration, help: "The kind of incident.").alwaysEncoded,

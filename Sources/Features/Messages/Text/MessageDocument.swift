@@ -60,7 +60,7 @@ package struct MessageDocument: Equatable, Sendable {
 extension MessageDocument: Document {
     package static let blank = Self()
 
-    /// The fields of a document as stored in the ledger.
+    /// The fields of a document as kept in the store.
     package static let table: FieldTable<Self> = FieldTable([
         Field("title", \.title, .anyText, help: "The message's title."),
         Field("text", \.text, .anyText, help: "The message's body."),
