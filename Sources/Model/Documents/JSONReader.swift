@@ -3,6 +3,7 @@
 
 internal import Vocabulary
 
+/// Parses one JSON text into a `Value` by recursive descent.
 struct JSONReader {
     private let bytes: [UInt8]
     /// Whether an out-of-range number is read as a string, and an unpaired surrogate as U+FFFD.
@@ -14,6 +15,7 @@ struct JSONReader {
     var roundsNumbers = false
     /// The fields whose numbers and Booleans are read as strings, as written.
     private let textFields: TextFields
+    /// The member names from the root to the current value; tracked only for `verbatimPaths`.
     private var path: [String] = []
     private var position = 0
     private var depth = 0
@@ -25,6 +27,7 @@ struct JSONReader {
         self.textFields = textFields
     }
 
+    /// Parses the whole input; `context` says whether the root's scalars are read as strings.
     mutating func document(as context: TextFields.Place = .other) throws(DocumentError) -> Value {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
         skipSpace()

@@ -15,7 +15,9 @@ struct YAMLReader: ~Copyable {
     ///
     /// Setting it also allows `<<` merges, `!!str` tags and duplicate keys.
     var aliasLimit: Int?
+    /// The total size of the scalars read so far, with aliases expanded.
     private var textBytes = 0
+    /// The greatest nesting depth reached, which restarts at an anchor to measure its value.
     private var deepest = 0
     /// Each anchor's value, with the size and depth that every alias of it adds to the document.
     private var anchors: [String: (value: Value, count: Int, textBytes: Int, height: Int)] = [:]
@@ -49,6 +51,7 @@ struct YAMLReader: ~Copyable {
         return event
     }
 
+    /// Reads the value that starts at `event`, and records it if it has an anchor.
     private mutating func value(
         _ event: YAMLEvent,
         _ context: TextFields.Place
@@ -62,6 +65,7 @@ struct YAMLReader: ~Copyable {
         return value
     }
 
+    /// Returns the value of the anchor `name`, counting it against the limits once more.
     private mutating func alias(_ name: String, at event: YAMLEvent) throws(DocumentError) -> Value
     {
         guard let aliasLimit else { throw event.error(.alias("*" + name)) }

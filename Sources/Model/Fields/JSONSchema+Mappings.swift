@@ -6,6 +6,7 @@ extension JSONSchema {
     /// The schema of one field of a whole document, with its help.
     package func value(of field: FieldDescription) -> Value { schema(of: field, in: .other) }
 
+    /// Returns the schema keywords for an object with `fields`.
     func mapping(of fields: [FieldDescription], at context: TextFields.Place) -> Keywords {
         var keywords: Keywords = ["properties": .object(properties(fields, in: context))]
         guard use == .checking else { return keywords }
@@ -55,6 +56,7 @@ extension JSONSchema {
         return names.isEmpty ? nil : .of(names)
     }
 
+    /// Returns the keywords that require exactly one of the mutually exclusive `fields`.
     private static func exactlyOneAlternative(among fields: [FieldDescription]) -> Keywords {
         let alternatives = fields.filter(\.isAlternative)
         guard !alternatives.isEmpty else { return [:] }
@@ -80,6 +82,7 @@ extension JSONSchema {
         return keywords
     }
 
+    /// Returns a schema that matches an object in which `field` is present and not null.
     private static func presenceSchema(_ field: FieldDescription) -> Value {
         [
             "required": .of([field.name]),

@@ -1,4 +1,6 @@
 // Derives from a schema which fields a parser reads as strings, and how a writer orders keys.
+//
+// Without this, a parser would read `VERSION: 2.0` as the number 2. A `Shape` is a value's schema.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// How a list of objects is watched.
+// The modes in which a client can stream the changes to jobs and other objects (the job list).
 
 /// How much of the past changes a watcher receives.
 package enum FeedMode: String, CaseIterable, Sendable {

@@ -1,9 +1,9 @@
-// A node's entry in the job list, which records whether it is draining.
+// The stored record that says whether a node is draining, and so accepts no new runs.
 
 internal import Documents
 package import Vocabulary
 
-/// The body of a `node` object.
+/// Encodes and decodes the JSON body of a `node` object, which is replicated along with the jobs.
 package enum NodeDocument {
     /// The reserved tenant under which node objects are stored.
     package static let tenant = "system"

@@ -1,4 +1,4 @@
-// Conversion of store errors and edit conflicts to refusals.
+// Conversion of store errors and edit conflicts to refusals, the errors that the API returns.
 
 package import LockLease
 package import Vocabulary

@@ -10,7 +10,7 @@ package struct Candidate: Equatable, Sendable {
     package var isStale = false
     /// Whether the node reports that its wall clock is off by more than the allowed bound.
     package var isClockSkewed = false
-    /// Whether the node reports that its runner is not responding.
+    /// Whether the node reports that its runner, the process that runs tasks, is not responding.
     package var isRunnerUnresponsive = false
     /// The release of the node's time zone data; empty if not reported.
     package var zoneData = ""
@@ -163,6 +163,8 @@ package struct Eligibility: Equatable, Sendable {
         }
     }
 
+    /// Divides `members` into the nodes that meet `requirements` and those that do not.
+    ///
     /// - Complexity: O(members · log members).
     package init(of requirements: Requirements, among members: [Candidate]) {
         eligible = members.sorted { $0.name < $1.name }
@@ -256,6 +258,7 @@ package struct RouteContext: Hashable, Sendable {
     package static let plain = RouteContext(route: .spread)
 }
 
+// A virtual shard is a hash bucket of jobs that share one default order of nodes.
 extension VirtualShard {
     /// Returns `eligible` in claim order for a route, which is the same on every member that has
     /// the same view of these nodes.

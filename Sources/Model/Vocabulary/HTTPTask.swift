@@ -44,6 +44,7 @@ package struct HTTPTask: Hashable, Sendable {
 }
 
 extension JobSpec {
+    /// Whether the job signs requests or exempts statuses from retries, which older nodes cannot.
     package var hasSignatureOrFinalStatuses: Bool {
         guard case .http(let task) = task else { return false }
         return task.signingSecret != nil || !task.finalStatuses.isEmpty

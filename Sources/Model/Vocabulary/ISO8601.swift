@@ -3,7 +3,7 @@
 extension Instant {
     /// Reads RFC 3339, and also a time without seconds or with a zone's name in brackets after it.
     ///
-    /// The offset is required and decides, as in `2027-01-01T10:00+08:00[Asia/Shanghai]`.
+    /// The offset is required, and the name is ignored: `2027-01-01T10:00+08:00[Asia/Shanghai]`.
     package init?(iso8601 text: String) {
         let time = text.hasSuffix("]") ? text.prefix { $0 != "[" } : text[...]
         let minutes = time.prefix("2027-01-01T10:00".count)

@@ -1,4 +1,4 @@
-// The limit on the total size of a run's filled templates.
+// The limit on the total size of a run's templates once their `{{…}}` placeholders are filled in.
 
 extension JobSpec {
     /// Refuses a run whose templates, filled with `values`, exceed their limit together.

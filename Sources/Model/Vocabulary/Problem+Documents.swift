@@ -1,4 +1,4 @@
-// Conversion of a document's validation errors to a refusal.
+// Conversion of a document's validation errors to a refusal, the error that the API returns.
 
 extension Problem {
     /// Creates the refusal of an invalid document, which is located at `pointer` in the request.

@@ -31,7 +31,7 @@ package struct RunEnding: Hashable, Sendable {
         details = nil
     }
 
-    /// `nil` if the ending is ``unexplained``.
+    /// The message as a code with values; `nil` if the ending is ``unexplained``.
     package var reason: Reason? { details?.reason ?? LegacyEndings.reason(parsing: text) }
 
     /// Why the end is unconfirmed, if the ending's writer recorded that.

@@ -81,5 +81,6 @@ extension JobSpec {
     /// Whether the schedule counts from 1970 only because it was saved before anchors existed.
     package var lacksAnchor: Bool { canBeAnchored && rules.bounds.anchor == nil }
 
+    /// Whether the schedule has an interval, and a first day from which it could be counted.
     package var canBeAnchored: Bool { rules.bounds.first != nil && !intervals.isEmpty }
 }

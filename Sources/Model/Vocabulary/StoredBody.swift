@@ -1,6 +1,6 @@
 // A job's original bytes, cached to avoid serializing its spec again.
 
-/// A job's JSON from the job list, which a node can pass to its runner without encoding the spec.
+/// A job's stored JSON, which a node passes unchanged to its runner, the process that runs tasks.
 ///
 /// All instances compare equal, since the bytes add nothing to the spec that they accompany.
 package struct StoredBody: Equatable, Sendable {

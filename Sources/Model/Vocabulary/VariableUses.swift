@@ -29,6 +29,8 @@ package struct VariableUses: Sendable {
     /// The words that occur anywhere other than as the target of an assignment.
     private var mentioned: Set<String> = []
 
+    /// Scans the command or script `text` for variable names.
+    ///
     /// - Complexity: O(bytes of `text`).
     package init(in text: String) {
         self.text = text

@@ -1,6 +1,9 @@
-// Which workers would wait in vain at a node, because of their jobs' `where` or `route`.
+// Detects workers that poll a node at which their jobs may not run, so that they can be redirected.
+//
+// A worker is an application's process that polls a node for runs, and a handler is the function in
+// it that a job calls. A job's `where` and `route` fields restrict the nodes that may run it.
 
-/// The handlers of apps, by where their jobs may run, as one node sees it.
+/// The names of each application's handlers, grouped by whether their jobs may run at this node.
 package struct WorkerPlacement: Equatable, Sendable {
     /// The handlers with a job that excludes this node, and that another node could run now.
     package var elsewhere: [AppName: Set<String>] = [:]

@@ -70,6 +70,7 @@ package struct BackupContents: PayloadStruct {
     }
 
     package var objects: String?
+    /// The store's key-value records, such as users and tenants.
     package var ledger: String?
     package var history: String?
     package var timers: String?
@@ -112,6 +113,7 @@ package struct BackupContents: PayloadStruct {
         ),
     ])
 
+    /// Returns a field of encoded data that clients pass on without decoding it.
     private static func opaque(
         _ name: String,
         _ path: Field<Self>.Path<String?>,

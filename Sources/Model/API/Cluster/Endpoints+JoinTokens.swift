@@ -1,4 +1,4 @@
-// The endpoints for join tokens, which are invitations that last and can be revoked.
+// The endpoints for join tokens: reusable, revocable secrets with which hosts join the cluster.
 
 package import Fields
 package import Vocabulary
@@ -25,7 +25,7 @@ extension Endpoints {
     )
 }
 
-/// What a host may become with a join token.
+/// The role, tags and other settings that a join token gives to the hosts that use it.
 package struct JoinScope: PayloadStruct {
     /// The roles in which a host can join.
     package enum Role: String, WireEnum {

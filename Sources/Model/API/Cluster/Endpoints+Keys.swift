@@ -29,7 +29,7 @@ extension Endpoints {
 /// All keys of a cluster.
 package typealias KeyListing = Listing<KeyView, KeyRingView>
 
-/// The properties of the key ring as a whole.
+/// The properties of the key ring: the cluster's numbered keys, of which one encrypts.
 package struct KeyRingView: PayloadStruct {
     package var cluster = ""
     package var version: Int64 = 0

@@ -1,4 +1,7 @@
 // A graph of jobs, with their states at one scheduled time.
+//
+// A chain is a first job and the jobs without a schedule that run `after` it, sharing its scheduled
+// times. A graph holds all jobs that `after` connects, so it may contain several chains.
 
 package import Fields
 package import Vocabulary

@@ -1,4 +1,6 @@
 // The endpoints for backfills, which run past scheduled times.
+//
+// A backfill also runs the job's chain: the downstream jobs that share its scheduled times.
 
 package import Fields
 package import Vocabulary

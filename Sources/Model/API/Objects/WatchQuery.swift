@@ -1,4 +1,4 @@
-// Lists of objects that can be watched.
+// The parameters for watching the job list, the replicated set of all jobs and other objects.
 
 package import Fields
 package import Manifests

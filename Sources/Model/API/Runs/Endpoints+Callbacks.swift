@@ -22,7 +22,9 @@ extension CallbackPath {
     package var token: String { segments.last ?? "" }
 }
 
-/// The outcome of the work; the runner has its own parser, and a test checks that the two agree.
+/// The outcome that a server reports after it has answered an HTTP task with 202.
+///
+/// The process that runs tasks has its own parser for this body; a test checks that the two agree.
 package struct CallbackRequest: PayloadStruct {
     /// The outcomes that a callback can report.
     package enum End: String, WireEnum { case succeeded, failed }

@@ -1,4 +1,6 @@
-// The log of the requests to a job's webhook.
+// The endpoint that lists a job's deliveries, the requests that its webhook has received.
+//
+// Each accepted request creates a timer, which is a one-off start of the job.
 
 package import Fields
 package import Vocabulary

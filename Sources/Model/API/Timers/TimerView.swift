@@ -1,4 +1,5 @@
-// The responses about timers and webhooks.
+// The responses about timers (one-off starts of a job, each with a key), and about the webhook
+// requests that create timers.
 
 package import Fields
 package import Vocabulary

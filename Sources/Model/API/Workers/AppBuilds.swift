@@ -1,4 +1,6 @@
-// The header by which an application says which of its builds sets a timer.
+// The HTTP header in which an application sends its build number when it sets a timer.
+//
+// A timer is a one-off start of a job. The number keeps it from workers that run older code.
 
 package import Vocabulary
 

@@ -1,4 +1,7 @@
-// Jobs that an application's code declares at a node.
+// The endpoints for jobs that are defined in an application's code.
+//
+// Each process of the application (a worker) periodically sends its list of jobs, called a
+// declaration, to a node. The node creates, updates or pauses jobs to match it.
 
 package import Fields
 internal import Manifests
@@ -148,7 +151,10 @@ package struct DeclarationView: PayloadStruct {
 
 /// A list of jobs that one or more processes of an app have declared, and what came of it.
 package struct AppDeclarationView: PayloadStruct {
-    /// What came of a declared job.
+    /// Whether the declared definition of a job is in effect.
+    ///
+    /// `superseded` means that another definition has replaced it, and `contested` that it waits
+    /// for a worker with a conflicting definition to stop.
     package enum State: String, WireEnum { case applied, superseded, contested, refused }
 
     package var app = ""

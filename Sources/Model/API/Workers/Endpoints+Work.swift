@@ -24,7 +24,9 @@ extension Endpoints {
 
 extension WorkReport.State: WireEnum {}
 
-/// The identity of a worker, inlined into its polls and reports.
+/// The identity of a worker, an application's process that polls a node for runs to execute.
+///
+/// Its fields are inlined into polls and reports.
 package struct WorkerHead: PayloadStruct {
     package var app = ""
     package var name = ""

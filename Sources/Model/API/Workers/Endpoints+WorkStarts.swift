@@ -1,4 +1,4 @@
-// Starts that an application's code requests at a node.
+// The endpoints with which an application starts one of its own jobs, and polls for the outcome.
 
 package import Fields
 package import Vocabulary

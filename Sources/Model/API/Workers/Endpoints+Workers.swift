@@ -1,4 +1,7 @@
 // The endpoints with which operators manage workers and their apps.
+//
+// A worker is an application's process that takes runs from a node, and an executor does the same
+// by XXL-JOB's protocol. An app is the name that all processes of one application share.
 
 package import Fields
 package import Vocabulary

@@ -23,10 +23,13 @@ package struct FieldScope: Sendable {
     package var tasks: Set<TaskKind>
     /// A note for the reference manual on how the job's other fields change this scope.
     package fileprivate(set) var remark = ""
+    /// Changes the scope according to the job's other fields.
     fileprivate var adjust: (@Sendable (JobSpec, inout Self) -> Void)?
+    /// Returns the error for setting the field outside its scope; `nil` gives only a warning.
     fileprivate var rejection: (@Sendable (JobSpec) -> Reason?)?
     fileprivate var adviceForTimers: Reason?
 
+    /// Returns why the field has no effect on some runs of `spec`, or `nil` if it affects all.
     fileprivate func mismatch(in spec: JobSpec, startedBy kinds: [StartKind]) -> Mismatch? {
         var scope = self
         adjust?(spec, &scope)

@@ -8,6 +8,11 @@ extension FlowSpec: Document {
 
     package static let table = FieldTable<Self>(rows.map(\.field))
 
+    /// The fields, each with the conditions under which it has an effect.
+    ///
+    /// `honored` names the kinds of start and task that use a field, and `adjusted` changes these
+    /// for a given job. Setting the field in another job causes a warning, or the error that
+    /// `rejectedElsewhere` returns. A follower is a job that its upstream jobs start.
     static let rows: [ScopedField<Self>] = [
         Field(
             "after",

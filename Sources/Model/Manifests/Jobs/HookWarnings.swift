@@ -1,4 +1,7 @@
 // Warnings about a webhook that would drop deliveries, or whose conditions cannot match.
+//
+// The conditions `only` (exact values) and `onlyMatching` (wildcards) filter incoming requests.
+// Each applies to one part of a request: a header, or a JSON pointer into the body.
 
 internal import Vocabulary
 
@@ -58,7 +61,9 @@ extension HookSpec {
         return found
     }
 
-    /// Whether the hook names no other event of GitHub, some of which have a short `ref`.
+    /// Whether this is a GitHub webhook whose conditions name no event other than `push`.
+    ///
+    /// A push has a full `ref` such as `refs/heads/main`, while some other events have a short one.
     private var expectsGitHubPushes: Bool {
         scheme == .github
             && [only, onlyMatching].joined().allSatisfy {

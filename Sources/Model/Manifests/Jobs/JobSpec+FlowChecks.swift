@@ -1,4 +1,4 @@
-// Checks of a job's chain, pool and parameters against its other fields.
+// Checks of a job's flow (its dependencies, shards, pool and parameters) against its other fields.
 
 internal import Fields
 package import Vocabulary

@@ -8,6 +8,9 @@ extension ScheduleRules: Document {
 
     package static let table = FieldTable<Self>(rows.map(\.field))
 
+    /// The fields, each with the kinds of start and task for which it has an effect (`honored`).
+    ///
+    /// Setting one in another job causes a warning, or the error that `rejectedElsewhere` returns.
     static let rows: [ScopedField<Self>] = [
         Field(
             "jitter",

@@ -1,4 +1,4 @@
-// The fields of a job's timers and of its webhook.
+// The manifest fields for a job's timers (one-off starts, each with a key) and for its webhook.
 
 package import Fields
 internal import Messages
@@ -129,6 +129,7 @@ extension Format<HookSelector> {
 }
 
 extension Format<[HookSelector: [String]]> {
+    /// The format of a webhook's filter, which maps headers and JSON pointers to allowed values.
     fileprivate static var conditions: Self {
         let text = Format<String>.looseText(bytes: 1_024)
         let values = Format<[String]>.list(of: text, count: 32)
@@ -189,6 +190,7 @@ extension JobSpec {
         if let hook = spec.hook { spec.check(hook, at: members.location(of: \.hook)) }
     }
 
+    /// Reports webhook fields that have no effect, and undeclared or missing parameters.
     private func check(_ hook: HookSpec, at location: Place) {
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
             location.report(Reasons.jobs.hookFieldNeedsToken())

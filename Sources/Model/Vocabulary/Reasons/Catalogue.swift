@@ -1,4 +1,7 @@
 // How reasons are declared: each once, with its code, the types of its values and its sentence.
+//
+// A reason is a message with a stable code and named values, so that clients can translate it. A
+// refusal (`Problem`) is an API error that carries a reason.
 
 /// The catalogues of refusals; each module adds its own.
 package enum Problems {}

@@ -1,4 +1,4 @@
-// Refusals that any subject may need.
+// The API errors (refusals) that are shared by all parts of Rota.
 
 extension Problems {
     package static let general = GeneralProblems()

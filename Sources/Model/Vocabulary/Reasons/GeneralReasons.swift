@@ -1,4 +1,4 @@
-// Reasons that any subject may need.
+// The messages with stable codes (reasons) that are shared by all parts of Rota.
 
 extension Reasons {
     package static let general = GeneralReasons()
@@ -6,6 +6,7 @@ extension Reasons {
 
 /// General-purpose reasons, including wrappers for external text and for other reasons.
 package final class GeneralReasons: Catalogue {
+    /// Wraps a message that has no code of its own, such as a database error.
     package let relayed = Sentence<String>("relayed", "{text}")
     package let withNote = Sentence<Reason, Reason>("with-note", "{reason}; {note}")
     package let zoneMissing = Sentence<String, Bool>(

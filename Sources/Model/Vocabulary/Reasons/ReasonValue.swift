@@ -1,4 +1,4 @@
-// The types of value that a reason can carry.
+// The types that can fill the placeholders of a reason, a message with a code and named values.
 
 /// A type whose values a reason carries as data.
 package protocol ReasonValue: Sendable {

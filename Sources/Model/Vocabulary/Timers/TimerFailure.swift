@@ -1,4 +1,4 @@
-// Why a timer has not succeeded, in a form by which timers can be counted and selected.
+// Failure labels by which timers (one-off starts of a job) are grouped and filtered.
 
 /// The reason why a timer has failed, has expired, or is being retried.
 package struct TimerFailure: Equatable, Sendable {

@@ -14,7 +14,7 @@ package struct TimerHint: Equatable, Sendable {
         self.lanes = lanes
     }
 
-    /// `nil` if there are no `positions`.
+    /// Summarizes timers, given their due times and key hashes; returns `nil` if there are none.
     package init?(_ positions: [TimerPosition], of job: UID) {
         guard let first = positions.min() else { return nil }
         self.init(

@@ -1,4 +1,4 @@
-// Timer identifiers, and the hashes by which timers are looked up.
+// The identifiers of timers (one-off starts of a job), and the hashes by which they are looked up.
 
 /// The caller's name for one timer of a job; two keys are the same only byte for byte.
 package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -67,6 +67,7 @@ package struct TimerHash: Hashable, Comparable, Sendable {
         rawValue = Int64(number)
     }
 
+    /// The timer's hash bucket, which decides which node tries to claim it first.
     package var lane: Int { Int(rawValue) % TimerLanes.count }
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }

@@ -1,6 +1,6 @@
 // A job's timer and webhook settings.
 
-/// The settings that enable and configure timers for a job.
+/// The settings that let callers set timers: one-off starts of the job, each with its own payload.
 package struct TimerSpec: Hashable, Sendable {
     /// How long a done or cancelled timer is kept; expired ones stay as long as the job accepts
     /// timers.
@@ -34,7 +34,7 @@ package struct HookSpec: Hashable, Sendable {
     /// For the `token` scheme, the part of the request whose value identifies a repeated delivery;
     /// `nil` to use `Idempotency-Key`, and without that header ``duplicates``.
     package var key: HookSelector?
-    /// `nil` acts as `drop`, and causes a warning.
+    /// How requests with equal bodies are handled; `nil` acts as `drop`, and causes a warning.
     package var duplicates: Duplicates?
     /// For each part of a request, the values of which it must have one to start a run.
     package var only: [HookSelector: [String]] = [:]
