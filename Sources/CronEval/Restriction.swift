@@ -25,6 +25,7 @@ struct Restriction: Sendable {
         blackouts.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
     }
 
+    /// The first fire time of `schedule` after `instant`, with the filters and the delay applied.
     func next(after instant: Instant, of schedule: Schedule) -> Instant? {
         var start = removingDelay(instant)
         while let fire = nextOnAllowedDay(after: start, of: schedule) {
@@ -54,6 +55,7 @@ struct Restriction: Sendable {
         }
     }
 
+    /// The next time that the calendar's days allow, before this value's blackouts and delay.
     private func nextOnAllowedDay(after instant: Instant, of schedule: Schedule) -> Instant? {
         guard alternatives.isEmpty else {
             return alternatives.lazy.compactMap { $0.next(after: instant) }.min()

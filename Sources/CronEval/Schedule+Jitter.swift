@@ -1,4 +1,7 @@
 // Fire times (scheduled time plus jitter delay) of a schedule whose jitter has been edited.
+//
+// Jitter delays every run of a job by one fixed amount, which is derived from the job's uid. A time
+// keeps the delay that it had before an edit, so the edits divide time into periods.
 
 package import Vocabulary
 
@@ -105,7 +108,7 @@ extension Schedule {
         return delayed(by: present, periods: periods)
     }
 
-    /// The job's schedule in the past period `era`, or `nil` if it had none or it cannot be parsed.
+    /// The job's schedule in `era`, a past period of its edit history; `nil` if none or invalid.
     private func schedule(of era: Era, seed: String, in zones: ZoneCatalog) -> Self? {
         guard let text = era.schedule else { return nil }
         return ifValid {
@@ -133,6 +136,7 @@ extension Schedule {
         lastFires(through: end, scheduledBy: limit).last
     }
 
+    /// The delay periods, oldest first; one covers all time if the jitter was never edited.
     private var periods: [DelayPeriod] {
         if let all = restriction?.value.periods, !all.isEmpty {
             all
@@ -143,8 +147,9 @@ extension Schedule {
 
     private var withoutJitter: Self { delayed(by: .zero) }
 
-    // After jitter is shortened, the fire times of two periods may interleave, so check all
-    // periods.
+    // The first fire time after `instant`.
+    //
+    // After jitter is shortened, the fire times of two periods may interleave, so all are checked.
 
     func nextInPeriods(after instant: Instant) -> Instant? {
         let times = withoutJitter

@@ -5,12 +5,13 @@ internal import Vocabulary
 /// A parsed schedule (cron fields, `@every` or `@at`), before calendars, bounds and jitter apply.
 enum Timing: Equatable, Sendable {
     case fields(FieldPattern)
+    /// A fixed interval of elapsed time.
     case every(Grid)
     case at(Instant)
 }
 
 extension Timing {
-    /// Returns the timing with its interval or cycle counted from `start`.
+    /// Returns the timing with its interval, or a suffix like `every 2 weeks`, begun at `start`.
     func anchored(at start: Instant, in zone: TimeZoneRules) -> Self {
         switch self {
         case .every(let grid): return .every(Grid(periodInMilliseconds: grid.period, anchor: start))
@@ -85,6 +86,7 @@ extension CalendarRule {
         }
     }
 
+    /// The local times of `pattern`, with those on disallowed days dropped or moved.
     func wallTimes(of pattern: FieldPattern) -> WallTimes<FilteredDates> {
         let dates = FilteredDates(pattern: pattern.dates, allowed: allowed, shift: shift)
         return WallTimes(times: pattern.times, dates: dates)

@@ -2,8 +2,9 @@
 
 internal import CommandTable
 
-/// A group of related commands, created for one session.
+/// Implements a group of related commands; an instance lasts for one invocation of `rota`.
 protocol CommandHandler: Sendable {
+    /// The invocation's arguments, settings, API client and output.
     var session: Session { get }
     init(session: Session)
 }

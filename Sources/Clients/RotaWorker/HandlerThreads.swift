@@ -1,4 +1,4 @@
-// The executor on which handlers run.
+// The executor for handlers, the application's functions that carry out jobs.
 
 internal import Dispatch
 

@@ -1,6 +1,9 @@
 // When a worker must give up a run that no node has confirmed.
 
 /// The time for which a worker may keep running one run.
+///
+/// A worker is an application that executes runs for Rota's nodes. It reports on each run
+/// periodically, and a node's reply renews the lease.
 struct Lease {
     /// How long a report may take.
     static let reportTimeout = Duration.seconds(3)
@@ -15,7 +18,10 @@ struct Lease {
 
     var end: ContinuousClock.Instant { start + length }
 
-    /// Whether the run must be cancelled; a process that has just resumed asks a node first.
+    /// Whether the run must be cancelled because its lease has expired.
+    ///
+    /// `resumedAt` is when the process last continued after a stall, such as SIGSTOP. It then gets
+    /// time for one more report, as long as a node may still be keeping the run.
     func isLost(at now: ContinuousClock.Instant, resumedAt: ContinuousClock.Instant?) -> Bool {
         guard end < now else { return false }
         guard let resumedAt, !isUnanswered else { return true }

@@ -1,4 +1,4 @@
-// A dedicated executor that handlers cannot block.
+// A serial executor that keeps the worker responsive while the application's job code is busy.
 
 internal import Dispatch
 

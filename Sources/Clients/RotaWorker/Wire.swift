@@ -1,4 +1,4 @@
-// The documents of `docs/reference/worker-protocol.md`.
+// The JSON that workers exchange with nodes; see `docs/reference/worker-protocol.md`.
 
 internal import Foundation
 
@@ -12,6 +12,7 @@ struct Offer: Decodable {
     /// The scheduled time, in RFC 3339.
     let instant: String
     let attempt: Int
+    /// Which of the job's parallel runs this is, as in `2/4`.
     let shard: String
     /// The idempotency key, shared by all attempts.
     let key: String

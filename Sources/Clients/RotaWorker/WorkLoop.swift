@@ -42,9 +42,11 @@ actor WorkLoop {
     /// The runs that occupy a slot, by run id.
     private var open: [String: ActiveRun] = [:]
     private var inFlight: [Request: Task<Void, Never>] = [:]
+    /// The earliest time at which each kind of request may be sent again.
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
     /// The kinds of request that have succeeded at least once.
     private var accepted: Set<Request> = []
+    /// Whether to send the next report without waiting for its regular time.
     private var needsReport = false
     /// The index in `connection.urls` of the node to poll.
     ///
@@ -63,6 +65,7 @@ actor WorkLoop {
     private var warnings: Set<String> = []
     private var shutdownAt: ContinuousClock.Instant?
     private var failure: WorkerError?
+    /// Makes ``run()`` return; `nil` once the loop has ended.
     private var waiter: CheckedContinuation<Void, Never>?
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -336,6 +339,7 @@ actor WorkLoop {
         open[id]?.graceEnd = .now + (grace ?? .seconds(5))
     }
 
+    /// Records `end` as the outcome to report for a run, or forgets the run if it is disowned.
     private func ended(_ id: String, _ end: [String: JSON]) {
         var end = end
         let isError = ["cancelled", "failed"].contains(end["state"]?.text)

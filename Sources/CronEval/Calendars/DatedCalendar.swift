@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// A calendar together with its versions before its latest edits.
 package struct DatedCalendar: Hashable, Sendable {
-    /// One past state, in force up to and including `until`.
+    /// An earlier version of the calendar, in force up to and including `until`.
     package struct Era: Hashable, Sendable {
         package var calendar: DayCalendar
         package var until: Instant
@@ -48,7 +48,7 @@ package struct DatedCalendar: Hashable, Sendable {
     fileprivate var changes: [Instant] { [since] + eras.map(\.until) }
 }
 
-/// A time span in which none of the calendars of a `CalendarUse` changed.
+/// A time span in which none of the calendars that a job uses (its `CalendarUse`) changed.
 package struct CalendarSpan: Equatable, Sendable {
     /// Each calendar's version index, in the order of ``CalendarUse/names``, or `nil` if one of the
     /// calendars did not exist yet.

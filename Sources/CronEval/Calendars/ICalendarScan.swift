@@ -48,7 +48,7 @@ struct ICalendarScan {
         // Positions refer to whole periods, so the last period must be scanned to its end.
         let end = rule.positions.isEmpty ? lastDay : lastDay + 366
         while !isDone, month.firstDay <= end {
-            if let later = firstInStep(from: month) {
+            if let later = nextMonthInInterval(from: month) {
                 try budget.spendMonth()
                 month = later
                 continue
@@ -78,7 +78,7 @@ struct ICalendarScan {
     }
 
     /// The next month that the interval selects, or `nil` if it selects `month` itself.
-    private func firstInStep(from month: Month) -> Month? {
+    private func nextMonthInInterval(from month: Month) -> Month? {
         switch rule.frequency {
         case .daily, .weekly: return nil
         case .monthly:
@@ -93,6 +93,7 @@ struct ICalendarScan {
 
     // MARK: - Days
 
+    /// Adds the matching days of `month` as occurrences, or as candidates for BYSETPOS.
     private mutating func search(_ month: Month) throws(ICalendarError) {
         let firstWeeks = rule.weekNumbers.isEmpty ? [] : month.firstWeeks(from: rule.weekStart)
         for number in 1...month.length where selects(number, of: month) {

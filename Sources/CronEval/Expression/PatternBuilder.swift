@@ -1,4 +1,4 @@
-// Puts the fields of an expression together.
+// Combines the parsed fields of a cron expression into the bit masks that the search uses.
 
 /// The values that one field's text selects.
 struct FieldSelection {
@@ -81,6 +81,7 @@ struct PatternBuilder {
         return special == SpecialDates() ? nil : Shared(special)
     }
 
+    /// The warnings about valid but probably unintended fields; `pattern` is this builder's result.
     func warnings(of pattern: FieldPattern) -> WarningSet {
         let warnings = WarningSet(of: pattern.dates).union(excessiveSteps)
         let hasStarStepDay =

@@ -61,6 +61,7 @@ struct PlainFields {
         )
     }
 
+    /// The warnings about valid but probably unintended day fields, such as 30 February.
     @inline(__always)
     var warnings: WarningSet {
         let pattern = Self.datePattern(dates, months, weekdays, traits)

@@ -1,4 +1,4 @@
-// Reads a schedule's text: prefix, macro or fields.
+// The full parser for schedules: an optional time zone prefix, then a macro or cron fields.
 
 internal import Vocabulary
 

@@ -22,11 +22,13 @@ struct DayPattern: Equatable, Sendable {
     var selectsEveryWeekday: Bool { weekdays == Self.allWeekdays }
 
     /// The days of `month` that the fields and `special` select, one bit per day, at 1 to 31.
+    ///
+    /// `special` holds the items with `L`, `W` or `#`, and any suffix such as `every 2 weeks`.
     func mask(in month: CivilMonth, with special: Shared<SpecialDates>? = nil) -> UInt32 {
         let first = month.firstWeekday
         let existing = UInt32(truncatingIfNeeded: 2 << UInt64(month.length)) &- 2
         var byDate = days
-        // Rotate so that bit 0 is the weekday on which the month begins.
+        // Rotate so that bit 0 is the month's first weekday, then repeat that for five weeks.
         let turned = (UInt64(weekdays) << 7 | UInt64(weekdays)) >> UInt64(first) & 0x7F
         var byWeekday = UInt32(truncatingIfNeeded: turned * SpecialDates.everyLane << 1)
         if let special {

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// The days of a pattern under a calendar's rule.
+/// The days that a cron expression's date fields select, limited to those a calendar allows.
 struct FilteredDates: Equatable, Sendable {
     let pattern: DatePattern
     let allowed: DaySet

@@ -1,9 +1,10 @@
-// The fires of `@every`: a grid in elapsed time.
+// Computes the fire times of an `@every` schedule, which depend on no time zone.
 
 internal import Vocabulary
 
 /// Fire times at a fixed interval of elapsed milliseconds.
 struct Grid: Equatable, Sendable {
+    /// The interval in milliseconds.
     let period: Int64
     /// The first fire time of 1970, in milliseconds since the epoch.
     private let phase: Int64
@@ -11,6 +12,8 @@ struct Grid: Equatable, Sendable {
     /// 2199-12-31T23:59:59.999Z.
     static var last: Int64 { (DayBounds.last + 1) * 86_400_000 - 1 }
 
+    /// Creates the series of times that includes `anchor`.
+    ///
     /// - Precondition: `periodInMilliseconds` is positive.
     init(periodInMilliseconds: Int64, anchor: Instant) {
         period = periodInMilliseconds

@@ -3,10 +3,14 @@
 internal import Vocabulary
 
 /// A time zone, with the policy for wall times that a clock change skips or repeats.
+///
+/// A segment is a period in which the zone's UTC offset is constant. It begins with a gap if clocks
+/// went forward, and with an overlap if they went back.
 struct WallClock: Equatable, Sendable {
     let zone: TimeZoneRules
     /// Whether skipped wall times fire after the gap.
     private let firesAfterGap: Bool
+    /// Which occurrence of a repeated wall time fires.
     let overlap: ClockChangePolicy.Overlap
 
     /// Whether the schedule follows the real clock: skipped times never fire, repeated ones fire

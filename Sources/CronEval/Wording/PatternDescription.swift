@@ -1,6 +1,6 @@
 // Describes a cron expression in plain language.
 
-/// Builds the description of one pattern.
+/// Turns the parsed fields of a cron expression into a sentence, using one language's `phrases`.
 struct PatternDescription {
     let pattern: FieldPattern
     let phrases: Phrases
@@ -33,7 +33,7 @@ struct PatternDescription {
     private var minutes: [Int] { Self.setBits(pattern.times.minutes) }
     private var hours: [Int] { Self.setBits(UInt64(pattern.times.hours)) }
 
-    /// `at 03:00 and 15:00`, if the times are few.
+    /// A phrase such as `at 03:00 and 15:00`, or `nil` if the times are too many to list.
     private var clockTimes: String? {
         guard seconds.count == 1, minutes.count * hours.count <= 4 else { return nil }
         let times = hours.flatMap { hour in
@@ -42,6 +42,7 @@ struct PatternDescription {
         return phrases.at.filled(phrases.list(times))
     }
 
+    /// Describes the time fields one by one, as in `every 5 minutes in hours 9 to 17`.
     private var timeOfDay: String {
         if seconds == [0] { return minutesOfHours }
         let interval = every(seconds, of: 60, phrases.second)
@@ -72,6 +73,7 @@ struct PatternDescription {
     }
 
     private var days: DayPattern { pattern.dates.days }
+    /// The expression's items with `L`, `W` or `#`.
     private var special: SpecialDates { pattern.dates.special?.value ?? SpecialDates() }
 
     /// The description of the selected days, or `nil` if every day is selected.
@@ -90,7 +92,7 @@ struct PatternDescription {
         days.needsBoth && days.selectsEveryWeekday && !days.selectsEveryDate
     }
 
-    /// `day 1 of the month`, `the last day of February`.
+    /// Describes the day-of-month field, as in `day 1 of the month` or `the last day of February`.
     private var dates: String {
         var parts: [String] = []
         let plain = Self.setBits(UInt64(days.days))
@@ -114,13 +116,13 @@ struct PatternDescription {
         }
     }
 
-    /// `Monday to Friday`, `the first Monday and the last Friday of the month`.
+    /// Describes the day-of-week field, as in `Monday to Friday` or `the last Friday of the month`.
     private var weekdays: String {
         var parts = runs(Self.setBits(UInt64(days.weekdays))) { phrases.weekdays[$0] }
-        let lanes = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
+        let weekMasks = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
         let isPlain = special.weeks == 0 && special.lastWeek == 0
-        for (lane, ordinal) in zip(lanes, phrases.ordinals) {
-            parts += Self.setBits(lane).map {
+        for (weekMask, ordinal) in zip(weekMasks, phrases.ordinals) {
+            parts += Self.setBits(weekMask).map {
                 phrases.ordinalWeekday.filled(ordinal, phrases.weekdays[$0])
             }
         }
@@ -146,7 +148,7 @@ struct PatternDescription {
         (0..<64).filter { mask >> $0 & 1 == 1 }
     }
 
-    /// `minute 5`, `minutes 0 to 9 and 30`.
+    /// Lists `values` with their unit, as in `minute 5` or `minutes 0 to 9 and 30`.
     private func numbered(_ values: [Int], _ unit: Phrases.Unit) -> String {
         let name = unit.position ?? (values.count == 1 ? unit.one : unit.many)
         return phrases.numbered.filled(name, phrases.list(runs(values)))

@@ -12,17 +12,21 @@ extension Schedule {
         return (warnings.map(\.reason) + likelyMistakes).withoutDuplicates
     }
 
+    /// The likely mistakes in a single schedule, whose first and last day are `bounds`.
     private func likelyMistakes(within bounds: ScheduleBounds) -> [Reason] {
         let texts = Reasons.schedules
-        var origin = bounds.anchor == nil ? [texts.notAnchored()] : []
-        if bounds.first == nil { origin = [texts.countsFromEpoch()] }
+        // An interval is counted from 1970 unless it is anchored to the schedule's first day.
+        var anchorNotes = bounds.anchor == nil ? [texts.notAnchored()] : []
+        if bounds.first == nil { anchorNotes = [texts.countsFromEpoch()] }
         switch timing {
         case .at: return []
         case .every(let grid):
-            if grid.period.isMultiple(of: 86_400_000) { return [texts.ignoresWallClock()] + origin }
-            return bounds.first == nil ? [] : origin
+            if grid.period.isMultiple(of: 86_400_000) {
+                return [texts.ignoresWallClock()] + anchorNotes
+            }
+            return bounds.first == nil ? [] : anchorNotes
         case .fields(let pattern):
-            return likelyMistakes(of: pattern) + (pattern.cycle == nil ? [] : origin)
+            return likelyMistakes(of: pattern) + (pattern.cycle == nil ? [] : anchorNotes)
         }
     }
 

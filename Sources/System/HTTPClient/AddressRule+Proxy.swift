@@ -1,4 +1,4 @@
-// How an address rule applies to a request that goes through a proxy.
+// Applies the lists of allowed and denied networks to a request that goes through a proxy.
 
 extension AddressRule {
     /// What a proxy is asked to connect to.

@@ -7,13 +7,13 @@ package struct HTTPCall: Sendable {
     package var url: String
     package var headers: [(name: String, value: String)]
     package var body: [UInt8]
-    /// The time limit until the last byte of the response; `nil` for endless feeds.
+    /// The time limit until the last byte of the response; `nil` for endless streams.
     package var timeout: Duration?
     /// The time limit for connecting, including name resolution and the TLS handshake.
     package var connectTimeout: Duration
     /// The maximum number of redirects to follow; with 0, a redirect is returned as the response.
     package var redirectLimit: Int
-    /// The maximum size of the response body, or of a whole feed, in bytes.
+    /// The maximum size of the response body in bytes, even if it is streamed.
     package var maximumResponse: Int
     /// Whether to accept and decompress a compressed body; the size limit applies afterwards.
     package var decompressesBody = false

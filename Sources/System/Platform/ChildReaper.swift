@@ -13,7 +13,7 @@ package enum ChildReaper {
         try checked(clinux_become_subreaper(), to: "become the subreaper for orphaned processes")
     }
 
-    /// Whether there is anything to reap; far cheaper than a snapshot.
+    /// Whether a child has exited and awaits reaping; far cheaper than reading `/proc`.
     package static var hasEndedChild: Bool {
         var info = unsafe siginfo_t()
         guard unsafe waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 else { return false }

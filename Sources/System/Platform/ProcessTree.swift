@@ -12,6 +12,7 @@ internal import Glibc
 package struct ProcessTree: Equatable, Sendable {
     /// The process id of the session's leader, whether or not that still lives.
     package let session: Int32
+    /// The mark that the run's processes inherit, which identifies them after they detach.
     package let marker: ProcessMarker?
     /// The start times, by pid, of the live members seen in earlier snapshots.
     private var known: [Int32: UInt64] = [:]

@@ -1,4 +1,4 @@
-// Encryption of secrets stored in the job list, which only members can read.
+// Encrypts the secrets in the cluster's database, so that only nodes and masters can read them.
 
 /// Encrypts with the cluster's key in use, and decrypts with any of its keys.
 package struct Vault: Sendable {
@@ -25,6 +25,7 @@ package struct Vault: Sendable {
     /// A URL-safe token for `subject` that only members can compute.
     package func token(for subject: String) -> String { Self.token(subject, keys[0]) }
 
+    /// Whether `text` is the ``token(for:)`` of `subject` under any of the keys.
     package func isToken(_ text: String, for subject: String) -> Bool {
         keys.contains { Hashing.areEqual(Array(text.utf8), Array(Self.token(subject, $0).utf8)) }
     }

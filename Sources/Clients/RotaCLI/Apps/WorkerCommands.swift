@@ -5,6 +5,8 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands under `rota worker`.
+///
+/// An app is the application to which workers belong, and a build is its release number.
 struct WorkerCommands: CommandHandler {
     static let worker = Noun.worker.argument("The worker's name, as shown by worker list")
 
@@ -51,6 +53,7 @@ struct WorkerCommands: CommandHandler {
         session.print(found.value, as: "worker/\(name)", facts: facts)
     }
 
+    /// Lists the jobs that each build defines in its code and has sent to the cluster.
     func declarations() async throws(Failure) {
         let query = WorkersQuery { $0.app = given.argument("APP") }
         let all = try await api.list(Endpoints.declarations(query: query))
@@ -89,7 +92,7 @@ struct WorkerCommands: CommandHandler {
         )
     }
 
-    /// Runs `worker drain` or `worker undrain`.
+    /// Runs `worker drain`, which stops new runs on a host's workers, or `worker undrain`.
     func setDrain() async throws(Failure) {
         let name = given.argument("HOST") ?? ""
         let drains = given.path[1] == "drain"

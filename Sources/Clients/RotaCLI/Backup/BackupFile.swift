@@ -1,4 +1,6 @@
 // The backup file format: a version line, one line of JSON per page, and a checksum.
+//
+// A page is the data from one response of the master's backup endpoint.
 
 internal import API
 internal import Fields
@@ -61,8 +63,6 @@ struct BackupWriter {
 /// Reads a verified backup, keeping one page in memory at a time.
 struct BackupReader {
     /// The first page, with the backup's id and creation time.
-    ///
-    /// A page is the data from one response of the backup endpoint, stored as one line.
     private(set) var head = Encoded<BackupHead>(reading: .null)
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.
@@ -114,6 +114,7 @@ struct BackupReader {
         )
     }
 
+    /// Verifies the checksum, and fills in `head`, `summary` and the offsets of the pages.
     private mutating func checkPages() throws(Failure) {
         var checksum = Checksum()
         checksum.add(BackupFile.firstLine)

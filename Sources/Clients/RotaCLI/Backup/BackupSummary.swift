@@ -5,7 +5,9 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Adds up the counts that the pages of a backup report.
+/// Adds up the counts in the pages of a backup, each of which is one response from the master.
+///
+/// Secrets stay encrypted in a backup. A recovery file is the separate key file that decrypts them.
 struct BackupSummary {
     /// The kinds of object that tenants have.
     private static let kinds = ObjectKind.allCases.filter { $0.owner != .cluster }

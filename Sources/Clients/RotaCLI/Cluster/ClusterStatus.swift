@@ -1,4 +1,4 @@
-// Reports the health of every cluster member.
+// Reports the health of every node and master in the cluster.
 
 internal import API
 internal import Gossip
@@ -53,6 +53,7 @@ struct ClusterStatus: CommandHandler {
         return page.changed { $0.items = items }
     }
 
+    /// Returns the summary line; `observer` is the master whose view of the cluster is shown.
     private func headline(
         _ observer: ObserverView,
         _ members: [MemberView],

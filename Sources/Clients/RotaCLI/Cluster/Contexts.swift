@@ -6,6 +6,8 @@ internal import Platform
 internal import Vocabulary
 
 /// The `context` commands, which work on the local context file.
+///
+/// A context is a named connection: master URLs, and optionally a tenant, token and CA certificate.
 struct Contexts: CommandHandler {
     static let invitation = Option.text(
         "invitation",

@@ -56,6 +56,7 @@ struct Nodes: CommandHandler {
         session.report("node/\(name)", "runs jobs again", change)
     }
 
+    /// Removes a retired node or master from the cluster, without changing the encryption keys.
     func forget() async throws(Failure) {
         try session.confirm("Forget \(name), and record its unfinished runs as lost")
         let node = try await session.longTimeoutAPI.change(Endpoints.forgetMember(name)).response
@@ -63,6 +64,7 @@ struct Nodes: CommandHandler {
         session.report("node/\(name) forgotten\(runs)", object: node.value, as: "node/\(name)")
     }
 
+    /// Removes a node or master that may be compromised, and replaces the keys that it held.
     func remove() async throws(Failure) {
         try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
         if session.canPrompt {

@@ -72,6 +72,7 @@ struct Status: CommandHandler {
         return lines
     }
 
+    /// Formats each open problem with its suggested command and its run's last log line.
     private func incidentsText(_ cluster: ClusterView, _ lastLines: [RunID: String]) -> String {
         let names = cluster.attention.map { item in
             let tenant = cluster.tenant == "*" ? item.tenant.map { $0 + ": " } : nil

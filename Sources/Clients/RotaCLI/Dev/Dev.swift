@@ -6,7 +6,7 @@ internal import HTTPService
 internal import Platform
 internal import Vocabulary
 
-/// The command `dev`.
+/// The command `dev`, which starts a master and nodes (the members) and restarts any that die.
 struct Dev: Sendable {
     private static let examples = Option.flag(
         "examples",
@@ -204,7 +204,7 @@ struct Dev: Sendable {
 
     private func stop() async {
         session.printNote("Stopping; press Ctrl-C again to exit immediately.")
-        // Restart dead nodes first: only a node can stop its runner and that runner's runs.
+        // Restart dead nodes first: only a node can stop the helper process that runs its tasks.
         let deadNodes = await members.dead.filter { !$0.isMaster }
         await bestEffort { try await members.start(deadNodes, within: .seconds(10)) }
         await members.stop(plan.nodes)

@@ -5,9 +5,10 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A context file that is valid only while the lock file next to it is held.
+/// A file with the connection settings (context) of the cluster that `rota dev` runs.
 ///
-/// A killed process therefore leaves no stale context behind.
+/// It is valid only while the lock file next to it is held, so a killed process leaves no stale
+/// context behind.
 final class DevContextFile: Sendable {
     /// The context's name, which avoids `dev` because many users already have one by that name.
     static let contextName = "rota-dev"

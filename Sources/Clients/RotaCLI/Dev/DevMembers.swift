@@ -3,7 +3,9 @@
 internal import Platform
 internal import Vocabulary
 
-/// Starts and ends the members of a ``DevPlan``; none outlives this process.
+/// Starts and stops the master and nodes of the local test cluster; none outlives this process.
+///
+/// Each node starts a runner, a separate process that executes its tasks.
 actor DevMembers {
     private static let timeout = Duration.seconds(30)
 

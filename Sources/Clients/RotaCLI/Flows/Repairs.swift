@@ -5,6 +5,8 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands `run retry --plan` and `run mark`.
+///
+/// A run's chain consists of the jobs that dependencies link to it, for the same scheduled time.
 struct Repairs: CommandHandler {
     static let again = Option.flag(
         "again",
@@ -57,6 +59,7 @@ struct Repairs: CommandHandler {
         return facts.text(styler: styler)
     }
 
+    /// Records an outcome that the user chooses, so that the jobs that wait for it can continue.
     func mark() async throws(Failure) {
         var body = MarkRequest()
         body.end = OpenEnum(text: given.value(Self.outcome))

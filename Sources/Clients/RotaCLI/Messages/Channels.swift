@@ -30,7 +30,9 @@ extension ChannelSpec: CommandCustomizingSpec {
     }
 }
 
-/// Commands that set up notification channels and the watchdog job.
+/// Commands that set up channels: destinations for alerts, such as a chat or a mail server.
+///
+/// A channel receives alerts only if a policy, a rule that selects problems to report, names it.
 struct Channels: CommandHandler {
     /// Options that each set the channel field of the same name.
     private static let fieldOptions: [Option] = [

@@ -1,4 +1,4 @@
-// Sending messages, and reading their log.
+// Commands that send notifications through channels, such as mail or chat, and show past ones.
 
 internal import API
 internal import CommandTable

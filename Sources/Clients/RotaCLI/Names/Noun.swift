@@ -6,6 +6,9 @@ package import Manifests
 internal import Vocabulary
 
 /// A resource type whose names are completed, accepted in `-o name` form, and suggested for typos.
+///
+/// The cases are the nouns of commands such as `rota node list`. The output format `-o name` prints
+/// a resource as `noun/name`, as in `job/report`.
 package enum Noun: Hashable, Sendable {
     case object(ManifestKind)
     /// A run by its id, or by the name of its job.

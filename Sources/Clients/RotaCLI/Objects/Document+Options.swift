@@ -1,4 +1,7 @@
-// Derives option help, choices and ranges from the field tables.
+// Derives the help, choices and ranges of command-line options from the fields of manifests.
+//
+// A `Document`, such as a job's spec, lists its fields in a table. Each field has a `Shape`, which
+// describes the values that it accepts.
 
 internal import CommandTable
 internal import Fields

@@ -69,6 +69,7 @@ extension ObjectNoun {
         }
     }
 
+    /// Opens the object's spec in the user's editor, and keeps the draft if it cannot be saved.
     func edit(_ session: Session) async throws(Failure) {
         let name = session.invocation.value(name)
         let object = try await session.object(kind, name)
@@ -99,6 +100,7 @@ extension ObjectNoun {
         }
     }
 
+    /// Applies the `KEY=VALUE` arguments to the spec of each selected object.
     func set(_ session: Session) async throws(Failure) {
         let arguments = session.invocation.values(name) + session.invocation.values(edits)
         // No name has an equals sign. If no word has one, all but the first were meant as edits.

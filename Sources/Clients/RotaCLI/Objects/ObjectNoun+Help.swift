@@ -1,4 +1,6 @@
-// The command table entries for the verbs that all object kinds share.
+// Defines the arguments and help of the commands that all kinds of object share.
+//
+// An `ObjectNoun` is one kind, such as pools. Its `word` and a verb form a command: `pool add`.
 
 internal import CommandTable
 internal import Fields

@@ -1,4 +1,4 @@
-// `list` and `show`, for every kind of object.
+// Implements `list` and `show` for any kind of object (an `ObjectNoun`), such as pools.
 
 internal import API
 internal import CommandTable

@@ -1,4 +1,4 @@
-// The command-line definition of an object kind.
+// Defines the commands `rota NOUN VERB` for one kind of object, such as jobs or pools.
 
 internal import API
 internal import CommandTable
@@ -54,6 +54,7 @@ struct ObjectNoun: Sendable {
         (kind.specType as? any CommandCustomizingSpec.Type)?.describe(&self)
     }
 
+    /// The kind as it is typed in commands, such as `pool`.
     var word: String { kind.rawValue }
 
     var group: CommandGroup { CommandGroup(word, summary) }

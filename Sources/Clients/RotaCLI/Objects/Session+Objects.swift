@@ -1,4 +1,6 @@
-// Fetches objects of any kind, and reports changes to them.
+// Lets a command fetch objects such as jobs and pools, and report changes to them.
+//
+// An object's title is its kind and name, as in `pool/db`.
 
 internal import API
 internal import ClusterAccess

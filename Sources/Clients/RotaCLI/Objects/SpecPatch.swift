@@ -1,4 +1,6 @@
 // The `KEY=VALUE` edits of `add` and `set`.
+//
+// Each value is parsed according to its field's `Shape`, which describes what the field accepts.
 
 internal import CommandTable
 internal import Documents

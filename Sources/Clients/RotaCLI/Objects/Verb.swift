@@ -3,6 +3,8 @@
 internal import CommandTable
 
 /// A command table entry and the action that implements it.
+///
+/// `run` receives the invocation's arguments, settings and API client as a ``Session``.
 struct Verb: Sendable {
     let command: Command
     let run: @Sendable (Session) async throws(Failure) -> ExitCode

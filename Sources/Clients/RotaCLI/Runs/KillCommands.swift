@@ -22,6 +22,7 @@ struct KillCommands: CommandHandler {
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id) }
         guard !given.flag("graph") else { return try await killChain(of: id) }
         var run = try await api.get(Endpoints.run(RunID(id)))
+        // A successor is a later run that has taken over this run's Kubernetes Pod.
         while let next = run.successor { run = try await api.get(Endpoints.run(next)) }
         guard isOpen(run.content) else {
             if UnconfirmedEndWarning(run.content) == nil {
@@ -81,6 +82,7 @@ struct KillCommands: CommandHandler {
         session.printNote(unconfirmed.warning)
     }
 
+    /// Kills the runs of all jobs that dependencies link to run `id`, for its scheduled time.
     private func killChain(of id: String) async throws(Failure) {
         guard given.duration(Self.grace) == nil else {
             throw .usage("--grace cannot be used with --graph: each job uses its own grace period")

@@ -5,6 +5,8 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Commands that read runs.
+///
+/// A sharded job has several parallel runs, its shards, for each scheduled time.
 struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption.past("from", "The same as --since")
@@ -140,6 +142,7 @@ struct RunReading: CommandHandler {
         return table
     }
 
+    /// Formats the details of `run` for `run show`, with one label and value per line.
     private func render(_ run: RunView) -> String {
         var lines = [
             ("run", run.id.text), ("job", run.job), ("state", run.stateWord),

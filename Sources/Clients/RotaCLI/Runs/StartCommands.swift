@@ -22,7 +22,9 @@ struct StartCommands: CommandHandler {
     static let graph = Option.flag("graph", "Wait for downstream jobs as well")
 
     /// An unsent start request, its job if known, and the message to print once it is accepted.
-    private typealias Order = (request: EndpointRequest<StartView>, job: String?, message: String)
+    private typealias Submission = (
+        request: EndpointRequest<StartView>, job: String?, message: String
+    )
 
     private enum ClaimResult {
         case run(RunID)
@@ -42,10 +44,10 @@ struct StartCommands: CommandHandler {
         let body = StartRequest { $0.parameters = parameters.isEmpty ? nil : .object(parameters) }
         let names = try await ObjectNoun(.job).chosenNames(session)
         try checkOptions(for: names.count)
-        let orders: [Order] = names.map { name in
+        let submissions: [Submission] = names.map { name in
             (Endpoints.startJob(name, body: body), job: name, message: "job/\(name) will run")
         }
-        return try await submit(orders)
+        return try await submit(submissions)
     }
 
     func retry() async throws(Failure) -> ExitCode {
@@ -65,11 +67,11 @@ struct StartCommands: CommandHandler {
         if given.has(Repairs.plan) { return try await Repairs(session: session).plan(ids) }
         if given.has(Self.graph) { return try await Chains(session: session).retry() }
         let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
-        let orders: [Order] = ids.map { id in
+        let submissions: [Submission] = ids.map { id in
             let request = Endpoints.retryRun(RunID(id), query: query)
             return (request, job: nil, message: "run \(id) will be run again")
         }
-        return try await submit(orders)
+        return try await submit(submissions)
     }
 
     /// Rejects `--follow` and `--graph` if there is more than one start.
@@ -80,26 +82,26 @@ struct StartCommands: CommandHandler {
         throw .usage("--\(option.name) works with only one job or run; use --wait for several")
     }
 
-    /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
-    private func submit(_ orders: [Order]) async throws(Failure) -> ExitCode {
+    /// Sends each request, then either reports that they were accepted or waits for all to end.
+    private func submit(_ submissions: [Submission]) async throws(Failure) -> ExitCode {
         let isWaiting = [Self.wait, Self.follow, Self.graph].contains(where: given.has)
-        var report = ChangeReport(of: orders.count, session)
+        var report = ChangeReport(of: submissions.count, session)
         defer { report.finish() }
         var starts: [(start: StartView, job: String)] = []
-        for order in orders {
+        for submission in submissions {
             let start: Encoded<StartView>
             do throws(Failure) {
-                start = try await api.changeOnce(order.request).response
+                start = try await api.changeOnce(submission.request).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
-                for ((start, job), order) in zip(starts, orders) {
-                    report.add(order.message, object: start.value, as: "job/\(job)")
+                for ((start, job), submission) in zip(starts, submissions) {
+                    report.add(submission.message, object: start.value, as: "job/\(job)")
                 }
                 throw error
             }
-            let job = order.job ?? start.job
+            let job = submission.job ?? start.job
             for warning in start.warnings { session.warn("job/\(job): \(warning.text)".sanitized) }
-            if order.job == nil, let time = start.content.scheduledTime,
+            if submission.job == nil, let time = start.content.scheduledTime,
                 format.isForPeople
             {
                 session.printNote("Retrying the run due \(times.withWeekday(time))")
@@ -108,7 +110,7 @@ struct StartCommands: CommandHandler {
                 starts.append((start.content, job))
             } else {
                 let title = start.run.map { "run/\($0)" } ?? "job/\(job)"
-                report.add(order.message, object: start.value, as: title)
+                report.add(submission.message, object: start.value, as: title)
             }
         }
         guard isWaiting else { return .done }

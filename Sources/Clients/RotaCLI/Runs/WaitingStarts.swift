@@ -1,10 +1,10 @@
-// Lists pending starts, which no node has claimed yet.
+// Lists pending starts: requests to run a job that no node has claimed yet.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// What `rota run list --state waiting` shows.
+/// Implements `rota run list --state waiting`; the API calls a pending start a trigger.
 struct WaitingStarts: CommandHandler {
     /// The kind prefix in titles, as in `start/ID`.
     static let word = "start"

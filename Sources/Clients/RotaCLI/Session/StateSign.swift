@@ -6,6 +6,7 @@ internal import Vocabulary
 
 /// The symbol and colour of a state, so that colour is never the only cue.
 enum StateSign {
+    /// The categories of states; `ended` is an end that counts as neither success nor failure.
     case active, good, bad, ended, warning, paused, other
 
     /// The cell of a run's, a job's or a member's state.

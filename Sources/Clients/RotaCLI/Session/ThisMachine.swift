@@ -1,11 +1,11 @@
-// The production `World`, backed by this process's streams, files and clocks.
+// Gives commands the real terminal, files, users and clock, which tests replace with fakes.
 
 internal import FoundationEssentials
 internal import Platform
 internal import Vocabulary
 
 extension World {
-    /// The world of this process; masters are reached through `transport`.
+    /// Returns this process's I/O and environment; masters are reached through `transport`.
     package static func thisMachine(transport: any APITransport) -> Self {
         var world = Self(
             environment: Terminal.environment,

@@ -7,6 +7,8 @@ internal import Manifests
 internal import Vocabulary
 
 /// Lists the recent requests to a job's webhook.
+///
+/// The column TIMER has the key of the timer, a one-off start of the job, that holds a request.
 struct HookLog: CommandHandler {
     static let result = Option.text(
         "result",

@@ -7,6 +7,9 @@ internal import Manifests
 internal import Vocabulary
 
 /// Applies one action to the timers that are named, or to all that pass the filters.
+///
+/// A timer is a one-off start of a job, with a key that the application chooses. Restoring a backup
+/// marks overdue timers as failed. They may have run since, so retrying them needs confirmation.
 struct TimerChanges: CommandHandler {
     /// What a command does, and to timers in which states.
     struct Action {
@@ -40,6 +43,7 @@ struct TimerChanges: CommandHandler {
         let verb: String
         let outcome: String
 
+        /// Returns the entry of a batch request that applies this action to `timer`.
         fileprivate func item(for timer: TimerView) -> TimerItem {
             var item = TimerItem(
                 operation,
@@ -71,6 +75,7 @@ struct TimerChanges: CommandHandler {
         "The timers' keys; or select timers with --state and the other filters",
         count: .any
     )
+    /// Makes a timer due immediately, which is how `timer start` works.
     private static let now = TimerMove { $0.delay = .zero }
 
     let session: Session
@@ -182,6 +187,7 @@ struct TimerChanges: CommandHandler {
         return first + second
     }
 
+    /// Sends `items` in batches, and prints how many timers were changed.
     private func perform(_ action: Action, onAll items: [TimerItem]) async throws(Failure) {
         var results: [String: Int] = [:]
         var warned: Set<Reason> = []

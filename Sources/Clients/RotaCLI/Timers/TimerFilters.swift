@@ -1,4 +1,4 @@
-// The options by which `timer list` and the bulk commands select timers.
+// The options that select timers (one-off starts of a job) for listing or changing in bulk.
 
 import API
 import CommandTable

@@ -1,4 +1,6 @@
-// Times in the edits of `job set`.
+// Interprets the dates and times that a user types in the `KEY=VALUE` edits of `job set`.
+//
+// `patch` holds the edited fields, and `spec` is the job's definition before the edit.
 
 internal import CommandTable
 internal import Fields

@@ -1,4 +1,4 @@
-// Which of a member's activities keep failing, or do not finish.
+// Tracks which background loops and database calls of a daemon keep failing or hang.
 
 package import Vocabulary
 

@@ -1,9 +1,11 @@
-// Runs and monitors all of a member's periodic work.
+// Runs and monitors the periodic work of a node or master.
 
 internal import Synchronization
 internal import Vocabulary
 
 /// Runs background loops, and tracks their health and that of store calls.
+///
+/// An activity is one named loop, or one kind of call to the store (the cluster's database).
 package final class ActivityMonitor: Sendable {
     /// The longest delay before retrying a loop pass that failed quickly.
     private static let retryInterval = Duration.seconds(10)

@@ -1,4 +1,4 @@
-// How tests of real clusters make one activity fail or hang.
+// Lets tests of real clusters make a daemon's background loop or database call fail or hang.
 
 /// The failure of an ``Activity`` that a test has asked for.
 ///
@@ -12,6 +12,7 @@ package struct InjectedFault: Error, CustomStringConvertible {
 
     package var description: String { "failure injected by ROTA_TEST_FAULTS" }
 
+    /// Waits or throws if a test has asked for that for the activity `name`.
     package static func check(_ name: String) async throws(Self) {
         guard let folder else { return }
         FileStore.discard("\(folder)/\(name).unreached")
