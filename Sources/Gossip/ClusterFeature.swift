@@ -91,6 +91,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case multilineParameters
     /// A container's `map_user`, `init`, `shared_memory` and registry password.
     case containerOptions
+    /// `keep_failed` of Pod tasks.
+    case keptPods
 
     package var since: Release {
         switch self {
@@ -102,7 +104,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
-            .multilineParameters, .containerOptions:
+            .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
         }
     }
@@ -120,7 +122,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters, .containerOptions:
+            .multilineParameters, .containerOptions, .keptPods:
             false
         }
     }

@@ -40,9 +40,10 @@ extension NodeContext {
             profile.isDraining = me.flags[.draining]
             if nextPodCheck <= SystemClock.monotonic {
                 await pods.update(await runner.podOrders.map(\.grant.run)) { run in
-                    try await logs.facts(of: run).results[PodTask.stuckResult]
+                    try await logs.facts(of: run).results
                 }
                 profile.stuckPods = pods.machines
+                profile.blockedPods = pods.errors
                 nextPodCheck = SystemClock.monotonic + timings.selfCheck
             }
             let write = profile.write(for: session)

@@ -4,6 +4,7 @@ internal import Compat
 internal import Notifier
 internal import CronEval
 internal import Gossip
+internal import HTTPClient
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -11,6 +12,7 @@ internal import MemberAPI
 internal import Membership
 internal import Platform
 internal import Synchronization
+internal import Runner
 internal import Vocabulary
 internal import Operations
 
@@ -49,6 +51,7 @@ struct NodeContext: Sendable {
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = PendingSends()
     let notifierWakeUp = NotifierWakeUp()
+    let podWatches = PodWatches(through: HTTPClient())
     let triggerWatch = TriggerWatch()
     /// Requests to save the session's ID to disk, so that a restarted node can resume it.
     let saveSessionTask = CoalescingTask<SessionID>()

@@ -20,10 +20,10 @@ import Vocabulary
     @Test func `keeps the state of one Pod and updates the others`() async {
         let runs = [RunID("a"), RunID("b")]
         var pods = StuckPods()
-        await pods.update(runs) { _ in "old" }
+        await pods.update(runs) { _ in [PodTask.stuckResult: "old"] }
         await pods.update(runs) { run in
             if run == runs[0] { throw LogError.unavailable("damaged") }
-            return "new"
+            return [PodTask.stuckResult: "new"]
         }
         #expect(pods.machines == ["a": "old", "b": "new"] && pods.failure != nil)
         await pods.update(runs) { throw LogError.noSuchLog($0) }

@@ -46,7 +46,8 @@ import Vocabulary
             "creationTimestamp": .of(Instant.epoch),
         ]
         let pod = PodState(["metadata": metadata, "status": ["phase": phase]])
-        return try await PodSweep(store: store).isOver(pod, at: Instant(unixSeconds: 9_999))
+        return try await PodSweep(store: store).decision(on: pod, at: Instant(unixSeconds: 9_999))
+            == .remove
     }
 
     @Test func `waits for the last run of a Pod`() async throws {
@@ -68,6 +69,34 @@ import Vocabulary
         _ = try await store.acceptHistory()
         #expect(try await !removes("a-r1", run: "r1", phase: "Running"))
         #expect(try await removes("a-r1", run: "r1"))
+    }
+
+    @Test func `removes a running Pod whose run was abandoned`() async throws {
+        _ = try await store.steer(.abandon(job, RunID("r1")), posting: [])
+        #expect(try await removes("a-r1", run: "r1", phase: "Running"))
+    }
+
+    @Test(arguments: [RunState.failed, .killed])
+    func `keeps a failed Pod for a while, and then needs no record`(state: RunState) async throws {
+        func decision(
+            _ run: Value,
+            _ notes: Value,
+            at now: Instant
+        ) async throws -> PodSweep.Decision {
+            let metadata: Value = [
+                "name": "a-r1", "labels": ["rota/run": run], "annotations": notes,
+            ]
+            let pod = PodState(["metadata": metadata, "status": ["phase": "Failed"]])
+            return try await PodSweep(store: store).decision(on: pod, at: now)
+        }
+        let closing = FlowOrder.forceClose(job, RunID("r1"), state, reason: .relaying(""))
+        _ = try await store.steer(closing, posting: [])
+        let end = Instant(unixSeconds: 3_600)
+        let first = try await decision("r1", ["rota/keep-failed": "1h"], at: .epoch)
+        #expect(first == (state == .failed ? .keep(until: end) : .remove))
+        let kept: Value = ["rota/kept-until": .of(end)]
+        #expect(try await decision("pruned", kept, at: .epoch) == .leave)
+        #expect(try await decision("pruned", kept, at: end) == .remove)
     }
 
     @Test func `takes a Pod without a record only if it is idle, and of a job of ours`()

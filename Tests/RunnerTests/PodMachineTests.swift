@@ -19,7 +19,9 @@ private struct Transcript {
     var leaving: String?
 
     init(isAdopted: Bool = false) {
-        machine = PodMachine(startWithin: .seconds(20), isAdopted: isAdopted, at: now)
+        var task = PodTask()
+        task.startWithin = .seconds(20)
+        machine = PodMachine(task, isAdopted: isAdopted, seed: 1, at: now)
     }
 
     var failure: String { if case .failed(let why) = ending { why.text } else { "" } }
@@ -29,7 +31,8 @@ private struct Transcript {
         let call = machine.call
         calls.append(call)
         now = now.advanced(by: .seconds(seconds))
-        for action in machine.handle(answer, to: call, at: now) {
+        let actions = machine.handle(answer, to: call, at: now)
+        for action in actions + machine.handle(log: .complete, at: now) {
             if case .end(let end) = action { ending = end }
             if case .wait(let words) = action { waits.append(words) }
             if case .leave(let why) = action { leaving = why }
@@ -110,7 +113,7 @@ private func recorded(_ name: String) throws -> [Value] {
         run.machine.isKilled = true
         run.hear(.unanswered("away"), after: 59)
         run.see(pods[(before.endIndex - 1)...before.endIndex])
-        #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .expire(uid: uid)])
+        #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .delete(uid: uid)])
         run.machine.grace = .seconds(9)
         #expect(run.ending == nil && run.machine.call == .delete(uid: uid, grace: .seconds(9)))
         run.see(pods[before.endIndex...])
@@ -121,7 +124,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let running = try #require(try recorded("killed").last { PodState($0).deadline == nil })
         var run = Transcript()
         run.machine.isKilled = true
-        for _ in 1...4 {
+        for _ in 1...2 {
             run.hear(.done(running))
             run.hear(.refused("exceeded quota"))
         }
@@ -130,18 +133,30 @@ private func recorded(_ name: String) throws -> [Value] {
 
     @Test func `is never created again once it has been there`() {
         var run = Transcript()
-        for answer in [PodResponse.unanswered("cut"), .exists, .unanswered("cut"), .missing] {
+        for answer in [
+            PodResponse.unanswered("cut"), .missing, .exists, .unanswered("cut"), .missing,
+        ] {
             run.hear(answer)
         }
-        #expect(run.calls == [.create, .create, .read, .read] && run.ending == .vanished)
+        #expect(run.calls == [.create, .read, .create, .read, .read] && run.ending == .vanished)
     }
 
-    @Test(arguments: [0, 1])
-    func `is given up in silence only if its gate is shut`(seen: Int) throws {
+    @Test(arguments: [0, 1], [false, true])
+    func `is given up in silence only if it cannot start`(seen: Int, wasSent: Bool) throws {
         var run = Transcript()
         run.see(try recorded("good").prefix(seen))
-        for _ in 1...3 { run.hear(.unanswered("away"), after: 999) }
-        #expect((run.ending == nil) == (seen == 1))
+        for _ in 1...3 { run.hear(wasSent ? .unanswered("away") : .deferred("away"), after: 999) }
+        #expect((run.ending == nil) == wasSent && run.machine.mayHaveStarted == wasSent)
+    }
+
+    @Test func `is not stopped on the word of an outdated copy`() throws {
+        let pods = try recorded("killed")
+        var run = Transcript()
+        run.see(pods[...3])
+        let older = run.machine.handle(copy: PodState(pods[0]), at: run.now)
+        _ = run.machine.handle(copy: PodState(pods[3]), at: run.now + .seconds(30))
+        run.hear(.done(pods[4]), after: 30)
+        #expect(older == nil && run.calls.last == .read && run.machine.call == .read)
     }
 
     @Test func `is left to others by a node that cannot reach it`() {
@@ -217,17 +232,17 @@ private func recorded(_ name: String) throws -> [Value] {
             meanings == [
                 "no Pod: missing", "same name: exists", "misspelt: refused", "invalid: refused",
                 "no right: refused",
-                "wrong token: unanswered", "patch of another uid: refused",
-                "deletion of another uid: unanswered", "quota: unanswered",
+                "wrong token: deferred", "patch of another uid: refused",
+                "deletion of another uid: deferred", "quota: deferred",
             ]
         )
     }
 
-    @Test func `fails when it is evicted, whatever its exit code`() throws {
+    @Test func `is lost when it is evicted, whatever its exit code`() throws {
         var run = Transcript()
         run.see(try recorded("evicted"))
-        let why = Self.failed("EvictionByEvictionAPI: Eviction API: evicting")
-        #expect(run.ending == .limited(.code(0), why))
+        let why = Reasons.endings.podDisrupted("EvictionByEvictionAPI: Eviction API: evicting")
+        #expect(run.ending == .disrupted(.code(0), why))
     }
 
     @Test func `is told by an event what its state does not say`() throws {

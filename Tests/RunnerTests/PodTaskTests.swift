@@ -54,7 +54,7 @@ import Vocabulary
     @Test(arguments: [true, false])
     func `is begun anew only if its gate was never opened`(isOpened: Bool) {
         var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
-        machine.isGateOpened = isOpened
+        machine.mayPodHaveStarted = isOpened
         let actions = machine.handle(
             .shutdown(grace: .zero),
             at: MonotonicInstant(sinceBoot: .zero)
@@ -66,7 +66,7 @@ import Vocabulary
     @Test(arguments: [RunMachine.Ending.vanished, .unreachable("away")])
     func `tells its node whether it is gone`(ending: RunMachine.Ending) {
         var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
-        machine.isGateOpened = true
+        machine.mayPodHaveStarted = true
         for event in [RunMachine.Event.granted, .started, .ended(ending)] {
             _ = machine.handle(event, at: MonotonicInstant(sinceBoot: .zero))
         }
@@ -86,9 +86,37 @@ import Vocabulary
         var task = PodTask(anyOf: PodSite.defaultName)
         task.successCodes = [3]
         task.startWithin = .seconds(7_200)
-        #expect(
-            PodState(try #require(PodPlan(task, for: .order(.pod(task))).manifest)).terms == task
-        )
+        var kept = task
+        kept.keepFailed = .seconds(60)
+        let pod = PodState(try #require(PodPlan(kept, for: .order(.pod(kept))).manifest))
+        #expect(pod.terms == task && pod.keepFailed == .seconds(60) && pod.droppedPartsNote == nil)
+    }
+
+    @Test func `knows its container after a webhook has dropped its marks`() throws {
+        var task = task
+        task.spec = ["containers": [["name": "a"], ["name": "b"]]]
+        task.container = "b"
+        let manifest = try #require(PodPlan(task, for: .order(.pod(task))).manifest)
+        let pod = PodState(manifest.with(["metadata": [:]]))
+        #expect(pod.container == "b")
+        #expect(pod.droppedPartsNote?.contains("finalizer, labels, annotations") == true)
+    }
+
+    @Test(arguments: [
+        (RunMachine.Ending.disrupted(.code(143), .relaying("evicted")), RunState.lost, false),
+        (.unread(.code(0), "away"), .failed, true), (.unread(.code(1), "away"), .failed, false),
+    ])
+    func `repeats only unfinished work`(ending: RunMachine.Ending, state: RunState, isFinal: Bool) {
+        var task = task
+        task.skipCodes = [143]
+        var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
+        let actions = [RunMachine.Event.granted, .started, .ended(ending)].flatMap {
+            machine.handle($0, at: MonotonicInstant(sinceBoot: .zero))
+        }
+        let found: RunState? =
+            if case .finish(let found, _, _) = actions.last { found } else { nil }
+        #expect(found == state && machine.forbidsRetry == isFinal)
+        #expect(machine.hasNoPod == (state == .lost))
     }
 
     @Test func `is refused with the advice of the rule's owner`() throws {

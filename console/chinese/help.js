@@ -277,6 +277,7 @@ export default {
   "The Pod's namespace, which the host rule must allow for the tenant.": '创建 Pod 的位置，须由主机规则允许该租户使用。',
   "The Pod's spec, as in Kubernetes.": 'Pod 的 spec，格式与 Kubernetes 相同。',
   "The container that supplies the run's log and outcome. By default, the first.": '以哪个容器的日志和结果作为运行的日志和结果。默认为第一个。',
+  'How long the Pod of a failed run is kept for inspection. By default, it is not.': '失败运行的 Pod 保留多久以供排查。默认不保留。',
   'How long the Pod may wait to start, such as for capacity or for its image.': 'Pod 最多可等待多久，例如等待资源或镜像。',
   "The Pod's labels.": 'Pod 的标签。',
   "The Pod's annotations.": 'Pod 的注解。',

@@ -807,6 +807,7 @@ export default {
   Starts: '启动次数',
   'Starts in the same minute as {0}. Add jitter to spread the load.': '与 {0} 在同一分钟启动。可用随机延迟错开。',
   'Starts per hour': '每小时启动数',
+  'Keep failed Pods': '保留失败的 Pod',
   'Startup timeout': '启动时限',
   State: '状态',
   Statement: '语句',

@@ -98,6 +98,7 @@ export const tasks = () => ({
       ['pod.spec', t`Pod spec`],
       ['pod.container', t`Container`],
       ['pod.start_within', t`Startup timeout`],
+      ['pod.keep_failed', t`Keep failed Pods`],
       ['pod.environment', t`Environment`],
       ['pod.labels', t`Pod labels`],
       ['pod.annotations', t`Annotations`],

@@ -15,8 +15,10 @@ import kubernetes
 from cluster import ROOT, Cluster, check, choose, eventually
 from cronjobs import SAMPLES, cron_job, without_own_marks
 from kubernetes import IMAGE, kubectl, pods
+from kubernetes_faults import admitted, outdated_webhook, stopped_kubelet
 
 NODES = ["n1", "n2", "n3"]
+POLITE = "trap 'exit 0' TERM; sleep 600 & wait"
 Document = dict[str, Any]
 
 
@@ -29,7 +31,7 @@ class Site:
         self.shared = control.folder / "shared"
         self.shared.mkdir()
         kubectl("-n", "shop", "create", "serviceaccount", "rota")
-        kubectl("-n", "shop", "create", "role", "rota", "--verb=create,get,list,patch,delete", "--resource=pods,pods/log,events")
+        kubectl("-n", "shop", "create", "role", "rota", "--verb=create,get,list,watch,patch,delete", "--resource=pods,pods/log,events")
         kubectl("-n", "shop", "create", "rolebinding", "rota", "--role=rota", "--serviceaccount=shop:rota")
         token = control.folder / "token"
         token.write_text(kubectl("-n", "shop", "create", "token", "rota", "--duration=24h"))
@@ -86,9 +88,13 @@ def box(name: str, script: str) -> Document:
     return {"name": name, "image": IMAGE, "command": ["sh", "-c", script]}
 
 
+def evict(pod: str) -> None:
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}}
+    kubectl("create", "--raw", f"/api/v1/namespaces/shop/pods/{pod}/eviction", "-f", "-", given=eviction)
+
+
 def ends(site: Site) -> None:
     soon = {"start_within": "20s"}
-    polite = "trap 'exit 0' TERM; sleep 600 & wait"
     cases = {
         "good": (site.job('printf "::set a=$A"', task={"environment": {"A": "$(ROTA_JOB)$$"}}), "succeeded", 0, ""),
         "bad": (site.job("exit 3"), "failed", 3, "exit 3"),
@@ -99,8 +105,8 @@ def ends(site: Site) -> None:
         "no-program": (site.job("", command=["/none"]), "failed", 128, "StartError"),
         "greedy": (site.job("sleep 2; tail /dev/zero", resources={"limits": {"memory": "32Mi"}}), "failed", 137, "OOMKilled"),
         "unprepared": (site.job("", {"initContainers": [box("first", "echo sorry; exit 4")]}), "failed", None, "first ended with exit 4"),
-        "sidecar": (site.job("", {"containers": [box("side", polite), box("main", "true")]}, {"container": "main"}), "succeeded", 0, ""),
-        "slow": (site.job(polite) | {"timeout": "15s"}, "timed-out", 0, "15s"),
+        "sidecar": (site.job("", {"containers": [box("side", POLITE), box("main", "true")]}, {"container": "main"}), "succeeded", 0, ""),
+        "slow": (site.job(POLITE) | {"timeout": "15s"}, "timed-out", 0, "15s"),
         "misspelt": (site.job("", imagee="a"), "failed", None, "imagee"),
         "elsewhere": (site.job("", task={"namespace": "default"}), "failed", None, "does not allow Pods in default/default"),
     }
@@ -111,13 +117,12 @@ def ends(site: Site) -> None:
         check(f"{name} ends as it should", (ended[name]["state"], ended[name]["code"]) == (state, code) and words in ended[name]["reason"])
     check("a variable arrives as it is written", ended["good"]["results"]["a"] == "$(ROTA_JOB)$$")
     check("the log is that of the init container that has failed", "sorry" in ended["unprepared"]["log"])
-    run = site.begin("deleted", polite)
+    run = site.begin("deleted", POLITE)
     kubectl("-n", "shop", "delete", "pod", "-l", f"rota/run={run}", "--wait=false")
     check("a Pod that somebody deletes has failed", "it was deleted" in site.end(run)["reason"])
-    run = site.begin("evicted", polite)
-    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": f"evicted-{run.lower()}"}}
-    kubectl("create", "--raw", f"/api/v1/namespaces/shop/pods/evicted-{run.lower()}/eviction", "-f", "-", given=eviction)
-    check("as has one that is evicted", "Eviction" in site.end(run)["reason"])
+    run = site.begin("evicted", POLITE)
+    evict(f"evicted-{run.lower()}")
+    check("an eviction is named", "Eviction" in site.end(run)["reason"])
     run = site.begin("killed", "sleep 600", kill_grace="2s")
     site.cluster.rota("kill", run, "--wait", "--yes")
     check("a kill is over when the container is", site.end(run)["code"] == 137)
@@ -205,6 +210,60 @@ def handovers(site: Site) -> None:
     cluster.testnet("start", node)
 
 
+def bad_kubelet(site: Site) -> None:
+    run = site.begin("silent", "sleep 600", timeout="20s", kill_grace="1s")
+    with stopped_kubelet(site.control):
+        words = "is stuck on the machine machine"
+        check("rota status names the machine", eventually(lambda: words in " ".join(site.cluster.rota("status", codes=range(10)).split())))
+        kubectl("-n", "shop", "delete", "pod", "-l", f"rota/run={run}", "--force", "--wait=false")
+        check("a forced deletion gives the run up", site.end(run)["state"] == "lost")
+
+
+def bad_quota(site: Site) -> None:
+    run = site.begin("quota", POLITE)
+    kubectl("-n", "shop", "create", "quota", "timed", "--hard=pods=0", "--scopes=Terminating")
+    eventually(lambda: not admitted(activeDeadlineSeconds=1))
+    site.cluster.rota("kill", run, "--wait", "--yes")
+    check("a Pod is killed although a quota forbids a deadline", site.end(run)["state"] == "killed")
+    check("and it never had one", not any("activeDeadlineSeconds" in pod["spec"] for pod in site.history("quota-")))
+    kubectl("-n", "shop", "delete", "quota", "timed")
+
+
+def bad_webhook(site: Site) -> None:
+    with outdated_webhook(site.control):
+        run = site.begin("hooked", "echo start >>/shared/hooked; until [ -e /shared/unhook ]; do sleep 0.2; done")
+    node = site.last(run)["node"]
+    site.cluster.rota("node", "drain", node, "--yes")
+    check("a Pod without its gate is handed on", eventually(lambda: site.last(run)["node"] != node))
+    site.cluster.rota("node", "undrain", node)
+    (site.shared / "unhook").touch()
+    check("and works once", site.end(run)["state"] == "succeeded" and (site.shared / "hooked").read_text() == "start\n")
+
+
+def bad_eviction(site: Site) -> None:
+    run = site.begin("spot", f"[ $ROTA_ATTEMPT = 1 ] || exit 0; {POLITE}", node_loss="retry(1)")
+    evict(f"spot-{run.lower()}")
+    check("an evicted Pod's run is lost", site.end(run)["state"] == "lost")
+    check("and node_loss repeats it", eventually(lambda: list(site.cluster.all("runs", job="spot", state="succeeded"))))
+
+
+def bad_drain(site: Site) -> None:
+    run = site.begin("drained", POLITE)
+    check("kubectl drain spares a working Pod", "evicting" not in kubectl("drain", "machine", "--timeout=60s", may_fail=True))
+    kubectl("drain", "machine", "--force", "--timeout=60s")
+    kubectl("uncordon", "machine")
+    check("a forced drain completes, and the run is lost", site.end(run)["state"] == "lost")
+
+
+def bad_sidecar(site: Site) -> None:
+    proxy = box("proxy", "echo bad credentials; echo denied >/dev/termination-log; exit 7")
+    proxy |= {"restartPolicy": "Always", "startupProbe": {"exec": {"command": ["false"]}}}
+    ended = site.end(site.start("crashside", site.job("", {"initContainers": [proxy]}, {"start_within": "25s", "keep_failed": "20s"})))
+    check("a run names its crashed sidecar", all(words in ended["reason"] for words in ("proxy", "exit 7", "denied")))
+    check("and has its last lines", "proxy | bad credentials" in ended["log"])
+    check("the Pod is kept", eventually(lambda: "rota/kept-until" in site.history("crashside-")[-1]["metadata"]["annotations"]))
+
+
 def faults(site: Site) -> None:
     cluster = site.cluster
     chance = random.Random(1)
@@ -258,7 +317,9 @@ def imports(site: Site) -> None:
 
 
 def main(*words: str) -> None:
-    parts = choose([ends, long_log, handovers, imports, faults], list(words), [faults])
+    os.environ["ROTA_TEST_TIMINGS"] = "overdue-work=4s"
+    bad_days = [bad_sidecar, bad_quota, bad_webhook, bad_eviction, bad_drain, bad_kubelet]
+    parts = choose([ends, long_log, handovers, imports, *bad_days, faults], list(words), [faults])
     kubernetes.enter_network()
     with kubernetes.running() as control, Cluster("postgres", nodes=len(NODES)) as cluster:
         site = Site(cluster, control)

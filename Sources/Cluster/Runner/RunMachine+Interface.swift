@@ -58,7 +58,7 @@ extension RunMachine {
                 skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task): leftovers = task.leftovers
             case .pod(let task):
-                // Kubernetes enforces the timeout, whichever node watches the Pod.
+                // The kubelet and `PodMachine` enforce the timeout, from the Pod's admission.
                 timeout = nil
                 // Kubernetes also sends KILL; the end is in doubt only after that.
                 grace = (task.grace ?? grace) + .seconds(5)
@@ -101,6 +101,10 @@ extension RunMachine {
         case abandoned(String)
         /// The system that ran the task stopped it at this time limit.
         case overdue(ExitStatus?, Duration)
+        /// Kubernetes evicted, preempted or turned away its Pod, through no fault of the job.
+        case disrupted(ExitStatus?, Reason)
+        /// Its container exited, but this error kept its log and results from being read.
+        case unread(ExitStatus, String)
         /// Its Pod is gone without an exit code.
         case vanished
         /// This node cannot reach the task, though another node may.

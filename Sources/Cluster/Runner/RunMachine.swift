@@ -51,12 +51,10 @@ package struct RunMachine: Equatable, Sendable {
     private var shutdownAt: MonotonicInstant?
     private var nextPoll: MonotonicInstant?
     private var ending: Ending?
-    /// Whether the run's Pod may have been allowed to start.
-    ///
-    /// A Pod is created with a Kubernetes scheduling gate, and cannot run until that is removed.
-    package var isGateOpened = false
+    /// Whether the run's Pod may have started, as ``PodMachine`` reports before each event.
+    package var mayPodHaveStarted = false
     /// Whether the run finished without a Pod that another node could take over, because the Pod
-    /// was never allowed to start or has vanished.
+    /// was never allowed to start, was evicted or has vanished.
     package private(set) var hasNoPod = false
     /// Whether all of the run's processes have exited.
     private var isTreeGone = false
@@ -71,6 +69,12 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     package var isFinished: Bool { phase == .finished }
+
+    /// Whether the run fails although its work has succeeded, so that a retry would repeat it.
+    var forbidsRetry: Bool {
+        guard case .unread(.code(let code), _) = ending else { return false }
+        return rules.verdict(forExitCode: code).0 == .succeeded
+    }
 
     /// Why Rota is ending the run, and the grace period that it allows.
     var cancellation: (reason: String, grace: Duration)? {
@@ -145,7 +149,7 @@ package struct RunMachine: Equatable, Sendable {
             return nil
         }
         phase = .finished
-        hasNoPod = !rules.isAdopted && !isGateOpened
+        hasNoPod = !rules.isAdopted && !mayPodHaveStarted
         let whole =
             hasNoPod
             ? Reasons.endings.nodeLeftBeforePod().adding(note: cause)
@@ -323,6 +327,7 @@ package struct RunMachine: Equatable, Sendable {
     private mutating func finish() -> [Action] {
         phase = .finished
         hasNoPod = ending == .vanished
+        if case .disrupted = ending { hasNoPod = true }
         let (state, reason) = verdict
         let isLostInApp = state == .lost && rules.isRemote
         let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
@@ -348,7 +353,8 @@ extension RunMachine {
 
     private var status: ExitStatus? {
         switch ending {
-        case .exit(let status), .limited(let status, _): status
+        case .exit(let status), .limited(let status, _), .unread(let status, _): status
+        case .disrupted(let status, _): status
         case .judged(let status, failure: _), .overdue(let status, _): status
         case .failed, .noRows, .reported, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
         }
@@ -359,7 +365,9 @@ extension RunMachine {
         switch ending {
         case .reported(let state, _): state == .lost ? .handlerSilent : nil
         case .abandoned, .vanished, .unreachable: .serverSilent
-        case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, nil: nil
+        case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, .disrupted, .unread,
+            nil:
+            nil
         }
     }
 
@@ -368,7 +376,8 @@ extension RunMachine {
         switch ending {
         case .cancelled, .judged: true
         case .reported(let state, _): state != .lost
-        case .exit, .limited, .failed, .noRows, .abandoned, .overdue, .vanished, .unreachable, nil:
+        case .exit, .limited, .failed, .noRows, .abandoned, .overdue, .vanished, .unreachable,
+            .disrupted, .unread, nil:
             false
         }
     }
@@ -393,7 +402,7 @@ extension RunMachine {
             let note = Reasons.endings.termIgnored(givenGrace ?? rules.grace)
             return (state(for: stop), reason(for: stop).adding(note: note))
         }
-        if let status, rules.skips.contains(status) {
+        if let status, rules.skips.contains(status), !hasNoPod {
             return (.skipped, Reasons.endings.nothingToDo(status.description))
         }
         return switch ending {
@@ -404,6 +413,9 @@ extension RunMachine {
         case .reported(let state, let why): (state, why)
         case .overdue(_, let limit): (.timedOut, reason(for: .timeout(limit)))
         case .vanished: (.lost, Reasons.endings.podGone())
+        case .disrupted(_, let why): (.lost, why)
+        case .unread(let status, let why):
+            (.failed, Reasons.endings.podLogUnread(status.description, why))
         case .cancelled(let why): (.lost, why)
         case .unreachable(let why): (.lost, .relaying(why))
         case .limited(_, let why), .failed(let why): (.failed, why)

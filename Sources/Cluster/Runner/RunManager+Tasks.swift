@@ -71,16 +71,16 @@ extension RunManager {
         let order = context.order
         let cluster = try SpawnError.forbidding { try context.host.rule.permit(task.site) }
         let filled = try TaskVariables.filling(task, of: order.spec, with: context.values)
-        let api = PodAPI(cluster, namespace: task.site.namespace, through: http)
-        return PodRun(PodPlan(filled, for: order), at: api, in: context) { [weak self] in
-            await self?.letPodStart(order) ?? false
+        let watch = podWatches.watch(of: task.site, in: cluster, log: log)
+        return PodRun(PodPlan(filled, for: order), watch: watch, in: context) { [weak self] in
+            await self?.ifOwned(order, $0) ?? false
         }
     }
 
-    /// Whether the Pod of `order` may start now; if so, its run is never reported as unstarted.
-    private func letPodStart(_ order: RunOrder) -> Bool {
-        guard isTrusted(order), runs[order.grant.run] != nil else { return false }
-        runs[order.grant.run]?.machine.isGateOpened = true
+    /// Calls `begin` if the Pod of `order` may start now, and returns whether it did.
+    private func ifOwned(_ order: RunOrder, _ begin: @Sendable () -> Void) -> Bool {
+        guard isTrusted(order), !isStopping, runs[order.grant.run] != nil else { return false }
+        begin()
         return true
     }
 

@@ -50,6 +50,7 @@ package actor RunManager: EventLoopActor {
     package nonisolated let loop: EventLoop
     let sink: any LogSink
     let http: any HTTPSending
+    let podWatches: PodWatches
     let host: TaskHost
     let sqlChildren: SQLChildren
     let journal: RunJournal
@@ -131,6 +132,7 @@ package actor RunManager: EventLoopActor {
         self.loop = loop
         self.sink = sink
         self.http = http
+        podWatches = PodWatches(through: http)
         self.host = host
         sqlChildren = SQLChildren(program: host.sqlProgram, on: loop)
         self.log = log
@@ -257,6 +259,10 @@ package actor RunManager: EventLoopActor {
         await poll(until: end) { waiting.isEmpty }
         isStopping = true
         while !waiting.isEmpty { startNext() }
+        // Only the response to its creation shows whether another Pod may replace a Pod.
+        await poll(until: SystemClock.monotonic + .seconds(5)) {
+            !runs.values.contains { ($0.task as? PodRun)?.isCreating == true }
+        }
         let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
         for run in active { handle(.shutdown(grace: remaining), for: run) }
         await withCheckedContinuation { continuation in
@@ -307,6 +313,12 @@ package actor RunManager: EventLoopActor {
 
     /// Passes `event` to a run's state machine and performs the resulting actions.
     func handle(_ event: RunMachine.Event, for run: RunID) {
+        if let entry = runs[run], case .pod = entry.order.spec.task, let pod = entry.task as? PodRun
+        {
+            // The node repeats this request every second.
+            if event == .handOver, pod.isCreating { return }
+            entry.machine.mayPodHaveStarted = pod.mayHaveStarted
+        }
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in runs[run]?.machine.handle(event, at: SystemClock.monotonic) ?? [] {
             switch action {
@@ -414,6 +426,7 @@ package actor RunManager: EventLoopActor {
             addNote("the result \(name) \(loss.reason.text)", in: run)
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
+        if state == .failed, entry.machine.forbidsRetry { report.retry = .never }
         if entry.lease?.isInherited == true {
             addNote(state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }

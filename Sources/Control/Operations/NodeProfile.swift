@@ -12,12 +12,15 @@ package struct NodeProfile: Document {
         Field(stored: "tags", \.tags, .map(of: .anyText, count: .max)),
         Field(stored: "draining", \.isDraining, .flag),
         Field(stored: "stuck", \.stuckPods, .map(of: .anyText, count: .max)),
+        Field(stored: "blocked", \.blockedPods, .map(of: .anyText, count: .max)),
     ])
 
     package var tags: [String: String] = [:]
     package var isDraining = false
     /// The Kubernetes node of each Pod that should have ended, keyed by run id.
     package var stuckPods: [String: String] = [:]
+    /// The error of each Pod whose requests keep failing, keyed by run id.
+    package var blockedPods: [String: String] = [:]
 
     fileprivate static func key(of session: SessionID) -> String {
         LedgerKind.nodeProfile.key("\(session.rawValue)")

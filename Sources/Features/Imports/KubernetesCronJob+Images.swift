@@ -1,5 +1,6 @@
 // Imports Kubernetes CronJobs as Pod or container tasks, which keep their images.
 
+internal import Manifests
 internal import Vocabulary
 
 extension KubernetesCronJob {
@@ -23,11 +24,22 @@ extension KubernetesCronJob {
         if it[job + "completionMode"] == "Indexed", it.job.spec["shards"] == nil {
             it.set("pod.environment.JOB_COMPLETION_INDEX", "0")
         }
+        let annotations = it[job + "template.metadata.annotations"]
+        if let name = annotations?["kubectl.kubernetes.io/default-container"],
+            it[pod + "containers"]?.array?.contains(where: { $0["name"] == name }) == true
+        {
+            it.set("pod.container", name)
+        }
+        let main = it.job.spec.text(at: "pod.container").map { "container \($0.sanitized)" }
         it.markLost(
             [pod + "containers.1"],
             .outcome,
-            "the run ends when the first container exits; set pod.container to choose another"
+            """
+            the run ends when the \(main ?? "first container") exits; set pod.container to choose \
+            another
+            """
         )
+        readDisruptionPolicy(&it)
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
         if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
             it.markChanged(
@@ -35,6 +47,29 @@ extension KubernetesCronJob {
                 .variables,
                 "the Pod reads a label that only a Kubernetes Job sets"
             )
+        }
+    }
+
+    /// Sets `node_loss` to what the Job does after an eviction, which by default is to retry.
+    private static func readDisruptionPolicy(_ it: inout Translation) {
+        func isDisruption(_ condition: Value) -> Bool {
+            condition["type"] == "DisruptionTarget" && condition["status"] ?? "True" == "True"
+        }
+        let path = job + "podFailurePolicy"
+        let rules = it[path]?.items("rules") ?? []
+        let rule = rules.first { $0.items("onPodConditions").contains(where: isDisruption) }
+        let most = Limits.nodeLossRetries.upperBound
+        let count =
+            switch rule?.text("action") ?? "Count" {
+            case "Ignore": most
+            case "Count": min(most, it.job.spec["retries"]?.count("limit") ?? 0)
+            default: 0
+            }
+        it.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
+        if rules.count == 1, rule?.items("onPodConditions").allSatisfy(isDisruption) == true {
+            it.markMapped(path, to: SpecPath.nodeLoss)
+        } else {
+            it.markLost([path], .outcome, "only a rule for DisruptionTarget is imported")
         }
     }
 

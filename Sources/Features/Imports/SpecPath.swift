@@ -11,6 +11,7 @@ enum SpecPath {
     static let lastDay = ScheduleRules.name(of: \.bounds.last)
     static let cooldown = FlowSpec.name(of: \.cooldown)
     static let catchUpWindow = JobSpec.name(of: \.catchUpWindow)
+    static let nodeLoss = JobSpec.name(of: \.nodeLoss)
     static let killGrace = JobSpec.name(of: \.killGrace)
     static let startDeadline = JobSpec.name(of: \.startDeadline)
     static let backoffLimit = "retries." + RetryPolicy.name(of: \.backoffLimit)

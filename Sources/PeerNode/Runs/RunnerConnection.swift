@@ -134,6 +134,7 @@ package actor RunnerConnection: EventLoopActor {
             || version < 4 && (order.spec.hasNewerNames || order.spec.hasSignatureOrFinalStatuses)
             || version < 4 && order.spec.hasNewerContainerFields
             || version < 4 && order.spec.hasMultilineParameters
+            || version < 4 && order.spec.pod?.keepFailed != nil
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is from an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))

@@ -31,6 +31,10 @@ package final class OverdueReasons: Catalogue {
         "overdue-pod",
         "the Pod of run {run} is stuck on the machine {machine}; see rota why {job}"
     )
+    package let podRequest = Sentence<RunID, String, String>(
+        "overdue-pod-request",
+        "requests to Kubernetes for run {run} keep failing ({why}); see rota why {job}"
+    )
     package let missingPing = PlainSentence(
         "overdue-ping",
         """

@@ -17,6 +17,8 @@ package struct Obligation: Sendable {
         case takeover(RunID)
         /// Complete the deletion of a Pod that Kubernetes is terminating.
         case podDeletion(RunID, machine: String)
+        /// Complete a request about a Pod, which keeps failing.
+        case podRequest(RunID, error: String)
         /// Record a failed run for a job whose pings have stopped.
         case missingPing(UID)
         /// Start the runs that were missed during a maintenance window.
@@ -49,6 +51,7 @@ package struct Obligation: Sendable {
         editedAt: Instant,
         isOrphaned: Bool,
         stuckOn machine: String? = nil,
+        blockedBy error: String? = nil,
         by cutoff: Instant
     ) {
         let grace = spec.pod?.grace ?? spec.killGrace
@@ -59,6 +62,8 @@ package struct Obligation: Sendable {
             work = .takeover(run.id)
         } else if let machine {
             work = .podDeletion(run.id, machine: machine)
+        } else if let error {
+            work = .podRequest(run.id, error: error)
         } else if let kill = run.kill, kill.requestedAt + (kill.grace ?? grace) <= cutoff {
             work = .kill(run.id)
         } else if let timeout, max(run.claimedAt, editedAt) + (timeout + grace) <= cutoff {
@@ -72,11 +77,12 @@ package struct Obligation: Sendable {
     var run: RunID? {
         switch work {
         case .kill(let run), .timeout(let run), .takeover(let run), .podDeletion(let run, _): run
+        case .podRequest(let run, _): run
         case .scheduledTime, .start, .missingPing, .catchUp: nil
         }
     }
 
-    /// The key for tracking time overdue; a run's kill, timeout and Pod deletion share one.
+    /// The key for tracking time overdue; a run's kill, timeout and Pod requests share one.
     var identity: Work { if case .takeover = work { work } else { run.map(Work.kill) ?? work } }
 
     /// How much longer than usual this work may stay undone before it raises an incident.
@@ -94,6 +100,7 @@ package struct Obligation: Sendable {
         case .timeout(let run): texts.timeout(run, job.name)
         case .takeover(let run): texts.takeover(run)
         case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name)
+        case .podRequest(let run, let error): texts.podRequest(run, error, job.name)
         case .missingPing: texts.missingPing()
         case .catchUp(let window): texts.catchUp(window, cause)
         }

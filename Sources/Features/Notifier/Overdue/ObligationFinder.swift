@@ -158,6 +158,7 @@ struct ObligationFinder {
                     editedAt: record?.updatedAt ?? .epoch,
                     isOrphaned: !living.contains(run.session),
                     stuckOn: profiles[run.session]?.stuckPods[run.id.text],
+                    blockedBy: profiles[run.session]?.blockedPods[run.id.text],
                     by: cutoff
                 )
                 // A run keeps its timeout when its job is edited or deleted.

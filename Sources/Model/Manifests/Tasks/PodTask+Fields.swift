@@ -55,6 +55,13 @@ extension PodTask: Document {
             help: "How long the Pod may wait to start, such as for capacity or for its image.",
             example: "30m"
         ),
+        Field(
+            "keep_failed",
+            \.keepFailed,
+            .duration(in: Limits.podWait),
+            help: "How long the Pod of a failed run is kept for inspection. By default, it is not.",
+            example: "1h"
+        ),
         environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),
     ]
 

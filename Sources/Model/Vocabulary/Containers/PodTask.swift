@@ -36,12 +36,16 @@ package struct PodTask: Hashable, ProgramTask {
     /// The key of the run result that names the Pod's Kubernetes node, set when that node is late
     /// in confirming that the Pod has ended.
     package static let stuckResult = "stuck_on"
+    /// The key of the run result that says why a request that the run needs keeps failing.
+    package static let blockedResult = "rota_blocked"
 
     package var site = PodSite()
     /// The container that supplies the run's log and outcome; `nil` for the first.
     package var container: String?
     /// How long the Pod may wait while none of its containers is running.
     package var startWithin = Duration.seconds(300)
+    /// How long the Pod of a failed run is kept; `nil` deletes it at once.
+    package var keepFailed: Duration?
     /// Kubernetes' `PodSpec`.
     package var spec: Value = [:]
     package var labels: [String: String] = [:]

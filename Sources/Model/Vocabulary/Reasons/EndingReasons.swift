@@ -43,6 +43,14 @@ package final class EndingReasons: Catalogue {
         "its Pod has not started within {limit}: {why}"
     )
     package let podFailed = Sentence<String>("pod-failed", "its Pod has failed: {why}")
+    package let podDisrupted = Sentence<String>(
+        "pod-disrupted",
+        "Kubernetes has evicted its Pod or turned it away: {why}"
+    )
+    package let podLogUnread = Sentence<String, String>(
+        "pod-log-unread",
+        "its container ended with {status}, but its log and results could not be read: {why}"
+    )
     package let podGone = PlainSentence(
         "pod-gone",
         "its Pod is gone or out of reach, and nobody has seen it end"

@@ -29,6 +29,9 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
+    /// The code of the reason without the notes that were added to it.
+    package var mainCode: String { (splittingNote?.reason ?? self).code }
+
     /// The main reason and the notes after it; `nil` if there are no notes.
     private var splittingNote: (reason: Self, note: Self)? {
         guard code == Reasons.general.withNote.code,

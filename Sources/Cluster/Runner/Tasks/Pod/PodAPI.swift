@@ -2,8 +2,10 @@
 
 internal import Documents
 internal import HTTPClient
+internal import Messages
 internal import Platform
-internal import Vocabulary
+internal import Synchronization
+package import Vocabulary
 
 /// Kubernetes' response to a request about one Pod.
 enum PodResponse: Equatable, Sendable {
@@ -11,9 +13,9 @@ enum PodResponse: Equatable, Sendable {
     case exists, missing
     /// The request had no effect, and would be rejected again.
     case refused(String)
-    /// The request is worth retrying, as after a timeout or an exceeded quota.
-    ///
-    /// It may nevertheless have taken effect, or may do so later.
+    /// The request had no effect, but is worth retrying, as after an exceeded quota.
+    case deferred(String)
+    /// The request may have taken effect, or may do so later.
     case unanswered(String)
 
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
@@ -26,7 +28,8 @@ enum PodResponse: Equatable, Sendable {
                 .done(body)
             case 404 where isOfPod: .missing
             case 409 where body["reason"] == "AlreadyExists": .exists
-            case 403 where message.contains("exceeded quota"): .unanswered(message)
+            case 403 where message.contains("exceeded quota"): .deferred(message)
+            case 401, 409, 429: .deferred(message)
             case 400, 403, 404, 413, 422: .refused(message)
             default: .unanswered(message)
             }
@@ -37,7 +40,8 @@ enum PodResponse: Equatable, Sendable {
         switch self {
         case .done(let document): document
         case .exists, .missing: .null
-        case .refused(let why), .unanswered(let why): throw PodAPI.Failure(message: why)
+        case .refused(let why), .deferred(let why), .unanswered(let why):
+            throw PodAPI.Failure(message: why)
         }
     }
 }
@@ -45,15 +49,28 @@ enum PodResponse: Equatable, Sendable {
 /// The Pods of one namespace.
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod, "Operations".
-package struct PodAPI: Sendable {
+package final class PodAPI: Sendable {
     /// Why Pods could not be listed or removed.
-    package struct Failure: Error {
+    package struct Failure: Error, CustomStringConvertible {
         package let message: String
+        package var description: String { message }
     }
 
-    private let cluster: KubernetesCluster
+    private static let ownPods = "?labelSelector=" + PodLabel.run
+    private static let expiry: Value = [
+        "op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1,
+    ]
+    private static let responseBytes = 64 << 20
+    /// The time limit of requests whose responses only explain something.
+    private static let shortTimeout = Duration.seconds(5)
+
+    let cluster: KubernetesCluster
     private let url: String
     private let http: any HTTPSending
+    /// The time before which Kubernetes has asked for no requests, and its reason.
+    private let hold = Mutex<(until: MonotonicInstant, why: String)?>(nil)
+    /// When ``probe()`` last succeeded.
+    private let probedAt = Mutex<MonotonicInstant?>(nil)
 
     package init(_ cluster: KubernetesCluster, namespace: String, through http: any HTTPSending) {
         let slash = cluster.address.hasSuffix("/") ? "" : "/"
@@ -62,14 +79,69 @@ package struct PodAPI: Sendable {
         url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/"
     }
 
-    /// A page of the Pods created by any Rota cluster; `next` is empty on the last page.
-    package func list(
-        from cursor: String = "",
-        limit: Int = 100
-    ) async throws(Failure) -> (pods: [PodState], next: String) {
-        let query = "?labelSelector=\(PodLabel.run)&limit=\(limit)&continue="
-        let page = try await send("GET", query + TaskTemplate.escapedForURL(cursor)).document()
-        return (page.items("items").map(PodState.init), page.text(at: "metadata.continue") ?? "")
+    /// Checks that Pods can be listed; a success is remembered for 15 seconds.
+    package func probe() async throws(Failure) {
+        let now = SystemClock.monotonic
+        if let last = probedAt.withLock(\.self), now < last + .seconds(15) { return }
+        _ = try await send("GET", Self.ownPods + "&limit=1").document()
+        probedAt.withLock { $0 = now }
+    }
+
+    /// Lists the Pods created by any Rota cluster, with the version from which to watch them.
+    package func listPods() async throws(Failure) -> (items: [Value], version: String?) {
+        var items: [Value] = []
+        var cursor = ""
+        while true {
+            let query = Self.ownPods + "&limit=250&continue=" + TaskTemplate.escapedForURL(cursor)
+            let page = try await send("GET", query).document()
+            items += page.items("items")
+            cursor = page.text(at: "metadata.continue") ?? ""
+            if cursor.isEmpty { return (items, page.text(at: "metadata.resourceVersion")) }
+        }
+    }
+
+    /// Passes on the type and object of each change after `version`, for up to a minute.
+    func watch(from version: String, receive: (String, Value) -> Void) async throws(Failure) {
+        let seconds = Int.random(in: 40...55)
+        let query =
+            "&watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion="
+            + TaskTemplate.escapedForURL(version)
+        // The changes are parsed here, so that they do not hold up the HTTP client's thread.
+        let (chunks, sender) = AsyncStream<[UInt8]>.makeStream()
+        let transfer = Task { () -> Failure? in
+            defer { sender.finish() }
+            do throws(Failure) {
+                try await stream(Self.ownPods + query, within: .seconds(seconds + 5)) {
+                    sender.yield($0)
+                }
+            } catch { return error }
+            return nil
+        }
+        defer { transfer.cancel() }
+        var line: [UInt8] = []
+        for await chunk in chunks {
+            var rest = chunk[...]
+            while let end = rest.firstIndex(of: 0x0A) {
+                let bytes = exchange(&line, with: []) + rest[..<end]
+                rest = rest[(end + 1)...]
+                let change = ifValid { try JSON.parse(bytes, limit: Self.responseBytes) }
+                guard let change, let object = change["object"] else {
+                    throw Failure(message: "the response is not a watch of Pods")
+                }
+                receive(change.text("type"), object)
+            }
+            line += rest
+            if line.count > Self.responseBytes { throw Failure(message: "a Pod is too large") }
+        }
+        if let failure = await transfer.value { throw failure }
+    }
+
+    /// Lists the warning events of the Pod `uid`, or of all Pods; only they show mount failures.
+    func warnings(of uid: String? = nil) async throws(Failure) -> [Value] {
+        let selector = "type=Warning,involvedObject." + (uid.map { "uid=" + $0 } ?? "kind=Pod")
+        let query = "?fieldSelector=" + TaskTemplate.escapedForURL(selector)
+        return try await send("GET", query, of: "events", within: Self.shortTimeout).document()
+            .items("items")
     }
 
     /// Reads the Pod `name`, or returns a blank state if it does not exist.
@@ -79,23 +151,31 @@ package struct PodAPI: Sendable {
 
     /// Deletes `pod`, which stops whatever still runs in it, and removes Rota's finalizer.
     package func remove(_ pod: PodState) async throws(Failure) {
-        if !pod.isDeleted { _ = try await delete(pod.name, pod.uid, grace: nil).document() }
-        guard let index = pod.finalizer else { return }
-        let steps = removal(of: .string(PodLabel.finalizer), at: "/metadata/finalizers/\(index)")
+        var pod = pod
+        if !pod.isDeleted {
+            pod = PodState(try await delete(pod.name, pod.uid, grace: nil).document())
+        }
+        guard pod.finalizer != nil else { return }
+        _ = try await patch(pod.name, pod.uid, finalizerRemoval(from: pod)).document()
+    }
+
+    /// Leaves `pod` for inspection until `end`, with its sidecars stopped and without a finalizer.
+    package func keep(_ pod: PodState, until end: Instant) async throws(Failure) {
+        let annotations = pod.annotations.with([PodLabel.keptUntil: .of(end)])
+        let mark: Value = ["op": "add", "path": "/metadata/annotations", "value": annotations]
+        let steps = [mark] + (pod.isFinished ? [] : [Self.expiry]) + finalizerRemoval(from: pod)
         _ = try await patch(pod.name, pod.uid, steps).document()
     }
 
     func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodResponse {
         switch call {
         case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
-        case .read: return await withWarning(send("GET", "/" + plan.name))
+        case .read: return await send("GET", "/" + plan.name)
         case .openGate(let uid, let index):
             let gate: Value = ["name": .string(PodLabel.gate)]
             let steps = removal(of: gate, at: "/spec/schedulingGates/\(index)")
             return await patch(plan.name, uid, steps)
-        case .expire(let uid):
-            let step: Value = ["op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1]
-            return await patch(plan.name, uid, [step])
+        case .expire(let uid): return await patch(plan.name, uid, [Self.expiry])
         case .delete(let uid, let grace):
             return await delete(plan.name, uid, grace: grace)
         }
@@ -108,32 +188,37 @@ package struct PodAPI: Sendable {
         since: String?,
         isFollowed: Bool,
         through valve: TransferFlowControl,
-        receive: @escaping @Sendable (HTTPStreamEvent) -> Void
+        receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) {
         var query =
             "?timestamps=true&follow=\(isFollowed)&container="
             + TaskTemplate.escapedForURL(container)
         if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
-        var call = try request("GET", "pods/\(pod)/log" + query)
         // A connection may die silently.
-        call.timeout = .seconds(isFollowed ? 600 : 120)
-        call.maximumResponse = .max
-        call.flowControl = valve
-        do { try await http.stream(call, receive: receive) } catch {
-            throw Failure(message: "\(error)")
-        }
+        let path = "/\(pod)/log" + query
+        try await stream(path, within: .seconds(600), through: valve, receive: receive)
     }
 
-    /// Adds the Pod's last warning event, if Rota may list events; only they show mount failures.
-    private func withWarning(_ response: PodResponse) async -> PodResponse {
-        guard case .done(let pod) = response, case let state = PodState(pod),
-            state.waitsWithoutReason
-        else { return response }
-        let selector = TaskTemplate.escapedForURL("type=Warning,involvedObject.uid=" + state.uid)
-        guard case .done(let list) = await send("GET", "?fieldSelector=" + selector, of: "events"),
-            let event = list.items("items").last
-        else { return response }
-        return .done(pod.with([PodState.warningField: event]))
+    /// Reads the end of a container's log; after a restart, that of the process that ended.
+    func lastLines(
+        of container: PodDocument.Container,
+        in pod: String
+    ) async throws(Failure) -> [String] {
+        let isRestarted = container.isRunning && container.hasEndedBefore
+        let path =
+            "/\(pod)/log?tailLines=20&limitBytes=16384&previous=\(isRestarted)&container="
+            + TaskTemplate.escapedForURL(container.name)
+        let text = Mutex<[UInt8]>([])
+        try await stream(path, within: Self.shortTimeout) { bytes in
+            text.withLock { $0 += bytes.prefix(16_384 - $0.count) }
+        }
+        return text.withLock(\.self).split(separator: 0x0A)
+            .map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    private func finalizerRemoval(from pod: PodState) -> [Value] {
+        guard let index = pod.finalizer else { return [] }
+        return removal(of: .string(PodLabel.finalizer), at: "/metadata/finalizers/\(index)")
     }
 
     private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodResponse {
@@ -160,20 +245,74 @@ package struct PodAPI: Sendable {
         _ method: String,
         _ path: String,
         _ body: Value? = nil,
-        of kind: String = "pods"
+        of kind: String = "pods",
+        within timeout: Duration = .seconds(30)
     ) async -> PodResponse {
+        var call: HTTPCall
         do {
-            var call = try request(method, kind + path)
-            let type = method == "PATCH" ? "json-patch+json" : "json"
-            call.headers.append(("Content-Type", "application/" + type))
-            call.body = body.map { JSON.bytes($0) } ?? []
-            let response = try await http.send(call)
-            let document =
-                ifValid { try JSON.parse(response.body, limit: call.maximumResponse) } ?? .null
-            return PodResponse(status: response.status, body: document)
-        } catch {
-            return .unanswered((error as? Failure)?.message ?? "\(error)")
+            try checkHold()
+            call = try request(method, kind + path)
+        } catch { return .deferred(error.message) }
+        let type = method == "PATCH" ? "json-patch+json" : "json"
+        call.headers.append(("Content-Type", "application/" + type))
+        call.body = body.map { JSON.bytes($0) } ?? []
+        call.timeout = timeout
+        call.maximumResponse = Self.responseBytes
+        do { return classify(try await http.send(call)) } catch {
+            return error.kind.isBeforeSending ? .deferred("\(error)") : .unanswered("\(error)")
         }
+    }
+
+    /// Passes on the body of a successful response, and throws the message of any other.
+    private func stream(
+        _ path: String,
+        within timeout: Duration,
+        through valve: TransferFlowControl? = nil,
+        receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws(Failure) {
+        try checkHold()
+        var call = try request("GET", "pods" + path)
+        call.timeout = timeout
+        call.maximumResponse = .max
+        call.flowControl = valve
+        let response = Mutex(HTTPClientResponse(status: 0, headers: [], body: []))
+        do {
+            try await http.stream(call) { event in
+                switch event {
+                case .head(let status, let headers):
+                    response.withLock { $0 = .init(status: status, headers: headers, body: []) }
+                case .chunk(let bytes) where response.withLock(\.status) == 200: receive(bytes)
+                case .chunk(let bytes):
+                    response.withLock {
+                        let body = Array(($0.body + bytes).prefix(16_384))
+                        $0 = .init(status: $0.status, headers: $0.headers, body: body)
+                    }
+                }
+            }
+        } catch { throw Failure(message: "\(error)") }
+        let ended = response.withLock(\.self)
+        guard ended.status != 200 else { return }
+        _ = try classify(ended).document()
+        throw Failure(message: "HTTP \(ended.status)")
+    }
+
+    /// Classifies `response`, and obeys its `Retry-After` for up to five minutes.
+    private func classify(_ response: HTTPClientResponse) -> PodResponse {
+        if response.status >= 429, let header = response.header("retry-after"),
+            let wait = Duration(retryAfter: header, at: SystemClock.wall)
+        {
+            let until = SystemClock.monotonic + min(max(.zero, wait), .seconds(300))
+            let why = "Kubernetes has asked Rota to wait (HTTP \(response.status))"
+            hold.withLock { $0 = (max(until, $0?.until ?? until), why) }
+        }
+        let document = ifValid { try JSON.parse(response.body, limit: Self.responseBytes) }
+        return PodResponse(status: response.status, body: document ?? .null)
+    }
+
+    /// Fails instead of waiting, so that deadlines are kept and no start is sent late.
+    private func checkHold() throws(Failure) {
+        guard let hold = hold.withLock(\.self), SystemClock.monotonic < hold.until else { return }
+        throw Failure(message: hold.why)
     }
 
     private func request(_ method: String, _ path: String) throws(Failure) -> HTTPCall {

@@ -18,6 +18,8 @@ struct PodDocument: Equatable, Sendable {
         var name: String { value.text("name") }
         var namespace: String { value.text("namespace") }
         var uid: String { value.text("uid") }
+        var version: UInt64? { UInt64(value.text("resourceVersion")) }
+        var annotations: Value { value["annotations"] ?? [:] }
         var finalizers: [String] { value.items("finalizers").map { $0.string ?? "" } }
         var createdAt: Instant? { value["creationTimestamp"]?.instant }
         var deletionGrace: Duration? { value.seconds("deletionGracePeriodSeconds") }
@@ -39,6 +41,13 @@ struct PodDocument: Equatable, Sendable {
         var grace: Duration { value.seconds("terminationGracePeriodSeconds") ?? .seconds(30) }
         /// The name of its Node in Kubernetes; empty while it has none.
         var machine: String { value.text("nodeName").sanitized.truncated(to: 253) }
+        /// The names of the containers that have the environment variable `name`.
+        func containers(withVariable name: String) -> [String] {
+            value.items("containers").filter {
+                $0.items("env").contains { $0.text("name") == name }
+            }
+            .map { $0.text("name") }
+        }
         /// The init containers that keep running alongside the others.
         var sidecars: [String] {
             value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
@@ -50,6 +59,7 @@ struct PodDocument: Equatable, Sendable {
         let value: Value
 
         var hasFailed: Bool { value["phase"] == "Failed" }
+        var hasSucceeded: Bool { value["phase"] == "Succeeded" }
         var statusReason: StatusReason { StatusReason(value) }
         var startedAt: Instant? { value["startTime"]?.instant }
         var initContainers: [Container] { value.items("initContainerStatuses").map(Container.init) }
@@ -73,7 +83,16 @@ struct PodDocument: Equatable, Sendable {
         var image: String { value.text("imageID") }
         var wait: StatusReason? { value["state"]?["waiting"].map(StatusReason.init) }
         var isRunning: Bool { value["state"]?["running"] != nil }
-        var hasEndedBefore: Bool { value["lastState"]?["terminated"] != nil }
+        var formerEnd: End? { value["lastState"]?["terminated"].map(End.init) }
+        var hasEndedBefore: Bool { formerEnd != nil }
+        var hasRun: Bool { isRunning || end != nil || hasEndedBefore }
+        /// The container's name and state, with its exit code and termination message.
+        var summary: String {
+            let waiting = wait.map { "is waiting (\($0.text))" } ?? "is in an unknown state"
+            let state = end?.summary ?? (isRunning ? "is running" : waiting)
+            return "the container \(name.sanitized) \(state)"
+                + (formerEnd.map { ", and earlier " + $0.summary } ?? "")
+        }
         var end: End? {
             let reported = value["state"]?["terminated"].map(End.init)
             // A kubelet makes up an exit code for a container that it does not know.
@@ -86,6 +105,11 @@ struct PodDocument: Equatable, Sendable {
         let value: Value
 
         var exitCode: Int32 { Int32(clamping: value.count("exitCode") ?? -1) }
+        var summary: String {
+            // Kubernetes allows a termination message of 4 KiB.
+            let text = StatusReason(value, limit: 4_200).text
+            return "ended with exit \(exitCode)" + (text.isEmpty ? "" : " (\(text))")
+        }
         var time: Instant { value["finishedAt"]?.instant ?? .epoch }
         var statusReason: StatusReason { StatusReason(value) }
     }
@@ -103,17 +127,22 @@ struct PodDocument: Equatable, Sendable {
             case statusUnknown = "ContainerStatusUnknown"
             case deadlineExceeded = "DeadlineExceeded"
             case evicted = "Evicted"
+            case unscheduled = "FailedScheduling"
+            case missingDNS = "MissingClusterDNS"
+            case shortenedDNS = "DNSConfigForming"
         }
 
         let code: Code?
         /// The reason and message together, sanitized for quoting.
         let text: String
 
-        init(_ value: Value) {
+        init(_ value: Value) { self.init(value, limit: 600) }
+
+        init(_ value: Value, limit: Int) {
             let reason = value.text("reason")
             code = Code(rawValue: reason)
             text = [reason, value.text("message")].filter { !$0.isEmpty }
-                .joined(separator: ": ").sanitized.truncated(to: 600)
+                .joined(separator: ": ").sanitized.truncated(to: limit)
         }
     }
 }

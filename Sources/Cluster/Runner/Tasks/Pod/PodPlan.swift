@@ -14,6 +14,10 @@ enum PodLabel {
     static let container = "kubectl.kubernetes.io/default-container"
     /// The annotation with the start timeout and exit codes, for a node that adopts the Pod.
     static let terms = "rota/terms"
+    /// The annotation with `keep_failed`, which release 0.3.0 could not read among the terms.
+    static let keepFailed = "rota/keep-failed"
+    /// The annotation with the time after which any node deletes a Pod that was kept.
+    static let keptUntil = "rota/kept-until"
     /// The scheduling gate that holds the Pod until its creator confirms that it still has the run.
     static let gate = "rota/start"
     /// The finalizer that preserves the Pod's exit code until the store has recorded it.
@@ -23,12 +27,12 @@ enum PodLabel {
 /// A run's Pod, by name and as a manifest.
 struct PodPlan: Sendable {
     let name: String
-    let startWithin: Duration
+    let task: PodTask
     /// The manifest; `nil` if an earlier run created the Pod, which must not be created again.
     let manifest: Value?
 
     init(_ task: PodTask, for order: RunOrder) {
-        startWithin = task.startWithin
+        self.task = task
         if let adopted = order.adoptedPod {
             name = adopted
             manifest = nil
@@ -42,6 +46,8 @@ struct PodPlan: Sendable {
         var annotations = task.annotations
         annotations[PodLabel.container] = container
         annotations[PodLabel.terms] = Self.terms(of: task)
+        annotations[PodLabel.keepFailed] = task.keepFailed.map { DurationText.format($0) }
+        annotations[PodLabel.keptUntil] = nil
         let metadata: Value = [
             "name": .string(name), "finalizers": .of([PodLabel.finalizer]),
             "labels": .object(labels.mapValues(Value.string)),

@@ -1,6 +1,7 @@
 // Pod tasks: performs the actions of `PodMachine`, and copies the log.
 
 internal import HTTPClient
+internal import LockLease
 internal import LogSink
 internal import Platform
 internal import Synchronization
@@ -8,105 +9,167 @@ internal import Vocabulary
 
 /// A Pod that this runner watches; releasing it does nothing to the Pod.
 final class PodRun: ProcesslessTask {
+    /// Calls its argument and returns `true` if this node certainly still owns the run.
+    ///
+    /// The run cannot be handed over between the check and the call.
+    typealias OwnershipCheck = @Sendable (@Sendable () -> Void) async -> Bool
+
     private struct State {
         var machine: PodMachine
         var work: Task<Void, Never>?
-        /// The current polling delay, which is cancelled to poll at once.
+        var copying: Task<Void, Never>?
+        /// The current request for the log.
+        var reading: Task<String?, Never>?
+        /// The current pause, which news cancels.
         var pause: Task<Void, Never>?
-        var hasEnded = false
+        var hasNews = false
+        /// Whether the log has just ended, which suggests that the watch's copy is outdated.
+        var hasLogEnded = false
+        var isLogComplete = false
+        var isOutputPaused = false
+        /// The bytes of the log that have been copied, now and at the last check.
+        var copiedBytes = 0
+        var checkedBytes = 0
+        var logError = "Kubernetes has not responded"
+
+        mutating func checkLog() -> PodMachine.LogProgress {
+            if isLogComplete { return .complete }
+            let hasAdvanced = exchange(&checkedBytes, with: copiedBytes) != copiedBytes
+            return hasAdvanced || isOutputPaused ? .advancing : .stalled(logError)
+        }
     }
 
-    /// The number of attempts to read the rest of a finished container's log.
-    private static let lastTries = 5
-
     private let plan: PodPlan
-    private let api: PodAPI
-    /// Returns whether this node certainly still owns the run, and so may let the Pod start.
-    private let mayStart: @Sendable () async -> Bool
+    private let watch: PodWatch
+    private let ifOwned: OwnershipCheck
     private let emit: TaskReceiver
     private let state: Mutex<State>
     private let log = Mutex(PodLog())
-    /// The HTTP status of the current log request; 0 until its response arrives.
-    private let logStatus = Atomic(0)
     private let flowControl = TransferFlowControl()
 
     init(
         _ plan: PodPlan,
-        at api: PodAPI,
+        watch: PodWatch,
         in context: TaskContext,
-        mayStart: @escaping @Sendable () async -> Bool
+        ifOwned: @escaping OwnershipCheck
     ) {
         let machine = PodMachine(
-            startWithin: plan.startWithin,
+            plan.task,
+            timeout: plan.manifest.flatMap { PodState($0).deadline },
             isAdopted: plan.manifest == nil,
+            seed: .random(in: 0 ... .max),
             at: SystemClock.monotonic
         )
         self.plan = plan
-        self.api = api
-        self.mayStart = mayStart
+        self.watch = watch
+        self.ifOwned = ifOwned
         emit = context.emit
         state = Mutex(State(machine: machine))
-        let work = Task { await watch() }
+        let id = context.order.grant.run
+        let work = Task { await run(id) }
         state.withLock { $0.work = work }
     }
 
+    var mayHaveStarted: Bool { state.withLock(\.machine.mayHaveStarted) }
+    var isCreating: Bool { state.withLock(\.machine.isCreating) }
+
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        state.withLock {
-            $0.machine.isKilled = true
-            $0.pause?.cancel()
-        }
+        // The signal is repeated every second, which must not cut the back-off short.
+        if !state.withLock({ exchange(&$0.machine.isKilled, with: true) }) { wake() }
     }
 
     /// Makes a kill use `grace` instead of the Pod's own grace period.
     func set(grace: Duration) { state.withLock { $0.machine.grace = grace } }
 
-    func pauseOutput() { flowControl.close() }
-    func resumeOutput() { flowControl.open() }
+    func pauseOutput() {
+        state.withLock { $0.isOutputPaused = true }
+        flowControl.close()
+    }
+
+    func resumeOutput() {
+        state.withLock { $0.isOutputPaused = false }
+        flowControl.open()
+    }
+
     func release() { state.withLock { $0.work.take() }?.cancel() }
 
-    private func watch() async {
+    private func run(_ id: RunID) async {
         let rest = ", taken over from an earlier run; its current log file is copied again"
         emit(.note("pod \(plan.name)" + (plan.manifest == nil ? rest : "")))
-        var copying: Task<Void, Never>?
-        defer { copying?.cancel() }
+        watch.observe(plan.name, for: id) { [weak self] in self?.wake() }
+        defer {
+            watch.stopObserving(plan.name, for: id)
+            state.withLock { $0.copying.take() }?.cancel()
+        }
         while !Task.isCancelled {
-            let call = state.withLock(\.machine.call)
-            if case .openGate = call, await !mayStart() {
-                await pause(.milliseconds(100))
-                continue
-            }
-            let response = await api.send(call, about: plan)
-            guard !Task.isCancelled else { return }
-            let actions = state.withLock {
-                $0.machine.handle(response, to: call, at: SystemClock.monotonic)
-            }
-            for action in actions {
+            for action in await step() where !Task.isCancelled {
                 switch action {
                 case .wait(let words): emit(.result(PodTask.waitResult, words))
                 case .stuck(let machine): emit(.result(PodTask.stuckResult, machine))
+                case .blocked(let why): emit(.result(PodTask.blockedResult, why))
                 case .follow(let container, let image):
                     emit(.result(ContainerTask.imageResult, image))
-                    copying = Task { await copyLog(of: container) }
+                    let copying = Task { await copyLog(of: container) }
+                    state.withLock { $0.copying = copying }
+                case .rereadLog: state.withLock(\.reading)?.cancel()
+                case .recordEvidence(let pod):
+                    for line in await watch.api.evidence(of: pod) { emit(.note(line)) }
+                case .remove(let pod):
+                    do throws(PodAPI.Failure) { try await watch.api.remove(pod) } catch {
+                        emit(.note("remove the Pod and its finalizer yourself: \(error.message)"))
+                    }
                 case .note(let text): emit(.note(text))
                 case .leave(let why): return emit(.ended(.unreachable(why)))
                 case .pause(let length): await pause(length)
                 case .end(let ending):
-                    state.withLock { $0.hasEnded = true }
-                    if let copying, ending != .vanished { await wait(for: copying) }
-                    if case .failed(let why) = ending { emit(.note(why.text)) }
+                    if case .failed(let why) = ending, !state.withLock(\.machine.isKilled) {
+                        emit(.note(why.text))
+                    }
                     return emit(.ended(ending))
                 }
             }
         }
     }
 
+    /// Gives the machine its next input: the log's progress, the watch's copy, or a response.
+    private func step() async -> [PodMachine.Action] {
+        state.withLock { $0.hasNews = false }
+        let copy = watch.pod(named: plan.name).map { PodState(watch.addingWarning(to: $0)) }
+        let actions = state.withLock { state -> [PodMachine.Action]? in
+            if state.machine.awaitsLog {
+                let progress = state.checkLog()
+                return state.machine.handle(log: progress, at: SystemClock.monotonic)
+            }
+            guard !exchange(&state.hasLogEnded, with: false) || copy?.ending != nil, let copy
+            else { return nil }
+            return state.machine.handle(copy: copy, at: SystemClock.monotonic)
+        }
+        if let actions { return actions }
+        let call = state.withLock(\.machine.call)
+        if call.canStartWork, await !ifOwned({ state.withLock { $0.machine.begin(call) } }) {
+            return [.pause(.milliseconds(100))]
+        }
+        var response = await watch.api.send(call, about: plan)
+        if case .done(let pod) = response { response = .done(watch.addingWarning(to: pod)) }
+        return state.withLock { $0.machine.handle(response, to: call, at: SystemClock.monotonic) }
+    }
+
+    private func wake() {
+        let pause = state.withLock { state in
+            state.hasNews = true
+            return state.pause
+        }
+        pause?.cancel()
+    }
+
     private func pause(_ length: Duration) async {
         let pause = Task<Void, Never> { await Task.pause(for: length) }
         state.withLock { $0.pause = pause }
+        if state.withLock(\.hasNews) { pause.cancel() }
         await wait(for: pause)
     }
 
-    private func wait(for task: Task<Void, Never>) async {
+    private func wait<Outcome>(for task: Task<Outcome, Never>) async -> Outcome {
         await withTaskCancellationHandler {
             await task.value
         } onCancel: {
@@ -116,55 +179,58 @@ final class PodRun: ProcesslessTask {
 
     /// Copies the log until a read that began after the container ended has completed.
     private func copyLog(of container: String) async {
-        var tries = Self.lastTries
-        var reported: String?
+        var backoff = PodBackoff(upTo: .seconds(8), seed: .random(in: 0 ... .max))
         while !Task.isCancelled {
-            let isLast = state.withLock(\.hasEnded)
-            let failure = await read(container, isLast: isLast)
-            guard !Task.isCancelled else { return }
-            if isLast {
-                guard let failure else { return }
-                tries -= 1
-                if tries == 0 {
-                    return emit(.note("the end of the Pod's log may be missing: \(failure)"))
+            let (isLast, before) = state.withLock { ($0.machine.awaitsLog, $0.copiedBytes) }
+            let start = SystemClock.monotonic
+            let reading = Task { await read(container, isLast: isLast) }
+            state.withLock { $0.reading = reading }
+            let failure = await wait(for: reading)
+            if reading.isCancelled { continue }
+            // A rotation or the request's time limit also breaks a read that has worked.
+            let hasWorked =
+                state.withLock(\.copiedBytes) > before
+                || start + .seconds(300) < SystemClock.monotonic
+            if hasWorked || failure == nil { backoff.reset() }
+            if let failure {
+                let former = state.withLock { exchange(&$0.logError, with: failure) }
+                if former != failure, !hasWorked, !isLast {
+                    emit(.note("the Pod's log cannot be read now: \(failure)"))
                 }
-            } else if let failure, logStatus.load(ordering: .relaxed) != 200,
-                exchange(&reported, with: failure) != failure
-            {
-                emit(.note("the Pod's log cannot be read now, and lines may be lost: \(failure)"))
+            } else {
+                state.withLock { state in
+                    state.isLogComplete = isLast
+                    state.hasLogEnded = true
+                }
+                wake()
+                if isLast { return }
             }
-            state.withLock { $0.pause?.cancel() }
-            await Task.pause(for: .milliseconds(failure == nil ? 250 : 500))
+            await Task.pause(for: hasWorked ? .milliseconds(250) : backoff.next())
         }
     }
 
     /// Reads the log once, and returns the error if the read was incomplete.
     private func read(_ container: String, isLast: Bool) async -> String? {
         let since = log.withLock { $0.begin() }
-        logStatus.store(0, ordering: .relaxed)
         do {
-            try await api.readLog(
+            try await watch.api.readLog(
                 of: plan.name,
                 container,
                 since: since,
                 isFollowed: !isLast,
                 through: flowControl
-            ) { [self] event in
-                switch event {
-                case .head(let status, _): logStatus.store(status, ordering: .relaxed)
-                case .chunk(let bytes): forward(log.withLock { $0.append(bytes) })
-                }
-            }
+            ) { [self] bytes in forward(log.withLock { $0.append(bytes) }) }
         } catch { return error.message }
-        let status = logStatus.load(ordering: .relaxed)
-        if isLast, status == 200 { forward(log.withLock { $0.end() }) }
-        return log.withLock(\.kubeletError) ?? (status == 200 ? nil : "HTTP \(status)")
+        if isLast { forward(log.withLock { $0.end() }) }
+        return log.withLock(\.kubeletError)
     }
 
     private func forward(_ pieces: [PodLog.Piece]) {
         for piece in pieces {
             switch piece {
-            case .text(let bytes): emit(.output(.out, bytes))
+            case .text(let bytes):
+                state.withLock { $0.copiedBytes += bytes.count }
+                emit(.output(.out, bytes))
             case .gap: emit(.note("the log was rotated or cut off here; output may be missing"))
             }
         }

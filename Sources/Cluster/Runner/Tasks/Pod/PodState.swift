@@ -2,6 +2,7 @@
 
 internal import Documents
 internal import Fields
+internal import Platform
 package import Vocabulary
 
 /// A Pod as Kubernetes returned it, and what that means for its run.
@@ -26,19 +27,60 @@ package struct PodState: Equatable, Sendable {
     package var isIdle: Bool { ending != nil || gate != nil }
 
     /// The job's start timeout and exit codes as of the Pod's creation, ignoring later edits.
-    package var terms: PodTask {
+    package var terms: PodTask? {
         let text = pod.metadata.annotation(PodLabel.terms)
         return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
-            ?? PodTask(anyOf: PodSite.defaultName)
     }
 
+    /// How long the Pod is to be kept if its run fails.
+    package var keepFailed: Duration {
+        DurationText.parse(pod.metadata.annotation(PodLabel.keepFailed)) ?? .zero
+    }
+
+    /// Until when the Pod is kept, once a cleanup has decided to keep it.
+    package var keptUntil: Instant? {
+        finalizer == nil ? annotations[PodLabel.keptUntil]?.instant : nil
+    }
+
+    /// Whether the run's container has ended, or can no longer start.
+    package var hasEnded: Bool { ending != nil }
+    /// Whether all containers have ended.
+    package var isFinished: Bool { pod.status.hasFailed || pod.status.hasSucceeded }
+
+    /// Names the parts of Rota's request that a new Pod lacks, if any.
+    var droppedPartsNote: String? {
+        let parts = [
+            ("scheduling gate", gate != nil), ("finalizer", finalizer != nil),
+            ("labels", hasLabels),
+            ("annotations", terms != nil && pod.metadata.annotation(PodLabel.container) != ""),
+        ]
+        let names = parts.filter { !$1 }.map(\.0).joined(separator: ", ")
+        guard !names.isEmpty else { return nil }
+        return """
+            Kubernetes has stored the Pod without Rota's \(names); look for an outdated webhook \
+            with kubectl get mutatingwebhookconfigurations
+            """
+    }
+
+    /// Whether a cleanup can find the Pod and its run.
+    var hasLabels: Bool { !pod.metadata.label(PodLabel.run).isEmpty }
+    var annotations: Value { pod.metadata.annotations }
+    /// A number that grows with each change; `nil` if the server's versions cannot be compared.
+    var version: UInt64? { pod.metadata.version }
+    var containers: [PodDocument.Container] { pod.status.initContainers + pod.status.containers }
     var namespace: String { pod.metadata.namespace }
     var uid: String { pod.metadata.uid }
     /// Whether deletion has been requested; the Pod may still be running.
-    var isDeleted: Bool { pod.metadata.deletedAt != nil }
+    package var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
     /// The name of the container whose exit decides the run's outcome.
-    var container: String { pod.metadata.annotation(PodLabel.container) }
+    ///
+    /// A webhook may drop or change the annotation, but only that container gets the run's id.
+    var container: String {
+        let named = pod.metadata.annotation(PodLabel.container)
+        let marked = pod.spec.containers(withVariable: ProcessMarker.variable)
+        return marked.contains(named) ? named : marked.first ?? named
+    }
     var image: String { mainContainer?.image ?? "" }
     var hasStarted: Bool { mainContainer?.isRunning == true || mainContainer?.end != nil }
 
@@ -67,12 +109,23 @@ package struct PodState: Equatable, Sendable {
     }
 
     /// Why the Pod has not started, in Kubernetes' words.
-    var wait: String { waitReason?.text ?? "Pending" }
+    var wait: String {
+        let crashed = pod.status.initContainers.first {
+            ($0.end ?? $0.formerEnd)?.exitCode ?? 0 != 0
+        }
+        if let crashed { return crashed.summary.truncated(to: 600) }
+        return (waitsWithoutReason ? warning ?? waitReason : waitReason)?.text ?? "Pending"
+    }
+
+    /// Whether a warning event can be the reason why a scheduled Pod does not start.
+    static func mayExplainWait(_ event: Value) -> Bool {
+        ![.unscheduled, .missingDNS, .shortenedDNS].contains(PodDocument.StatusReason(event).code)
+    }
 
     private var waitReason: PodDocument.StatusReason? {
         // The condition outlasts the last gate.
         let isOutdated = pod.status.unscheduled?.code == .gated && pod.spec.gates.isEmpty
-        let outer = [warning, isOutdated ? nil : pod.status.unscheduled]
+        let outer = [isOutdated ? nil : pod.status.unscheduled]
         let all = (outer + pod.status.initContainers.map(\.wait) + [mainContainer?.wait])
             .compactMap(\.self)
         return all.first { $0.code != .initializing } ?? all.first
@@ -85,6 +138,12 @@ package struct PodState: Equatable, Sendable {
         // Kubernetes has given up a silent kubelet, or the kubelet has lost the container.
         if hasStarted || mainContainer?.hasEndedBefore == true { return .vanished }
         if let overdue { return .overdue(nil, overdue) }
+        // A kubelet that turns a Pod away gives a reason, and has run none of its containers.
+        let isRejected =
+            pod.status.statusReason.code != .unsaid && !containers.contains(where: \.hasRun)
+        if let disruption, isRejected || pod.status.eviction != nil {
+            return .disrupted(nil, Reasons.endings.podDisrupted(disruption))
+        }
         let step = failedStep.map {
             "the init container \($0.name) ended with exit \($0.end?.exitCode ?? 0)"
         }
@@ -98,10 +157,17 @@ package struct PodState: Equatable, Sendable {
             return .overdue(exit, overdue)
         }
         let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
-        let isEvictedUndated =
-            pod.status.evictedAt == nil && pod.status.statusReason.code == .evicted
-        if let disruption, isEvictedUndated || cuts.contains(where: { $0 <= end.time }) {
-            return .limited(exit, Reasons.endings.podFailed(disruption))
+        // A kubelet that stops a Pod itself records that only after the containers have ended.
+        let isStoppedByKubelet =
+            ![.unsaid, .deadlineExceeded].contains(pod.status.statusReason.code)
+            && !containers.contains { $0.isRunning || $0.end?.time ?? .epoch > end.time + grace }
+        // Kubernetes may announce an eviction and then not carry it out.
+        let isCut = (isDeleted || pod.status.hasFailed) && cuts.contains { $0 <= end.time }
+        if let disruption, isStoppedByKubelet || isCut {
+            // An eviction for exceeding the Pod's own limits does not get the condition.
+            return pod.status.eviction == nil
+                ? .limited(exit, Reasons.endings.podFailed(disruption))
+                : .disrupted(exit, Reasons.endings.podDisrupted(disruption))
         }
         guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.statusReason.code)
         else {

@@ -1,0 +1,202 @@
+// The Pod's state machine against a simulated Kubernetes whose faults are drawn from a seed.
+
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+private struct Simulation {
+    enum Request: CaseIterable { case create, read, gate, expire, delete, watch, log }
+    enum Fault: CaseIterable { case refuses, defers, hangs, losesReply, ignores }
+
+    var random: SeededGenerator
+    var machine: PodMachine
+    var time = Duration.zero
+    var faults: [Request: (kind: Fault, during: Range<Duration>)] = [:]
+    var dropsGate = false
+    var workTime = Duration.zero
+    var killAt = Duration.zero
+    var kubeletDiesAt = Duration.zero
+    var nodeLeavesAt = Duration.zero
+
+    // The Pod.
+    var exists = false
+    var isGated = true
+    var isDeleted = false
+    var deadline = 60
+    var startedAt: Duration?
+    var exitCode: Int?
+    var copy: PodState?
+
+    // What the run has reported.
+    var ending: RunMachine.Ending?
+    var isStuck = false
+    var isBlocked = false
+    var wasBlocked = false
+    var isUnwatched = false
+    var isLogRead = false
+    var requests = 0
+    var violations: Set<String> = []
+
+    init(seed: UInt64) {
+        random = SeededGenerator(seed: seed)
+        machine = Self.machine(isAdopted: false, seed: seed, at: .zero)
+        dropsGate = Bool.random(using: &random)
+        workTime = someTime()
+        killAt = someTime()
+        kubeletDiesAt = max(someTime(), someTime())
+        nodeLeavesAt = someTime()
+        for request in Request.allCases where Int.random(in: 0..<3, using: &random) == 0 {
+            let start = Bool.random(using: &random) ? .zero : someTime()
+            let kind = Fault.allCases.randomElement(using: &random) ?? .hangs
+            let end = start + someTime()
+            faults[request] = (kind, start..<end)
+        }
+    }
+
+    var now: MonotonicInstant { MonotonicInstant(sinceBoot: time) }
+
+    static func machine(isAdopted: Bool, seed: UInt64, at time: Duration) -> PodMachine {
+        var task = PodTask()
+        task.startWithin = .seconds(40)
+        let now = MonotonicInstant(sinceBoot: time)
+        return PodMachine(task, isAdopted: isAdopted, seed: seed, at: now)
+    }
+
+    /// Returns a time within the first minute, or one that the simulation never reaches.
+    mutating func someTime() -> Duration {
+        .seconds(Bool.random(using: &random) ? 9_999 : Int.random(in: 0..<60, using: &random))
+    }
+
+    func fault(of request: Request) -> Fault? {
+        faults[request].flatMap { $0.during.contains(time) ? $0.kind : nil }
+    }
+
+    func document() -> Value {
+        let changes = [!isGated, isDeleted, deadline == 1, startedAt != nil, exitCode != nil]
+        let version = changes.count { $0 }
+        var metadata: Value = [
+            "uid": "u", "resourceVersion": .string("\(version)"), "finalizers": ["rota/record"],
+            "annotations": .object([PodLabel.container: "main"]),
+        ]
+        if isDeleted { metadata = metadata.with(["deletionTimestamp": "2020-01-01T00:00:00Z"]) }
+        let spec: Value = [
+            "schedulingGates": isGated ? [["name": "rota/start"]] : [],
+            "nodeName": isGated ? "" : "rack", "activeDeadlineSeconds": .of(deadline),
+            "terminationGracePeriodSeconds": 5,
+        ]
+        let state: Value =
+            exitCode.map { ["terminated": ["exitCode": .of($0)]] } ?? ["running": [:]]
+        let status: Value = [
+            "startTime": "2020-01-01T00:00:00Z",
+            "containerStatuses": [["name": "main", "state": state]],
+        ]
+        return ["metadata": metadata, "spec": spec, "status": startedAt == nil ? [:] : status]
+    }
+
+    mutating func runKubelet() {
+        guard exists, !isGated, time < kubeletDiesAt, exitCode == nil else { return }
+        let start = startedAt ?? time
+        startedAt = start
+        if time - start >= workTime { exitCode = 0 }
+        if isDeleted || time - start >= .seconds(deadline) { exitCode = exitCode ?? 137 }
+    }
+
+    mutating func respond(to call: PodMachine.Call) -> PodResponse {
+        let request: Request =
+            switch call {
+            case .create: .create
+            case .read: .read
+            case .openGate: .gate
+            case .expire: .expire
+            case .delete: .delete
+            }
+        let fault = fault(of: request)
+        requests += 1
+        time += fault == .hangs ? .seconds(30) : .milliseconds(10)
+        if fault == .refuses { return .refused("forbidden") }
+        if fault == .defers { return .deferred("too many requests") }
+        if fault == .hangs { return .unanswered("timed out") }
+        if request == .create {
+            if exists { violations.insert("a second Pod was requested") }
+            exists = true
+            isGated = !dropsGate
+        }
+        guard exists else { return .missing }
+        if fault != .ignores {
+            if request == .gate { isGated = false }
+            if request == .expire { deadline = 1 }
+            if request == .delete { isDeleted = true }
+        }
+        return fault == .losesReply ? .unanswered("cut off") : .done(document())
+    }
+
+    mutating func checkStart() {
+        guard exists, !isGated, !machine.mayHaveStarted else { return }
+        violations.insert("a node that leaves now would have the work started again")
+    }
+
+    mutating func nextActions() -> [PodMachine.Action] {
+        if machine.awaitsLog {
+            isLogRead = fault(of: .log) == nil
+            return machine.handle(log: isLogRead ? .complete : .stalled("away"), at: now)
+        }
+        if fault(of: .watch) == nil {
+            if exists { copy = PodState(document()) }
+        } else if let start = faults[.watch]?.during.lowerBound, time > start + .seconds(90) {
+            copy = nil
+        }
+        if let copy, let actions = machine.handle(copy: copy, at: now) { return actions }
+        let call = machine.call
+        if call.canStartWork { machine.begin(call) }
+        let response = respond(to: call)
+        checkStart()
+        return machine.handle(response, to: call, at: now)
+    }
+
+    mutating func run(until end: Duration) {
+        while time < end, ending == nil, !isUnwatched {
+            time += .milliseconds(10)
+            runKubelet()
+            if time >= nodeLeavesAt, machine.mayHaveStarted {
+                nodeLeavesAt = end * 2
+                machine = Self.machine(isAdopted: true, seed: random.next(), at: time)
+                (isStuck, isBlocked) = (false, false)
+            }
+            machine.isKilled = time >= killAt
+            for action in nextActions() where ending == nil {
+                switch action {
+                // Later steps are coarser, which keeps the test short.
+                case .pause(let length): time += max(length, time / 20)
+                case .stuck(let name): isStuck = !name.isEmpty
+                case .blocked(let why): (isBlocked, wasBlocked) = (!why.isEmpty, true)
+                case .leave: isUnwatched = true
+                case .end(let found): ending = found
+                case .wait, .follow, .rereadLog, .recordEvidence, .remove, .note: break
+                }
+            }
+            checkStart()
+        }
+    }
+}
+
+@Suite struct `A Pod under random faults` {
+    @Test func `ends or is reported in time, and never starts twice`() {
+        var outcomes: Set<String> = []
+        for seed in 1...300 as ClosedRange<UInt64> {
+            var world = Simulation(seed: seed)
+            world.run(until: .seconds(900))
+            let isReported = world.isStuck || world.isBlocked || world.isUnwatched
+            #expect(world.violations.isEmpty, "seed \(seed)")
+            #expect((world.ending != nil) != isReported, "seed \(seed)")
+            #expect(world.requests < 250, "seed \(seed)")
+            if world.isStuck { outcomes.insert("stuck") }
+            if world.wasBlocked { outcomes.insert("blocked") }
+            guard let ending = world.ending else { continue }
+            #expect(world.isGated || world.exitCode != nil, "seed \(seed) leaves work running")
+            #expect(ending != .exit(.code(0)) || world.isLogRead, "seed \(seed)")
+            outcomes.insert(String("\(ending)".prefix { $0 != "(" }))
+        }
+        #expect(outcomes.isSuperset(of: ["exit", "unread", "failed", "stuck", "blocked"]))
+    }
+}

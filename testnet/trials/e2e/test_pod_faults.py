@@ -1,0 +1,290 @@
+"""While Kubernetes misbehaves, every Pod's run ends or is listed as a problem, and no work starts twice.
+
+The cases run at the same time in one cluster, each with its own job and namespace.
+"""
+
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from functools import partial
+from typing import Any
+
+import pytest
+
+from cluster import Cluster, eventually
+from faulty_kubernetes import RETRY_AFTER, Json, Kubernetes, Namespace, stamp
+
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("pod-faults")]
+NODES = ["n1", "n2", "n3"]
+# Rota's longest deadline is the two minutes for a log.
+PATIENCE_SECONDS = 240
+
+
+class Case:
+    # The cluster's client is not made for threads.
+    lock = threading.Lock()
+
+    def __init__(self, name: str, cluster: Cluster, kubernetes: Kubernetes) -> None:
+        self.name, self.cluster, self.kubernetes = name, cluster, kubernetes
+        self.space = kubernetes.namespaces[name]
+
+    def start(self, act: str, pod: Json | None = None, **job: Any) -> None:
+        self.space.act = act
+        task = {"cluster": "prod", "namespace": self.name, "spec": {"containers": [{"name": "main"}]}} | (pod or {})
+        with self.lock:
+            self.cluster.add({self.name: {"pod": task, "kill_grace": "1s"} | job})
+            self.cluster.ask("POST", f"jobs/{self.name}/runs", {})
+        if act == "work":
+            self.until(lambda: self.space.times("log"), "Rota sees the Pod work")
+
+    def until(self, condition: Callable[[], Any], what: str) -> Any:
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while not (answer := condition()):
+            assert time.monotonic() < deadline, f"not in time: {what}; {self.runs()[-2:]}; {self.space.requests[-10:]}"
+            time.sleep(1)
+        return answer
+
+    def get(self, path: str, **query: Any) -> Json:
+        with self.lock:
+            return self.cluster.ask("GET", path, **query)
+
+    def rota(self, *words: str) -> str:
+        with self.lock:
+            return " ".join((self.cluster.rota(*words, codes=range(11)) + self.cluster.notes).split())
+
+    def runs(self) -> list[Json]:
+        return sorted(self.get("runs", job=self.name)["items"], key=lambda run: run["id"])
+
+    def kill(self) -> None:
+        run = self.runs()[-1]["id"]
+        with self.lock:
+            self.cluster.ask("POST", f"runs/{run}:kill", {})
+
+    def change(self, **parts: Json) -> None:
+        with self.kubernetes.lock:
+            (pod,) = self.space.pods.values()
+            for part, values in parts.items():
+                pod[part] |= values
+            self.space.publish(pod)
+
+    def ends(self, *states: str, reason: str = "") -> Json:
+        """Waits for attempts with these states, apart from takeovers, and returns the last."""
+
+        def ended() -> list[Json]:
+            return [run for run in self.runs() if run["finished"] and "successor" not in run]
+
+        self.until(lambda: len(ended()) >= len(states), f"it ends as {states}")
+        runs = ended()
+        assert tuple(run["state"] for run in runs) == states and reason in (runs[0]["reason"] or ""), runs
+        return runs[-1]
+
+    def succeeds_once(self) -> None:
+        run = self.ends("succeeded")
+        self.until(lambda: (self.get(f"runs/{run['id']}").get("results") or {}).get("rows") == "7", "it has its result")
+        assert self.space.starts == 1
+
+    def is_listed(self, words: str) -> None:
+        def incidents() -> list[Json]:
+            return [item for item in self.get("incidents")["items"] if (item["subject"], item["kind"]) == (self.name, "overdue")]
+
+        self.until(lambda: words in str(incidents()), f"an incident says: {words}")
+        assert "for Kubernetes" in self.rota("why", self.name)
+
+    def logs(self, words: str) -> None:
+        self.until(lambda: words in self.rota("run", "logs", self.runs()[0]["id"]), f"its log says: {words}")
+
+    def is_removed(self) -> None:
+        self.until(lambda: not self.space.pods, "its Pod is removed")
+
+
+SOON = {"start_within": "15s"}
+RETRY = {"limit": 3, "backoff": "1s"}
+# For each kind of request: what a Pod must do to need it, and how its run ends while it fails; None if it is listed instead.
+REQUESTS = {
+    "create": ("succeed", "failed"),
+    "gate": ("succeed", "failed"),
+    "read": ("unscheduled", None),
+    "delete": ("unscheduled", None),
+    "list": ("succeed", "succeeded"),
+    "watch": ("succeed", "succeeded"),
+    "finalizer": ("succeed", "succeeded"),
+    "events": ("unmounted", "failed"),
+    "expire": ("work", "killed"),
+}
+
+
+def failing_request(kind: str, fault: str, case: Case) -> None:
+    act, state = REQUESTS[kind]
+    case.space.faults[kind] = fault
+    begun = time.monotonic()
+    case.start(act, SOON if state in ("failed", None) else {})
+    if act == "work":
+        case.kill()
+    if state:
+        case.ends(state)
+    else:
+        case.is_listed("keep failing")
+    case.until(lambda: any(at > begun for at in case.space.times(kind)), "the fault is met")
+    case.space.faults.clear()
+    case.ends(state or "failed")
+    case.is_removed()
+    assert case.space.starts == int(state in ("succeeded", "killed"))
+
+
+def unread_log(fault: str, case: Case) -> None:
+    case.space.faults["log"] = fault
+    case.start("succeed", retries=RETRY)
+    case.is_listed("log cannot be read")
+    case.ends("failed", reason="its log and results could not be read")
+    case.until(lambda: "rota/kept-until" in str(case.space.changes[-1]), "its Pod is kept")
+    assert case.space.pods and len(case.runs()) == case.space.starts == 1
+
+
+def late_log(case: Case) -> None:
+    case.space.faults["log"] = "fail"
+    case.start("succeed")
+    case.is_listed("no log today")
+    case.space.faults.clear()
+    case.succeeds_once()
+
+
+def dropped_gate(case: Case) -> None:
+    case.space.drops = ("schedulingGates",)
+    case.start("work")
+    node = case.runs()[0]["node"]
+    case.rota("node", "drain", node, "--yes")
+    case.until(lambda: len(case.runs()) > 1, "another node has the run")
+    case.rota("node", "undrain", node)
+    case.space.act = "succeed"
+    case.succeeds_once()
+    case.logs("without Rota's scheduling gate")
+
+
+def dropped_marks(case: Case) -> None:
+    case.space.drops, case.space.faults = ("schedulingGates", "labels", "annotations"), {"create": "lose"}
+    case.start("succeed")
+    case.succeeds_once()
+    case.is_removed()
+
+
+def dead_machine(case: Case) -> None:
+    case.start("work", timeout="20s", node_loss="retry(1)")
+    case.space.is_silent = True
+    case.is_listed("stuck on the machine rack-7")
+    assert len(case.runs()) == 1
+    case.change(metadata={"deletionGracePeriodSeconds": 0})
+    case.ends("lost")
+    case.space.act, case.space.is_silent = "succeed", False
+    case.ends("lost", "succeeded")
+
+
+def second_kill(case: Case) -> None:
+    case.space.is_silent = True
+    case.start("succeed", SOON)
+    case.is_listed("stuck on the machine rack-7")
+
+    def is_given_up() -> bool:
+        case.kill()
+        return bool(case.runs()[0]["finished"])
+
+    case.until(is_given_up, "a second kill gives it up")
+    case.ends("lost")
+
+
+def refused_kill(case: Case) -> None:
+    case.space.faults = {"expire": "refuse", "delete": "refuse"}
+    case.start("work")
+    case.kill()
+    case.is_listed("keep failing")
+    del case.space.faults["expire"]
+    case.ends("killed")
+
+
+def crashed_sidecar(case: Case) -> None:
+    case.start("crashside", SOON | {"keep_failed": "80s"})
+    case.ends("failed", reason="exit 7")
+    case.logs("proxy | bad credentials")
+    case.is_removed()
+    assert "rota/kept-until" in str(case.space.changes[-1])
+
+
+def termination_message(case: Case) -> None:
+    case.start("fail", node_loss="retry(1)")
+    case.ends("failed")
+    case.logs("the container main ended with exit 1 (bye)")
+
+
+def missing_volume(case: Case) -> None:
+    case.start("unmounted", {"start_within": "45s"})
+    case.ends("failed", reason="FailedMount")
+
+
+def rejected(case: Case) -> None:
+    case.start("rejected", node_loss="retry(1)")
+    case.ends("lost", "lost", reason="OutOfmemory")
+
+
+def preempted(case: Case) -> None:
+    case.start("work", retries=RETRY)
+    condition = {"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler", "lastTransitionTime": stamp()}
+    case.change(status={"conditions": [condition]}, metadata={"deletionTimestamp": stamp(1), "deletionGracePeriodSeconds": 1})
+    case.ends("lost", reason="PreemptionByScheduler")
+    case.is_removed()
+    assert case.space.starts == 1
+
+
+def throttled(case: Case) -> None:
+    case.space.faults["create"] = "throttle"
+    case.start("succeed")
+    case.until(lambda: len(case.space.times("create")) > 1, "Rota tries again")
+    case.space.faults.clear()
+    case.succeeds_once()
+    first, second = case.space.times("create")[:2]
+    assert second - first >= RETRY_AFTER
+
+
+def hundred(act: str, faults: dict[str, str], case: Case) -> None:
+    case.space.faults = faults
+    case.start(act, {"start_within": "1h"}, shards=100)
+    case.until(lambda: len(case.space.times("gate")) >= 100, "all Pods wait")
+    # Lists slow down for half a minute after the last change.
+    begin = time.monotonic() + 30
+    case.until(lambda: time.monotonic() > begin + 60, "a minute is measured")
+    requests = [kind for at, kind in case.space.requests if begin <= at < begin + 60]
+    assert len(case.space.pods) == 100 and len(requests) < 60, requests
+
+
+STORIES = [dropped_gate, dropped_marks, late_log, dead_machine, second_kill, refused_kill, crashed_sidecar, termination_message]
+STORIES += [missing_volume, rejected, preempted, throttled]
+CASES: dict[str, Callable[[Case], None]] = {
+    **{story.__name__.replace("_", "-"): story for story in STORIES},
+    **{f"{fault}-log": partial(unread_log, fault) for fault in ("refuse", "hang")},
+    **{f"{fault}-{kind}": partial(failing_request, kind, fault) for kind in REQUESTS for fault in ("refuse", "hang")},
+    "hundred-watched": partial(hundred, "unmounted", {}),
+    "hundred-listed": partial(hundred, "unscheduled", {"watch": "refuse"}),
+}
+
+
+@pytest.fixture(scope="module")
+def outcomes() -> Iterator[dict[str, Future[None]]]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("ROTA_TEST_TIMINGS", "overdue-work=4s")
+        with Cluster(nodes=len(NODES)) as cluster, Kubernetes(cluster.folder, {name: Namespace() for name in CASES}) as kubernetes:
+            (rule := cluster.folder / "host.rule").write_text(kubernetes.rule)
+            for node in NODES:
+                cluster.restart(node, "--host-rule", rule, "--slots", 300)
+            eventually(lambda: "its runner is responding (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
+            with ThreadPoolExecutor(len(CASES)) as threads:
+                futures = {}
+                for name, play in CASES.items():
+                    futures[name] = threads.submit(play, Case(name, cluster, kubernetes))
+                    # Its drain would move the Pods of the other cases.
+                    if play is dropped_gate:
+                        wait([futures[name]])
+                yield futures
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_run_ends_or_is_listed(name: str, outcomes: dict[str, Future[None]]) -> None:
+    assert outcomes[name].result() is None
