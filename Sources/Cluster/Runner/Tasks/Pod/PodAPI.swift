@@ -65,7 +65,7 @@ package final class PodAPI: Sendable {
     private static let shortTimeout = Duration.seconds(5)
 
     let cluster: KubernetesCluster
-    private let url: String
+    private let namespace: String
     private let http: any HTTPSending
     /// The time before which Kubernetes has asked for no requests, and its reason.
     private let hold = Mutex<(until: MonotonicInstant, why: String)?>(nil)
@@ -73,10 +73,9 @@ package final class PodAPI: Sendable {
     private let probedAt = Mutex<MonotonicInstant?>(nil)
 
     package init(_ cluster: KubernetesCluster, namespace: String, through http: any HTTPSending) {
-        let slash = cluster.address.hasSuffix("/") ? "" : "/"
         self.cluster = cluster
         self.http = http
-        url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/"
+        self.namespace = namespace
     }
 
     /// Checks that Pods can be listed; a success is remembered for 15 seconds.
@@ -251,14 +250,14 @@ package final class PodAPI: Sendable {
         var call: HTTPCall
         do {
             try checkHold()
-            call = try request(method, kind + path)
+            call = try await request(method, kind + path)
         } catch { return .deferred(error.message) }
         let type = method == "PATCH" ? "json-patch+json" : "json"
         call.headers.append(("Content-Type", "application/" + type))
         call.body = body.map { JSON.bytes($0) } ?? []
         call.timeout = timeout
         call.maximumResponse = Self.responseBytes
-        do { return classify(try await http.send(call)) } catch {
+        do { return await classify(try await http.send(call)) } catch {
             return error.kind.isBeforeSending ? .deferred("\(error)") : .unanswered("\(error)")
         }
     }
@@ -271,7 +270,7 @@ package final class PodAPI: Sendable {
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) {
         try checkHold()
-        var call = try request("GET", "pods" + path)
+        var call = try await request("GET", "pods" + path)
         call.timeout = timeout
         call.maximumResponse = .max
         call.flowControl = valve
@@ -292,12 +291,13 @@ package final class PodAPI: Sendable {
         } catch { throw Failure(message: "\(error)") }
         let ended = response.withLock(\.self)
         guard ended.status != 200 else { return }
-        _ = try classify(ended).document()
+        _ = try await classify(ended).document()
         throw Failure(message: "HTTP \(ended.status)")
     }
 
     /// Classifies `response`, and obeys its `Retry-After` for up to five minutes.
-    private func classify(_ response: HTTPClientResponse) -> PodResponse {
+    private func classify(_ response: HTTPClientResponse) async -> PodResponse {
+        if response.status == 401 { await cluster.recordRejection() }
         if response.status >= 429, let header = response.header("retry-after"),
             let wait = Duration(retryAfter: header, at: SystemClock.wall)
         {
@@ -315,17 +315,11 @@ package final class PodAPI: Sendable {
         throw Failure(message: hold.why)
     }
 
-    private func request(_ method: String, _ path: String) throws(Failure) -> HTTPCall {
-        let token: String
+    private func request(_ method: String, _ path: String) async throws(Failure) -> HTTPCall {
         do {
-            token = try TextFileDecoder.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
-        } catch { throw Failure(message: "the Kubernetes token cannot be read: \(error)") }
-        return HTTPCall(
-            method: method,
-            url: url + path,
-            headers: [("Authorization", "Bearer " + token), ("User-Agent", "rota/\(rotaVersion)")],
-            identity: HTTPIdentity(authorities: cluster.authorityFile),
-            proxy: .none
-        )
+            return try await cluster.request(method, "api/v1/namespaces/\(namespace)/\(path)")
+        } catch {
+            throw Failure(message: error.description)
+        }
     }
 }
