@@ -142,7 +142,7 @@ package struct GossipMachine: Sendable {
     var prober = Prober()
     var changes: ChangeRelay
     /// The kill orders and leave announcements that await acknowledgement.
-    var orders = KillDelivery()
+    var orders = ReliableSends()
     var newcomers = NewcomerProbes()
     var budget = SuspicionBudget()
     /// The number of entries at the end of `contacts` that come from reaped members.

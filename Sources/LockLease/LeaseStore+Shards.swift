@@ -7,15 +7,15 @@ extension LeaseStore {
     ///
     /// That is `run` itself, unless it is a shard that succeeded while another shard failed; then
     /// it is the failed shard's run.
-    package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
+    package func representativeRun(for run: RunRecord) async throws(StoreError) -> RunRecord {
         guard run.cause.isShard, run.state.isSuccessful,
-            let step = try await dividedStep(of: run.key)
+            let step = try await shardedStep(of: run.key)
         else { return run }
         return try await failedPart(of: step, run.key) ?? run
     }
 
     /// The combined state of all shards of a scheduled time, as stored or rebuilt from their runs.
-    package func dividedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
+    package func shardedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
         if let stored = try await steps(of: [key])[0] { return stored }
         var filter = RunFilter()
         filter.job = key.job

@@ -217,7 +217,7 @@ package protocol LeaseStore: Sendable {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger
     /// Retries, kills or otherwise changes a job's runs as `order` says, in one commit.
-    func steer(
+    func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome

@@ -240,10 +240,12 @@ extension NodeContext {
     }
 }
 
-extension SettledNote {
+extension ShardProgressReport {
     fileprivate var gossiped: SettledShard { SettledShard(shard: shard, through: through) }
 }
 
 extension SettledShard {
-    fileprivate var note: SettledNote { SettledNote(shard: shard, through: through) }
+    fileprivate var note: ShardProgressReport {
+        ShardProgressReport(shard: shard, through: through)
+    }
 }

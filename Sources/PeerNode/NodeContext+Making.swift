@@ -255,7 +255,9 @@ private struct NodeBuilder {
         let onAllNodes = jobs.filter { $1.spec.flow.shards == .nodes }
         guard !onAllNodes.isEmpty else { return }
         // Without a node's tags, it is unknown which tenants it serves.
-        let nodes = try await services.store.unheardNodes(besides: services.gossip.members).filter {
+        let nodes = try await services.store.nodesMissingFromGossip(
+            besides: services.gossip.members
+        ).filter {
             !$0.tags.isEmpty
         }.map { Candidate($0) }
         for (uid, job) in onAllNodes {

@@ -92,8 +92,8 @@ final class Repairing {
         case 0...11: rerun(run, .failure)
         case 12...16: rerun(run, .always)
         case 17...22: if !isApproval(run) { mark(run) }
-        case 23...25: steer(.retry(first, run.key.scheduledTime, by: Self.author))
-        case 26: steer(.kill(first, run.key.scheduledTime, by: Self.author))
+        case 23...25: applyFlowOrder(.retry(first, run.key.scheduledTime, by: Self.author))
+        case 26: applyFlowOrder(.kill(first, run.key.scheduledTime, by: Self.author))
         case 27...28: backfill()
         case 29...30: pause(run.name.name)
         case 31...32: retie()
@@ -113,9 +113,12 @@ final class Repairing {
         world.send(.work(isWriting: true, work), from: -1) { _ in }
     }
 
-    private func steer(_ order: FlowOrder, then: @escaping (FlowOutcome) -> Void = { _ in }) {
+    private func applyFlowOrder(
+        _ order: FlowOrder,
+        then: @escaping (FlowOutcome) -> Void = { _ in }
+    ) {
         atTheStore { [unowned self] in
-            let outcome = world.store.model.steer(order, at: world.storeClock)
+            let outcome = world.store.model.applyFlowOrder(order, at: world.storeClock)
             guard !outcome.jobs.isEmpty else { return }
             world.say("\(Self.words(of: order)): \(outcome.jobs.joined(separator: " ")) changed")
             if case .kill(_, let instant, _) = order { checker.killed.insert(instant) }
@@ -140,7 +143,7 @@ final class Repairing {
             return world.master?.trigger(Self.first) ?? ()
         }
         let order = FlowOrder.Rerun(run.key.job, run.key.scheduledTime, scope, by: Self.author)
-        steer(.rerun(order)) { [unowned self] _ in
+        applyFlowOrder(.rerun(order)) { [unowned self] _ in
             checker.ordered(run.name.name, order.scheduledTime)
         }
     }
@@ -156,14 +159,15 @@ final class Repairing {
             by: Self.author
         )
         order.results = [Self.stamp: id.text]
-        steer(.mark(order)) { [unowned self] _ in
+        applyFlowOrder(.mark(order)) { [unowned self] _ in
             if let record = world.store.model.run(id) { checker.marked(record) }
         }
     }
 
     private func answer(_ run: RunRecord) {
         let state = world.happens(85) ? RunState.succeeded : .failed
-        steer(.forceClose(run.key.job, run.id, state, reason: .relaying(""))) { [unowned self] _ in
+        applyFlowOrder(.forceClose(run.key.job, run.id, state, reason: .relaying(""))) {
+            [unowned self] _ in
             world.inspector.answered(run.id, as: state, world)
         }
     }

@@ -143,7 +143,7 @@ extension FakeStore {
     package func timerSummary() async throws(StoreError) -> TimerSummary {
         TimerSummary(at: .epoch)
     }
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome { throw .unavailable("no flows here") }

@@ -64,7 +64,7 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, diamond)
         try await flow.end(flow.tick("a"), as: .skipped)
         #expect(try await flow.due() == ["tidy"])
-        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -87,8 +87,8 @@ import Vocabulary
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take("c"), as: .failed)
         for _ in 1...2 { try await flow.end(flow.take()) }
-        #expect(try await flow.steer(FlowOrder.retry) == ["c"])
-        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["c"])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
         for name in ["c", "d", "tidy"] {
             #expect(try await flow.due() == [name])
             try await flow.end(flow.take())
@@ -101,11 +101,11 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, diamond)
         try await flow.end(flow.tick("a"))
         let open = try await flow.take("b")
-        #expect(try await flow.steer(FlowOrder.kill) == ["b", "c"])
+        #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["b", "c"])
         #expect(try await flow.bench.store.renew(flow.session).kills.map(\.run) == open.map(\.run))
         try await flow.end(open, as: .killed)
         #expect(try await flow.due() == [])
-        _ = try await flow.steer(FlowOrder.retry)
+        _ = try await flow.applyFlowOrder(FlowOrder.retry)
         try await flow.end(flow.take())
         #expect(try await flow.due() == ["d"])
     }
@@ -163,7 +163,7 @@ import Vocabulary
             try await flow.end(flow.take(), as: .failed)
         }
         #expect(try await flow.bench.store.ledger(under: "local/flow/").count == 202)
-        #expect(try await flow.steer(FlowOrder.retry) == ["b"])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["b"])
         #expect(try await flow.take().map(\.key.attempt) == [2])
     }
 }

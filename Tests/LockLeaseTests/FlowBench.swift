@@ -150,7 +150,7 @@ struct FlowBench {
         _ scope: FlowOrder.Rerun.Scope = .failure
     ) async throws -> FlowOutcome {
         let order = FlowOrder.Rerun(UID("uid-\(name)"), Bench.at(60), scope, by: "ann")
-        return try await bench.other.steer(.rerun(order), posting: [])
+        return try await bench.other.applyFlowOrder(.rerun(order), posting: [])
     }
 
     /// Says that a job was done by hand at the first minute.
@@ -162,10 +162,11 @@ struct FlowBench {
         let id = RunID(bench.fresh("M"))
         var order = FlowOrder.Mark(UID("uid-\(name)"), Bench.at(60), as: state, id, by: "ann")
         order.results = results
-        return try await bench.other.steer(.mark(order), posting: [])
+        return try await bench.other.applyFlowOrder(.mark(order), posting: [])
     }
 
-    func steer(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
-        try await bench.other.steer(order(UID("uid-a"), Bench.at(60), "ann"), posting: []).jobs
+    func applyFlowOrder(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
+        try await bench.other.applyFlowOrder(order(UID("uid-a"), Bench.at(60), "ann"), posting: [])
+            .jobs
     }
 }

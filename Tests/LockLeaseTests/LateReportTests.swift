@@ -125,7 +125,7 @@ import Vocabulary
         try await flow.end(flow.tick("a"))
         let grants = try await flow.take("b")
         try await flow.bench.store.closeSession(flow.session)
-        #expect(try await flow.steer(FlowOrder.kill) == ["c"])
+        #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["c"])
         try await flow.end(grants, as: .returned)
         #expect(try await flow.due() == [])
     }

@@ -27,7 +27,7 @@ import Vocabulary
         try await flow.end(flow.take())
         try await flow.end(window.prefix(1), as: .failed)
         #expect(try await flow.due() == [])
-        #expect(try await flow.steer(FlowOrder.retry) == ["b"])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["b"])
         let again = try await flow.take()
         #expect(again.map(\.key.shard.description) == ["1/260"])
         try await flow.end(again)

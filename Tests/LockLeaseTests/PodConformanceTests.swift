@@ -21,7 +21,7 @@ import Vocabulary
         let former = try #require(try await unwatched(flow).first)
         let ids = (1...2).map { _ in RunID(flow.bench.fresh("run-")) }
         for (id, store) in zip(ids, [flow.bench.store, flow.bench.other]) {
-            _ = try await store.steer(
+            _ = try await store.applyFlowOrder(
                 .adopt(former.key.job, former.id, as: id, by: NodeName("n2"), session),
                 posting: []
             )
@@ -128,7 +128,7 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, ["a": Self.spec])
         let run = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([run], as: .returned) }
-        _ = try await flow.bench.store.steer(.abandon(run.key.job, run.run), posting: [])
+        _ = try await flow.bench.store.applyFlowOrder(.abandon(run.key.job, run.run), posting: [])
         #expect(try await flow.bench.other.run(run.run)?.state == .lost)
     }
 

@@ -121,7 +121,7 @@ struct PostgresFlowLockTests {
 
 @Suite struct FlowLanesTests {
     @Test func `a tenant keeps its lane, and others share one only beyond the limit`() {
-        let lanes = FlowLanes<Int>(limit: 2)
+        let lanes = LanePool<Int>(limit: 2)
         func enter(_ tenant: String) -> Int { lanes.enter(for: tenant) { 0 }.place }
         #expect(["a", "a", "b", "c"].map(enter) == [0, 0, 1, 1])
         for _ in 0..<2 { lanes.leave(0, for: "a") }

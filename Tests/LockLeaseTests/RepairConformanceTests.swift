@@ -53,9 +53,9 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
         let order = FlowOrder.rerun(.init(UID("uid-a"), Bench.at(60), .failure, by: "ann"))
-        let plan = try await flow.bench.other.steer(.dryRun(order), posting: [])
+        let plan = try await flow.bench.other.applyFlowOrder(.dryRun(order), posting: [])
         #expect(try await flow.due() == [])
-        #expect(try await flow.bench.other.steer(order, posting: []) == plan)
+        #expect(try await flow.bench.other.applyFlowOrder(order, posting: []) == plan)
         #expect(try await flow.due() == ["a"])
     }
 
@@ -171,7 +171,7 @@ import Vocabulary
         }
         let key = RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60))
         #expect(try await flow.bench.store.steps(of: [key]) == [nil])
-        #expect(try await flow.bench.store.dividedStep(of: key)?.shards.failed == [1])
+        #expect(try await flow.bench.store.shardedStep(of: key)?.shards.failed == [1])
         _ = try await flow.rerun("a")
         #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
     }
@@ -198,7 +198,7 @@ import Vocabulary
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = try await flow.take()
         _ = try await flow.rerun("a")
-        _ = try await flow.steer(FlowOrder.kill)
+        _ = try await flow.applyFlowOrder(FlowOrder.kill)
         try await flow.end(tidying, as: .killed)
         #expect(try await flow.due() == [])
     }

@@ -139,10 +139,10 @@ import Vocabulary
         try await flow.end(flow.take())
         #expect(try await flow.tick("a").count == 1)
         let repair = FlowOrder.rerun(.init(UID("uid-b"), Bench.at(-120), .failure, by: "ann"))
-        let refused = try await flow.bench.other.steer(repair, posting: [])
+        let refused = try await flow.bench.other.applyFlowOrder(repair, posting: [])
         #expect(refused.blocker == .chainBusy(Bench.at(-60)))
         #expect(try await drain(flow) == ["b -60"])
-        #expect(try await flow.bench.other.steer(repair, posting: []).jobs == ["b"])
+        #expect(try await flow.bench.other.applyFlowOrder(repair, posting: []).jobs == ["b"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -200,7 +200,7 @@ import Vocabulary
         try await flow.end(next)
         _ = try await drain(flow)
         #expect(try await flow.rerun("c").blocker == .overtaken(Bench.at(120)))
-        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
         #expect(try await flow.rerun("c", .always).jobs == ["c"])
     }
 
@@ -241,7 +241,7 @@ import Vocabulary
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         #expect(try await flow.rerun("a").blocker == .chainBusy(Bench.at(120)))
-        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -259,7 +259,7 @@ import Vocabulary
         try await flow.end(flow.take() + flow.take())
         try await flow.end(flow.take())
         #expect(try await flow.rerun("a").blocker == .overtaken(Bench.at(120)))
-        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
         #expect(try await flow.rerun("a", .always).jobs == ["a"])
     }
 
@@ -271,7 +271,7 @@ import Vocabulary
         try await flow.end(flow.take(), as: .failed)
         try await flow.end(flow.take())
         let order = FlowOrder.Rerun(UID("uid-a"), Bench.at(-120), .failure, by: "ann")
-        _ = try await flow.bench.other.steer(.rerun(order), posting: [])
+        _ = try await flow.bench.other.applyFlowOrder(.rerun(order), posting: [])
         #expect(try await drain(flow) == ["b -60", "c -60", "a -120", "b -120", "c -120"])
     }
 
@@ -316,7 +316,10 @@ import Vocabulary
             record.starts.map(\.scheduledTime) == [-180, -120, -60].map(Bench.at) && record.isSerial
         )
         try await flow.end(flow.take())
-        let outcome = try await flow.bench.other.steer(.cancelStarts(record.starts), posting: [])
+        let outcome = try await flow.bench.other.applyFlowOrder(
+            .cancelStarts(record.starts),
+            posting: []
+        )
         #expect(outcome.cancelledCount == 2)
         #expect(try await drain(flow) == ["b -180", "c -180"])
     }

@@ -38,7 +38,7 @@ import Vocabulary
             try await flow.end(grants, as: state)
         }
         let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
-        _ = try await flow.bench.other.steer(.rerun(order), posting: [])
+        _ = try await flow.bench.other.applyFlowOrder(.rerun(order), posting: [])
         seen += try await flow.take().map(\.inputs)
         #expect(seen == [given, [:], given, given])
         #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
@@ -142,10 +142,13 @@ import Vocabulary
         )
         let instant = start.key.scheduledTime
         let open = try await flow.take()
-        _ = try await flow.bench.other.steer(.kill(UID("uid-a"), instant, by: "ann"), posting: [])
+        _ = try await flow.bench.other.applyFlowOrder(
+            .kill(UID("uid-a"), instant, by: "ann"),
+            posting: []
+        )
         try await flow.end(open, as: .killed)
         let mark = FlowOrder.Mark(UID("uid-b"), instant, as: .succeeded, RunID("M"), by: "ann")
-        _ = try await flow.bench.other.steer(.mark(mark), posting: [])
+        _ = try await flow.bench.other.applyFlowOrder(.mark(mark), posting: [])
         try await flow.take()
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }

@@ -73,7 +73,7 @@ import Vocabulary
             #expect(await desk.rota(line).output.contains("its Pod goes on"), "\(line)")
         }
         let next = RunID("7" + first.run.text.dropFirst())
-        _ = try await desk.yard.store.steer(
+        _ = try await desk.yard.store.applyFlowOrder(
             .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
             posting: []
         )

@@ -59,7 +59,7 @@ import Vocabulary
         for step in steps {
             #expect(try await !removes("a-r1", run: "r1"))
             #expect(try await !removes("a-r1", run: "pruned"))
-            _ = try await store.steer(step, posting: [])
+            _ = try await store.applyFlowOrder(step, posting: [])
         }
         #expect(try await removes("a-r1", run: "r1"))
         #expect(try await !removes("a-copy", run: "r1"))
@@ -72,7 +72,7 @@ import Vocabulary
     }
 
     @Test func `removes a running Pod whose run was abandoned`() async throws {
-        _ = try await store.steer(.abandon(job, RunID("r1")), posting: [])
+        _ = try await store.applyFlowOrder(.abandon(job, RunID("r1")), posting: [])
         #expect(try await removes("a-r1", run: "r1", phase: "Running"))
     }
 
@@ -90,7 +90,7 @@ import Vocabulary
             return try await PodSweep(store: store).decision(on: pod, at: now)
         }
         let closing = FlowOrder.forceClose(job, RunID("r1"), state, reason: .relaying(""))
-        _ = try await store.steer(closing, posting: [])
+        _ = try await store.applyFlowOrder(closing, posting: [])
         let end = Instant(unixSeconds: 3_600)
         let first = try await decision("r1", ["rota/keep-failed": "1h"], at: .epoch)
         #expect(first == (state == .failed ? .keep(until: end) : .remove))
@@ -108,7 +108,7 @@ import Vocabulary
     }
 
     @Test func `spares a Pod that was taken over without a reply`() async throws {
-        _ = try await store.steer(
+        _ = try await store.applyFlowOrder(
             .forceClose(job, RunID("r1"), .returned, reason: .relaying("")),
             posting: []
         )
@@ -125,11 +125,11 @@ import Vocabulary
 private struct LossyStore: PartialStore {
     let store: any LeaseStore
 
-    func steer(
+    func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
-        _ = try await store.steer(order, posting: writes)
+        _ = try await store.applyFlowOrder(order, posting: writes)
         throw .unknown("the reply is lost")
     }
 

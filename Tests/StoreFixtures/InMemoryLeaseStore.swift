@@ -212,11 +212,11 @@ package actor InMemoryLeaseStore: LeaseStore {
     }
     package func timerSummary() -> TimerSummary { model.timerSummary(at: clock()) }
 
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
-        try model.posting(writes, at: clock()) { $0.steer(order, at: clock()) }
+        try model.posting(writes, at: clock()) { $0.applyFlowOrder(order, at: clock()) }
     }
 
     package func cancel(

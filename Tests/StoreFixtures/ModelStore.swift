@@ -157,8 +157,8 @@ package struct ModelStore: Sendable {
         try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
     }
 
-    package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
-        model.steer(order, at: now)
+    package mutating func applyFlowOrder(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
+        model.applyFlowOrder(order, at: now)
     }
 
     package mutating func backfill(

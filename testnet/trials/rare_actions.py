@@ -93,6 +93,6 @@ ACTIONS: dict[str, Callable[[Judge], None]] = {
     "lastFailures(in:)": show_status,
     "restore(past:)": restore_backup,
     "skips(of:from:through:limit:)": ask_why_skipped,
-    "steer(_:posting:)": approve_run,
+    "applyFlowOrder(_:posting:)": approve_run,
     "timerPage(_:bytes:)": list_timers,
 }

@@ -46,7 +46,7 @@ package struct Call: Sendable {
     ///
     /// The router has already rejected values that are not Boolean.
     package var isDryRun: Bool {
-        request.parameter(TrialQuery.name).flatMap(QueryBoolean.parse) ?? false
+        request.parameter(DryRunQuery.name).flatMap(QueryBoolean.parse) ?? false
     }
 
     /// All values of a repeatable, comma-separated query parameter.

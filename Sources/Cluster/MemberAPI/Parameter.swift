@@ -31,7 +31,7 @@ package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     package static func list(_ name: String) -> Self { Self(name, .list) }
     package static let tenants = Self("tenant", .tenants)
     /// The dry-run parameter, which reports the effect of a change without making it.
-    package static let dryRun = Self.toggle(TrialQuery.name)
+    package static let dryRun = Self.toggle(DryRunQuery.name)
 }
 
 /// Describes the request body that a route accepts.

@@ -13,7 +13,7 @@ struct PassedShards: Sendable {
     private var announced: [VirtualShard: Instant] = [:]
 
     /// Records the passes announced by `node`, capping their times at `limit`.
-    mutating func record(_ notes: [SettledNote], by node: NodeName, upTo limit: Instant) {
+    mutating func record(_ notes: [ShardProgressReport], by node: NodeName, upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
             var known = passedShards[note.shard] ?? []
@@ -44,12 +44,12 @@ struct PassedShards: Sendable {
     }
 
     /// Returns this node's unannounced passes in shard order, and marks them as announced.
-    mutating func takeUnannounced() -> [SettledNote] {
+    mutating func takeUnannounced() -> [ShardProgressReport] {
         guard !ownPasses.isEmpty else { return [] }
         let unannounced = ownPasses.filter { $0.value > announced[$0.key] ?? .startOfTime }
         ownPasses = [:]
         for (shard, through) in unannounced { announced[shard] = through }
         return unannounced.sorted { $0.key < $1.key }
-            .map { SettledNote(shard: $0.key, through: $0.value) }
+            .map { ShardProgressReport(shard: $0.key, through: $0.value) }
     }
 }

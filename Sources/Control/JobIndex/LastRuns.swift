@@ -52,7 +52,7 @@ package actor LastRuns {
             let found = try await store.recentRuns(of: Array(batch), count: 1).runs
             for job in batch {
                 if let run = found[job]?.first(where: { !$0.state.isOpen }) {
-                    runs[job] = Run(try await store.speaking(for: run), newest: run.id)
+                    runs[job] = Run(try await store.representativeRun(for: run), newest: run.id)
                 } else {
                     runs[job] = .some(nil)
                 }

@@ -146,7 +146,7 @@ package struct BlockerFinder {
     private func chainBlocker(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
         let outcome = try await convertingErrors {
-            try await store.steer(.checkChainIdle(job), posting: [])
+            try await store.applyFlowOrder(.checkChainIdle(job), posting: [])
         }
         guard case .chainBusy(let instant)? = outcome.blocker else { return nil }
         return .busyChain(instant)

@@ -163,7 +163,7 @@ struct ScanReader: Sendable {
     private func lastFailures(of page: [ObjectRecord]) async throws -> [RunEnd] {
         var last: [RunRecord] = []
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
-            last.append(try await host.store.speaking(for: run))
+            last.append(try await host.store.representativeRun(for: run))
         }
         return try await facts.ends(last.filter { RunState.failures.contains($0.state) })
     }

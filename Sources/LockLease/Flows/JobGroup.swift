@@ -14,7 +14,7 @@ package struct JobGroup: Equatable {
         self.ledgerKeys = ledgerKeys
     }
 
-    mutating func add(_ fact: StoreFact) {
+    mutating func add(_ fact: FlowDataKey) {
         switch fact {
         case .ledger(let key): ledgerKeys.insert(key)
         case .job(let job), .work(let job), .history(let job, _): jobs.insert(job)

@@ -5,7 +5,7 @@
 package import Vocabulary
 
 /// Data that the rules need, and that a back end cannot know to load in advance.
-package enum StoreFact: Hashable {
+package enum FlowDataKey: Hashable {
     case ledger(String)
     case job(UID)
     /// A job with its open runs and its triggers.
@@ -18,21 +18,21 @@ package enum StoreFact: Hashable {
 ///
 /// A decision made with missing facts is discarded: the back end loads them and retries.
 package struct SliceFacts {
-    package private(set) var loaded: Set<StoreFact> = []
-    package fileprivate(set) var missing: Set<StoreFact> = []
+    package private(set) var loaded: Set<FlowDataKey> = []
+    package fileprivate(set) var missing: Set<FlowDataKey> = []
     /// The job whose claim or end is being decided.
     var subject: UID?
     /// The facts that the rules consulted for each subject, apart from that job itself.
-    private(set) var consulted: [UID?: Set<StoreFact>] = [:]
+    private(set) var consulted: [UID?: Set<FlowDataKey>] = [:]
 
     package init() {}
 
-    package mutating func add(_ facts: Set<StoreFact>) { loaded.formUnion(facts) }
+    package mutating func add(_ facts: Set<FlowDataKey>) { loaded.formUnion(facts) }
 
-    mutating func consult(_ fact: StoreFact) { consulted[subject, default: []].insert(fact) }
+    mutating func consult(_ fact: FlowDataKey) { consulted[subject, default: []].insert(fact) }
 }
 
-extension Set<StoreFact> {
+extension Set<FlowDataKey> {
     package var ledgerKeys: [String] {
         compactMap { if case .ledger(let key) = $0 { key } else { nil } }
     }
@@ -56,7 +56,7 @@ extension Set<StoreFact> {
 extension StoreModel {
     /// Returns whether `fact` is loaded, and requests it if not.
     @discardableResult
-    mutating func require(_ fact: StoreFact) -> Bool {
+    mutating func require(_ fact: FlowDataKey) -> Bool {
         isInFlow = true
         facts?.consult(fact)
         guard facts?.loaded.contains(fact) == false else { return true }

@@ -341,11 +341,11 @@ extension WitnessedStore {
         try await reading { try await $0.timerSummary() }
     }
 
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
-        try await writing { try await $0.steer(order, posting: writes) }
+        try await writing { try await $0.applyFlowOrder(order, posting: writes) }
     }
 
     package func cancel(

@@ -26,20 +26,20 @@ extension PostgresLeaseStore {
     }
 
     /// Applies a user's command to a flow, in one transaction.
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
         try transact(posting: writes) {
             try loadSlice([.begin, clockRead])
         } decide: { model, now in
-            model.steer(order, at: now)
+            model.applyFlowOrder(order, at: now)
         }
     }
 
     /// Adds `facts`, the data that a decision turned out to lack, to the data already read; the
     /// caller holds ``flowLocks(of:)``.
-    func load(_ facts: Set<StoreFact>, into slice: inout Slice) throws {
+    func load(_ facts: Set<FlowDataKey>, into slice: inout Slice) throws {
         let reads: [SliceRead] = [
             .ledger(facts.ledgerKeys),
             .jobs(where: "uid=ANY($1)", [.texts(facts.jobs(besides: slice.model))], .optimistic),

@@ -36,7 +36,7 @@ private struct Decision<Output> {
     }
 
     /// The data that the call needed but the slice lacked; if any, it must be decided again.
-    var missing: Set<StoreFact> { after.facts?.missing ?? [] }
+    var missing: Set<FlowDataKey> { after.facts?.missing ?? [] }
     /// Whether the call involves a chain, shards or a pool, and so needs its tenants' locks.
     var isInFlow: Bool { !missing.isEmpty || after.facts?.loaded.isEmpty == false }
 }

@@ -37,8 +37,8 @@ package actor PostgresLeaseStore: LeaseStore {
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
     private let shared: ConnectionState
-    private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
-    private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
+    private let flowLanes = LanePool<PostgresLeaseStore>(limit: 4)
+    private let timerLanes = LanePool<PostgresLeaseStore>(limit: 3)
     private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
     /// The tenant of each job that was in a pool or under a quota when its timers were last loaded.
     ///

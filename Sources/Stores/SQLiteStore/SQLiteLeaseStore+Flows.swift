@@ -6,17 +6,17 @@ internal import Vocabulary
 
 extension SQLiteLeaseStore {
     /// Applies a user's command to a flow, in one transaction.
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
-        try transact(posting: writes, call: { model, now in model.steer(order, at: now) })
+        try transact(posting: writes, call: { model, now in model.applyFlowOrder(order, at: now) })
     }
 }
 
 extension StoreFile {
     /// Loads `facts`, the data that a decision turned out to lack, so that it can be retried.
-    func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws {
+    func load(_ facts: Set<FlowDataKey>, into model: inout StoreModel) throws {
         for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
         for job in facts.jobs(besides: model) { try load(job: job, into: &model) }
         for job in facts.jobsWithWork {

@@ -79,7 +79,7 @@ extension PartialStore {
         TimerPage([], isCut: false)
     }
     func timerSummary() async throws(StoreError) -> TimerSummary { TimerSummary(at: .epoch) }
-    func steer(
+    func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome { throw .unavailable("no flows here") }

@@ -41,7 +41,7 @@ struct Chains: CommandHandler {
     /// Sends `request` and lists the affected jobs or, with `--wait`, waits for the chain to
     /// finish.
     private func sendAndReport(
-        _ request: EndpointRequest<SteeredView>,
+        _ request: EndpointRequest<ChainActionView>,
         to verb: String,
         done: String
     ) async throws(Failure) -> ExitCode {

@@ -187,7 +187,9 @@ struct PauseCommands: CommandHandler {
             _ = try await api.get(Endpoints.planRetry(run.id, query: query))
             return false
         } catch {
-            guard error.response?["code"]?.string == SteeredView.overtakenCode else { return false }
+            guard error.response?["code"]?.string == ChainActionView.overtakenCode else {
+                return false
+            }
             session.printNote(
                 "  \(times.iso(time)) cannot continue: its serial chain has since run for "
                     + "another scheduled time. To restart it: rota \(command) --again"
@@ -204,7 +206,7 @@ struct PauseCommands: CommandHandler {
             do throws(Failure) {
                 _ = try await api.change(request)
                 return
-            } catch  where error.response?["code"]?.string == SteeredView.busyCode {
+            } catch  where error.response?["code"]?.string == ChainActionView.busyCode {
                 if !hasPrinted {
                     session.printNote(
                         """

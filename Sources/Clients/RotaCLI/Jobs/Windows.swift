@@ -80,7 +80,7 @@ struct Windows: CommandHandler {
         body.reason = given.text(Self.reason) ?? ""
         body.catchesUp = given.has(Self.catchUp)
         body.silencesAlerts = given.has(Self.noAlerts)
-        let query = TrialQuery(isDryRun: given.has(Self.plan))
+        let query = DryRunQuery(isDryRun: given.has(Self.plan))
         let window = try await api.change(Endpoints.addWindow(query: query, body: body)).response
         let names = window.paused ?? body.jobs
         let times = [window.plan.from ?? end, end].map(session.times.absolute)

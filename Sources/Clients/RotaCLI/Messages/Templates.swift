@@ -24,7 +24,7 @@ extension TemplateSpec: CommandCustomizingSpec {
     private static func preview(_ session: Session) async throws(Failure) {
         let given = session.invocation
         let name = given.value(ObjectNoun(.template).name)
-        var query = FillingQuery()
+        var query = TemplatePreviewQuery()
         query.run = RunID(given.run)
         query.language = given.text(RotaTable.language) ?? MessageLanguage.english.rawValue
         let filled = try await session.api.get(Endpoints.previewTemplate(name, query: query))

@@ -153,7 +153,7 @@ extension ObjectNoun {
     ///
     /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
     func dryRunDelete(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
-        let dryRun = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isDryRun: true))
+        let dryRun = Endpoints.objects(of: kind).delete(name, query: DryRunQuery(isDryRun: true))
         _ = try await session.api.change(dryRun, ifVersion: version)
     }
 

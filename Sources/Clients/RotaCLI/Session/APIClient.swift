@@ -122,7 +122,7 @@ package final class APIClient: Sendable {
             response = try await request(endpoint, headers: headers)
         }
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
-            let isDryRun = endpoint.query.contains { $0.name == TrialQuery.name }
+            let isDryRun = endpoint.query.contains { $0.name == DryRunQuery.name }
             let verb = isDryRun ? "This would create" : "Created"
             world.printError("\(verb) the new tenant \(tenant.sanitized).\n")
             if !isDryRun { world.printError(Tenants.noteOnSharing(by: tenant.sanitized)) }

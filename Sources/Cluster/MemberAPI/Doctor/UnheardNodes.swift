@@ -12,7 +12,9 @@ extension LeaseStore {
     ///
     /// They are marked `suspect`. Tags come from the profile stored with the session, or else from
     /// gossip; a node with neither, as one on release 0.3.0 may be, has none.
-    package func unheardNodes(besides members: [Member]) async throws(StoreError) -> [Member] {
+    package func nodesMissingFromGossip(
+        besides members: [Member]
+    ) async throws(StoreError) -> [Member] {
         let alive = Set(members.filter { $0.state == .alive }.map(\.name))
         let unreachable = try await sessions().filter {
             $0.isLive && !$0.isGone && !alive.contains($0.node.name)
@@ -37,7 +39,7 @@ extension LeaseStore {
         as state: MemberState
     ) async throws(StoreError) -> [Member] {
         var byName = Dictionary(members.map { ($0.name, $0) }) { $1 }
-        for var node in try await unheardNodes(besides: members)
+        for var node in try await nodesMissingFromGossip(besides: members)
         where byName[node.name]?.state ?? .left == .left {
             node.version.state = state
             byName[node.name] = node

@@ -22,7 +22,7 @@ extension APIRequest {
     }
 
     /// Whether this is a dry run or a real change, with the change's request ID.
-    func intent() throws(Problem) -> Intent where Query == TrialQuery {
+    func intent() throws(Problem) -> Intent where Query == DryRunQuery {
         query.isDryRun ? .dryRun : .change(try call.requestID())
     }
 
@@ -61,7 +61,7 @@ extension Reply {
     /// The response to a change; a dry run writes nothing, so it ignores `status` and `headers`.
     static func changed(
         _ response: Response,
-        _ query: TrialQuery,
+        _ query: DryRunQuery,
         status: Int = 200,
         headers: [(name: String, value: String)]
     ) -> Self {
@@ -76,7 +76,7 @@ extension Reply {
 
 extension Reply<DeletedView> {
     /// The response to the deletion of an object.
-    static func deleted(_ record: ObjectRecord, _ query: TrialQuery) -> Self {
+    static func deleted(_ record: ObjectRecord, _ query: DryRunQuery) -> Self {
         .changed(
             DeletedView(record, isDryRun: query.isDryRun),
             query,

@@ -84,7 +84,7 @@ struct CalendarRoutes: RouteGroup {
 
     private func reply(
         with calendar: WrittenObject,
-        _ query: TrialQuery
+        _ query: DryRunQuery
     ) async throws(Problem) -> Reply<CalendarView> {
         var view = try await view(calendar.record)
         view.isDryRun = query.isDryRun

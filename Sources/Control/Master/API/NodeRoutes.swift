@@ -48,7 +48,7 @@ struct NodeRoutes: RouteGroup {
 
     /// Drains the node, or lets it take runs again if `drain` is `nil`.
     private func change<Body>(
-        _ request: APIRequest<NodeName, TrialQuery, Body>,
+        _ request: APIRequest<NodeName, DryRunQuery, Body>,
         to drain: DrainRequest?
     ) async throws(Problem) -> Reply<DrainView> {
         var view = DrainView()

@@ -69,7 +69,7 @@ struct TriggerRoutes: RouteGroup {
         }
         // The stores can list triggers only from the beginning, so there is no cursor.
         page.next = nil
-        return Listing(page, more: RestView { $0.hasMore = page.items.count < found.count })
+        return Listing(page, more: TruncationView { $0.hasMore = page.items.count < found.count })
     }
 
     private func view(of cancelled: [Trigger], left: Int? = nil) -> CancelledView {

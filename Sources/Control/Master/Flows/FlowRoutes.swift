@@ -8,7 +8,7 @@ internal import Vocabulary
 /// The routes for chains (jobs linked by `after`), pools (shared run limits) and approvals.
 ///
 /// `graph` shows the linked jobs' states at one scheduled time, `tree` at the time of a given run,
-/// and `grid` at several recent times. A ``SteeredView`` lists the jobs retried or killed.
+/// and `grid` at several recent times. A ``ChainActionView`` lists the jobs retried or killed.
 struct FlowRoutes: RouteGroup {
     let master: MasterContext
 
@@ -32,7 +32,7 @@ struct FlowRoutes: RouteGroup {
         }
         Route(Endpoints.retryChain, .to(.retryRun)) { request in
             let jobs = try await operations.runs.retryChain(of: request.path, as: caller(request))
-            return SteeredView { $0.jobs = jobs }
+            return ChainActionView { $0.jobs = jobs }
         }
         Route(Endpoints.continueChain, .to(.retryRun)) { request in
             guard let scheduledTime = request.query.at else {
@@ -43,11 +43,11 @@ struct FlowRoutes: RouteGroup {
                 at: scheduledTime,
                 as: caller(request)
             )
-            return SteeredView { $0.jobs = jobs }
+            return ChainActionView { $0.jobs = jobs }
         }
         Route(Endpoints.killChain, .to(.killRun)) { request in
             let jobs = try await operations.runs.killChain(of: request.path, as: caller(request))
-            return SteeredView { $0.jobs = jobs }
+            return ChainActionView { $0.jobs = jobs }
         }
         approvalRoute(Endpoints.approveRun, approving: true)
         approvalRoute(Endpoints.refuseRun, approving: false)

@@ -142,7 +142,7 @@ struct GraphViewer {
         var step = step
         if step == nil, job.spec.flow.shards != nil {
             step = try await master.withStore {
-                try await $0.dividedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
+                try await $0.shardedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
             }
         }
         var states: Set<RunState> = []

@@ -49,7 +49,7 @@ struct RunViewer {
         return try await master.withStore { store in
             var found: [RunKey: RunView.Parts] = [:]
             for (key, kept) in zip(keys, try await store.steps(of: keys)) {
-                let step = kept == nil ? try await store.dividedStep(of: key) : kept
+                let step = kept == nil ? try await store.shardedStep(of: key) : kept
                 guard let step, step.shards.count > 0 else { continue }
                 var shards = RunView.Parts()
                 shards.counts = GraphView.Parts(step.shards)

@@ -46,7 +46,7 @@ struct BackfillRoutes: RouteGroup {
             page.next = nil
             return Listing(
                 page,
-                more: RestView { $0.hasMore = hasMore || page.items.count < found.count }
+                more: TruncationView { $0.hasMore = hasMore || page.items.count < found.count }
             )
         }
         Route(Endpoints.backfill, .role(.reader)) { request in

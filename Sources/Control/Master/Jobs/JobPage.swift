@@ -23,7 +23,7 @@ struct JobPage {
     ///
     /// If few of them match, the page is short but still has a cursor to the next one.
     private static let scanLimit = 5_000
-    private static let fields = JobView.table.names.filter { $0 != TrialQuery.name }
+    private static let fields = JobView.table.names.filter { $0 != DryRunQuery.name }
 
     let master: MasterContext
     let call: Call

@@ -120,7 +120,9 @@ struct JobViewer {
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
         if let last = runs.first, last.cause.isShard {
-            let representative = try await master.withStore { try await $0.speaking(for: last) }
+            let representative = try await master.withStore {
+                try await $0.representativeRun(for: last)
+            }
             if representative != last { status.last = RunView(representative) }
             status.last?.shards = try await RunViewer(master: master).shards(of: [last])[
                 last.key.unsharded
@@ -147,7 +149,7 @@ extension MasterContext {
     /// The response for a job whose spec was saved, with a preview of its schedule.
     func reply(
         withSaved record: ObjectRecord,
-        to request: APIRequest<some PathParameters, TrialQuery, some Payload>,
+        to request: APIRequest<some PathParameters, DryRunQuery, some Payload>,
         status: Int = 200
     ) async throws(Problem) -> Reply<JobView> {
         try await reply(withJob: record, to: request, status: status) {
@@ -166,7 +168,7 @@ extension MasterContext {
     /// Once the change is committed, a failed read is only a warning.
     func reply(
         withJob record: ObjectRecord,
-        to request: APIRequest<some PathParameters, TrialQuery, some Payload>,
+        to request: APIRequest<some PathParameters, DryRunQuery, some Payload>,
         status: Int = 200,
         complete: (inout JobView) async throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> Reply<JobView> {

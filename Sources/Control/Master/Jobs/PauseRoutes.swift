@@ -38,7 +38,7 @@ struct PauseRoutes: RouteGroup {
     }
 
     private func resume(
-        _ request: APIRequest<String, TrialQuery, ResumeRequest>
+        _ request: APIRequest<String, DryRunQuery, ResumeRequest>
     ) async throws(Problem) -> Reply<JobView> {
         let body = request.body
         guard body.cancelsPlanned || body.start == nil else {

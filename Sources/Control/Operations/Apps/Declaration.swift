@@ -129,7 +129,7 @@ extension AppService {
                 let full = defaults.completing(value, replacing: nil)
                 var spec = try await editor.spec(full, tenant: caller.tenant, at: pointer + "/spec")
                 // Unless the code sets it, the time that intervals count from is chosen later.
-                if written[CodePlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
+                if written[DeclarationPlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
                 if case .worker(var task) = spec.task {
                     // Restore the payload, whose nulls the merge has dropped.
                     task.payload = written["worker"]?["payload"] ?? .null

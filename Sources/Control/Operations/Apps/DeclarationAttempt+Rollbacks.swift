@@ -50,7 +50,7 @@ extension DeclarationAttempt {
     ) async throws(Problem) -> Bool {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard next.jobs[name] == entry else { throw .concurrentChange }
-        var plan = CodePlan(
+        var plan = DeclarationPlan(
             app: code.app,
             build: code.build,
             jobs: [name: entry],

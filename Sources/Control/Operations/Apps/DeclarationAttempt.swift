@@ -85,7 +85,8 @@ struct DeclarationAttempt {
     }
 
     /// Commits the jobs that are not refused; returns `nil` if it has found more to refuse instead.
-    private mutating func apply(at now: Instant) async throws(Problem) -> [CodePlan.Outcome]? {
+    private mutating func apply(at now: Instant) async throws(Problem) -> [DeclarationPlan.Outcome]?
+    {
         var next = state
         next.build = code.build
         next.sets.declare(code.names, of: code.build, at: now)
@@ -93,7 +94,7 @@ struct DeclarationAttempt {
         let present = state.specs
         let contested = await contestedJobs(among: present, in: &next, at: now)
         let kept = present.filter { contested[$0.key] != nil }
-        var plan = CodePlan(
+        var plan = DeclarationPlan(
             app: code.app,
             build: code.build,
             jobs: state.jobs,

@@ -107,7 +107,7 @@ extension LeaseStore {
             // A run that its node handed back always gets another attempt, unless it is cancelled.
             return .ended(last.state == .returned ? .killed : last.state, last)
         }
-        guard let step = try await dividedStep(of: key), step.phase != .passed else { return nil }
+        guard let step = try await shardedStep(of: key), step.phase != .passed else { return nil }
         guard step.isFinished else { return last.map { .running($0.id) } ?? .waiting }
         let failed = try await failedPart(of: step, key)
         let reason = failed?.reason ?? step.reason

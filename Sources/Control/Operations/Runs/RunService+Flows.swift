@@ -151,7 +151,7 @@ extension RunService {
         run: RunID? = nil,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> FlowOutcome {
-        let outcome = try await withStore { try await $0.steer(order, posting: writes) }
+        let outcome = try await withStore { try await $0.applyFlowOrder(order, posting: writes) }
         let subject = run?.text ?? name
         switch outcome.blocker {
         case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)

@@ -146,7 +146,7 @@ private struct JobCatchUp: OperationService {
                 try await requireWindow()
                 do throws(Problem) {
                     _ = try await windows.runs.retryChain(from: name, at: time, as: caller)
-                } catch  where error.reason.code == SteeredView.overtakenCode {
+                } catch  where error.reason.code == ChainActionView.overtakenCode {
                     // This needs manual action, but a later scheduled time may still have its data.
                     overtaken = overtaken ?? time
                 }

@@ -73,7 +73,7 @@ struct ObligationFinder {
                     )
                 }
                 if !job.spec.isFollower, !job.links.followers.isEmpty,
-                    case .chainBusy(let other)? = try await host.store.steer(
+                    case .chainBusy(let other)? = try await host.store.applyFlowOrder(
                         .checkChainIdle(uid),
                         posting: []
                     ).blocker

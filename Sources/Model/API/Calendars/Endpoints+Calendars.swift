@@ -17,7 +17,7 @@ extension Endpoints {
         statuses: [200, 304]
     )
     package static let replaceCalendar = Endpoint<
-        String, TrialQuery, ObjectRequest<CalendarSpec>, CalendarView
+        String, DryRunQuery, ObjectRequest<CalendarSpec>, CalendarView
     >(
         method: .put,
         ManifestKind.calendar.itemPath,
@@ -25,7 +25,7 @@ extension Endpoints {
         statuses: [200, 201]
     )
     package static let patchCalendar = Endpoint<
-        String, TrialQuery, SpecRequest<CalendarSpec>, CalendarView
+        String, DryRunQuery, SpecRequest<CalendarSpec>, CalendarView
     >(method: .patch, ManifestKind.calendar.itemPath, "Changes some fields of a calendar")
     package static let deleteCalendar = objects(of: .calendar).delete
     package static let previewCalendar = Endpoint<

@@ -17,12 +17,12 @@ extension Endpoints {
         "/v1/cluster/views",
         "Shows each member's view of the other members"
     )
-    package static let drainNode = Endpoint<NodeName, TrialQuery, DrainRequest, DrainView>(
+    package static let drainNode = Endpoint<NodeName, DryRunQuery, DrainRequest, DrainView>(
         method: .post,
         "/v1/nodes/{name}:drain",
         "Drains a node, so that it accepts no new runs"
     )
-    package static let undrainNode = Endpoint<NodeName, TrialQuery, EmptyRequest, DrainView>(
+    package static let undrainNode = Endpoint<NodeName, DryRunQuery, EmptyRequest, DrainView>(
         method: .post,
         "/v1/nodes/{name}:undrain",
         "Lets a drained node accept runs again"

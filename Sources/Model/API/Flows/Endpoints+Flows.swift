@@ -12,18 +12,18 @@ extension Endpoints {
         "/v1/runs/{id}/tree",
         "Shows the dependency graph of a run's job at the run's scheduled time"
     )
-    package static let retryChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
+    package static let retryChain = Endpoint<RunID, Nothing, Nothing, ChainActionView>(
         method: .post,
         "/v1/runs/{id}/tree:retry",
         "Reruns the failed jobs in a run's chain, and their downstream jobs"
     )
-    package static let continueChain = Endpoint<String, GraphQuery, Nothing, SteeredView>(
+    package static let continueChain = Endpoint<String, GraphQuery, Nothing, ChainActionView>(
         method: .post,
         "/v1/jobs/{name}/graph:retry",
         "Runs this job and its downstream jobs for a scheduled time at which the chain "
             + "stopped here, such as during a pause"
     )
-    package static let killChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
+    package static let killChain = Endpoint<RunID, Nothing, Nothing, ChainActionView>(
         method: .post,
         "/v1/runs/{id}/tree:kill",
         "Kills the whole chain for a run's scheduled time"
@@ -54,7 +54,7 @@ package struct GraphQuery: PayloadStruct {
 }
 
 /// The response to retrying, continuing or killing ("steering") a chain: the affected jobs.
-package struct SteeredView: PayloadStruct {
+package struct ChainActionView: PayloadStruct {
     package var jobs: [String] = []
 
     package static let table = FieldTable<Self>([
@@ -81,7 +81,7 @@ package struct ApprovalRequest: PayloadStruct {
     ])
 }
 
-extension SteeredView {
+extension ChainActionView {
     /// The code of a temporary refusal: another scheduled time is still running in the chain.
     package static let busyCode = "chain-busy"
     /// The code of a permanent refusal: another scheduled time has run in the chain since.

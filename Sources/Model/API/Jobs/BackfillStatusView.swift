@@ -3,8 +3,8 @@
 package import Fields
 package import Vocabulary
 
-/// The newest backfills in a single page; ``RestView`` adds a flag that says whether more exist.
-package typealias BackfillListing = Listing<BackfillStatusView, RestView>
+/// The newest backfills in a single page; ``TruncationView`` adds a flag that says whether more exist.
+package typealias BackfillListing = Listing<BackfillStatusView, TruncationView>
 
 /// The progress of a backfill.
 package struct BackfillStatusView: PayloadStruct {

@@ -6,7 +6,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let backfillJob = Endpoint<String, TrialQuery, BackfillRequest, BackfillView>(
+    package static let backfillJob = Endpoint<String, DryRunQuery, BackfillRequest, BackfillView>(
         method: .post,
         "/v1/jobs/{name}:backfill",
         "Runs a job for past scheduled times",

@@ -17,30 +17,30 @@ extension Endpoints {
         statuses: [200, 304],
         media: ["application/yaml"]
     )
-    package static let addJob = Endpoint<Nothing, TrialQuery, ObjectRequest<JobSpec>, JobView>(
+    package static let addJob = Endpoint<Nothing, DryRunQuery, ObjectRequest<JobSpec>, JobView>(
         method: .post,
         ManifestKind.job.collectionPath,
         "Adds a job",
         statuses: [200, 201]
     )
-    package static let replaceJob = Endpoint<String, TrialQuery, ObjectRequest<JobSpec>, JobView>(
+    package static let replaceJob = Endpoint<String, DryRunQuery, ObjectRequest<JobSpec>, JobView>(
         method: .put,
         ManifestKind.job.itemPath,
         "Replaces or adds a job",
         statuses: [200, 201]
     )
-    package static let patchJob = Endpoint<String, TrialQuery, SpecRequest<JobSpec>, JobView>(
+    package static let patchJob = Endpoint<String, DryRunQuery, SpecRequest<JobSpec>, JobView>(
         method: .patch,
         ManifestKind.job.itemPath,
         "Changes some fields of a job"
     )
     package static let deleteJob = objects(of: .job).delete
-    package static let pauseJob = Endpoint<String, TrialQuery, PauseRequest, JobView>(
+    package static let pauseJob = Endpoint<String, DryRunQuery, PauseRequest, JobView>(
         method: .post,
         "/v1/jobs/{name}:pause",
         "Pauses a job"
     )
-    package static let resumeJob = Endpoint<String, TrialQuery, ResumeRequest, JobView>(
+    package static let resumeJob = Endpoint<String, DryRunQuery, ResumeRequest, JobView>(
         method: .post,
         "/v1/jobs/{name}:resume",
         "Resumes a job, or ends one of its pauses"

@@ -4,7 +4,7 @@ package import Fields
 internal import Vocabulary
 
 extension Endpoints {
-    package static let renameJob = Endpoint<String, TrialQuery, RenameRequest, JobView>(
+    package static let renameJob = Endpoint<String, DryRunQuery, RenameRequest, JobView>(
         method: .post,
         "/v1/jobs/{name}:rename",
         "Renames a job, keeping its runs, timers and downstream jobs"

@@ -12,7 +12,7 @@ extension Endpoints {
         "/v1/jobs/{name}/versions/{version}",
         "Shows one version of a job"
     )
-    package static let restoreJob = Endpoint<VersionPath, TrialQuery, Nothing, JobView>(
+    package static let restoreJob = Endpoint<VersionPath, DryRunQuery, Nothing, JobView>(
         method: .post,
         "/v1/jobs/{name}/versions/{version}:restore",
         "Restores a job, even a deleted one, to this version's spec",

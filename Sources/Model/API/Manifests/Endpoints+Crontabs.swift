@@ -5,7 +5,7 @@ package import Manifests
 package import Vocabulary
 
 extension Endpoints {
-    package static let importCrontab = Endpoint<Nothing, TrialQuery, CrontabRequest, CrontabView>(
+    package static let importCrontab = Endpoint<Nothing, DryRunQuery, CrontabRequest, CrontabView>(
         method: .post,
         "/v1/import:crontab",
         "Imports a crontab's lines as jobs; importing again creates no duplicates"

@@ -27,7 +27,7 @@ package struct ApplyQuery: PayloadStruct {
     package var prunedKinds: [OpenEnum<ManifestKind>] = []
     /// The set to put the applied objects in, and whether they may be taken from another set.
     package var marking = SetAssignment()
-    package var dryRun = TrialQuery()
+    package var dryRun = DryRunQuery()
 
     /// The kinds whose objects are deleted if the manifests do not list them.
     ///

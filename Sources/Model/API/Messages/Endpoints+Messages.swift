@@ -37,7 +37,7 @@ extension Endpoints {
         "Sends one test message through a channel, and shows the request and response",
         statuses: [200, 202]
     )
-    package static let previewTemplate = GetEndpoint<String, FillingQuery, FilledView>(
+    package static let previewTemplate = GetEndpoint<String, TemplatePreviewQuery, FilledView>(
         "/v1/templates/{name}/preview",
         "Renders a template with a past run's values"
     )
@@ -167,7 +167,7 @@ extension ReceiptPath {
 }
 
 /// The run and language with which a template is rendered.
-package struct FillingQuery: PayloadStruct {
+package struct TemplatePreviewQuery: PayloadStruct {
     package var run = RunID("")
     /// The language to render in; an unknown one falls back to the template's own.
     package var language: String?

@@ -18,7 +18,7 @@ package struct ObjectEndpoints<View: Payload>: Sendable {
     package let kind: ManifestKind
     package let list: Endpoint<Nothing, PageQuery, Nothing, Listing<View, Nothing>>
     package let show: Endpoint<String, Nothing, Nothing, View>
-    package let delete: Endpoint<String, TrialQuery, Nothing, DeletedView>
+    package let delete: Endpoint<String, DryRunQuery, Nothing, DeletedView>
 
     package init(_ kind: ManifestKind) {
         self.kind = kind

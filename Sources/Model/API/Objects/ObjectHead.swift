@@ -87,7 +87,7 @@ package struct DeletedView: PayloadStruct {
 }
 
 /// The query parameters of a change that supports a dry run.
-package struct TrialQuery: PayloadStruct {
+package struct DryRunQuery: PayloadStruct {
     /// The name of the dry run flag in queries and responses.
     package static let name = "dry_run"
 
@@ -120,6 +120,6 @@ extension Field where Owner: Payload {
 
     /// The field `dry_run` of the response to a change.
     package static func dryRun(_ path: Path<Bool>) -> Self {
-        .defaulted(TrialQuery.name, path, "True if this was a dry run, and nothing was changed.")
+        .defaulted(DryRunQuery.name, path, "True if this was a dry run, and nothing was changed.")
     }
 }

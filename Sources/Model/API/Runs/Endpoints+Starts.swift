@@ -138,10 +138,10 @@ package struct TriggerView: PayloadStruct {
 }
 
 /// The first pending starts; there is no next page.
-package typealias TriggerListing = Listing<TriggerView, RestView>
+package typealias TriggerListing = Listing<TriggerView, TruncationView>
 
 /// Indicates whether a listing without a cursor was truncated.
-package struct RestView: PayloadStruct {
+package struct TruncationView: PayloadStruct {
     package var hasMore = false
 
     package static let table = FieldTable<Self>([

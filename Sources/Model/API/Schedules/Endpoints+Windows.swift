@@ -8,7 +8,7 @@ extension Endpoints {
         "/v1/windows",
         "Lists maintenance windows, the earliest first"
     )
-    package static let addWindow = Endpoint<Nothing, TrialQuery, WindowRequest, WindowView>(
+    package static let addWindow = Endpoint<Nothing, DryRunQuery, WindowRequest, WindowView>(
         method: .post,
         "/v1/windows",
         "Plans a maintenance window, atomically for all its jobs",

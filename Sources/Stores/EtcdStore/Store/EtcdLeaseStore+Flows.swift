@@ -5,7 +5,7 @@ internal import Vocabulary
 
 extension EtcdLeaseStore {
     /// Carries out a command on a flow, such as a retry or a kill, in one commit with `writes`.
-    package func steer(
+    package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
@@ -15,7 +15,7 @@ extension EtcdLeaseStore {
                 let first = try await read([.one(keys.counters)])
                 var slice = try slice(counters: first.responses[0], at: first.revision)
                 let (model, outcome) = try await decide(on: &slice) {
-                    $0.steer(order, at: gateway.clock)
+                    $0.applyFlowOrder(order, at: gateway.clock)
                 }
                 if try await writeOrWait(slice, model, writes, in: &turn) { return outcome }
             }
@@ -68,8 +68,10 @@ extension EtcdLeaseStore {
     }
 
     /// Loads `facts`, the records that the rules found missing, usually in two round trips.
-    private func load(_ facts: Set<StoreFact>, into slice: inout EtcdSlice) async throws(StoreError)
-    {
+    private func load(
+        _ facts: Set<FlowDataKey>,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
         let names = facts.ledgerKeys
         let jobs = facts.jobs(besides: slice.model)
         let works = facts.jobsWithWork

@@ -8,7 +8,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The edits that result from one declaration: the list of jobs that an app's process sends.
-struct CodePlan {
+struct DeclarationPlan {
     typealias Outcome = DeclarationView.Outcome
 
     static let anchorField = ScheduleRules.name(of: \.bounds.anchor)

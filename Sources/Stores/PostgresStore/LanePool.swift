@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// A tenant's calls share a lane, since they would wait for each other anyway. Tenants share one
 /// only beyond `limit`.
-final class FlowLanes<Lane: Sendable>: Sendable {
+final class LanePool<Lane: Sendable>: Sendable {
     private struct Entry {
         let lane: Lane
         /// The tenant of each call in progress on this lane.

@@ -5,7 +5,7 @@ package import Vocabulary
 
 extension StoreModel {
     /// Executes `order`; a refused order changes nothing.
-    package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
+    package mutating func applyFlowOrder(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
         self.now = now
         var outcome = FlowOutcome()
         switch order {
@@ -38,7 +38,7 @@ extension StoreModel {
             }
         case .dryRun(let order):
             var copy = self
-            outcome = copy.steer(order, at: now)
+            outcome = copy.applyFlowOrder(order, at: now)
             facts = copy.facts
             return outcome
         }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// Tracks unacknowledged kill orders, received ones already handled, and acks of this peer's leave.
-struct KillDelivery: Equatable, Sendable {
+struct ReliableSends: Equatable, Sendable {
     struct Order: Equatable, Sendable {
         let number: UInt64
         let kill: KillOrder
