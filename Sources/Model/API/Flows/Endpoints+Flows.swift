@@ -55,6 +55,9 @@ package struct GraphQuery: PayloadStruct {
 
 /// The response to retrying, continuing or killing ("steering") a chain: the affected jobs.
 package struct ChainActionView: PayloadStruct {
+    /// Generated clients know the type by this name.
+    package static let schemaName: String? = "Steered"
+
     package var jobs: [String] = []
 
     package static let table = FieldTable<Self>([

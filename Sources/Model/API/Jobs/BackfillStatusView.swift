@@ -3,7 +3,7 @@
 package import Fields
 package import Vocabulary
 
-/// The newest backfills in a single page; ``TruncationView`` adds a flag that says whether more exist.
+/// The newest backfills in a single page; ``TruncationView`` says whether more exist.
 package typealias BackfillListing = Listing<BackfillStatusView, TruncationView>
 
 /// The progress of a backfill.

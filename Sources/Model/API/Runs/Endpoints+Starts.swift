@@ -142,6 +142,9 @@ package typealias TriggerListing = Listing<TriggerView, TruncationView>
 
 /// Indicates whether a listing without a cursor was truncated.
 package struct TruncationView: PayloadStruct {
+    /// Generated clients know the type by this name.
+    package static let schemaName: String? = "Rest"
+
     package var hasMore = false
 
     package static let table = FieldTable<Self>([
