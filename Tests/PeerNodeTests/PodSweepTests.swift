@@ -20,7 +20,7 @@ import Vocabulary
             key: key,
             expecting: .any,
             uid: job,
-            change: .put(body: [], gate: gate)
+            change: .put(body: [], policy: gate)
         )
         let revision = try await store.commit([edit], id: RequestID("1"), author: "li").position
             .revision
