@@ -76,8 +76,6 @@ package struct ProgressReader: Equatable, Sendable {
     /// The result names set so far, at most ``ProgressLine/resultLimit``.
     private var names: Set<String> = []
     private var reserved: Set<String> = []
-    /// The lines of the run's input that look like reports, with their whitespace collapsed.
-    private var inputLines: [[UInt8]] = []
 
     /// The first few results whose latest `::set` was rejected.
     package private(set) var dropped: [String: ResultLoss] = [:]
@@ -90,33 +88,6 @@ package struct ProgressReader: Equatable, Sendable {
         reserved.insert(name)
     }
 
-    /// Treats the lines of `text`, which the task was given, as plain output if it prints them.
-    package mutating func ignoreLines(of text: String) {
-        // The `echo` of some shells turns a backslash and an n into a line break.
-        for part in text.replacing("\\n", with: "\n").utf8.split(separator: LogLine.newline) {
-            let line = Self.collapsingWhitespace(Array(part))
-            let isResult = line.starts(with: "::set ".utf8) && line.contains(UInt8(ascii: "="))
-            if isResult || ProgressLine(line) != nil { inputLines.append(line) }
-        }
-    }
-
-    /// Whether `line` is one of `inputLines`, possibly followed by punctuation or further words.
-    private func isEchoedInput(_ line: [UInt8]) -> Bool {
-        guard !inputLines.isEmpty else { return false }
-        let line = Self.collapsingWhitespace(line)
-        return inputLines.contains { inputLine in
-            guard line.starts(with: inputLine) else { return false }
-            let next = Character(Unicode.Scalar(line.dropFirst(inputLine.count).first ?? 0))
-            return !next.isLetter && !next.isNumber
-        }
-    }
-
-    /// Joins the words of `line` with single spaces, as a shell does for an unquoted variable.
-    private static func collapsingWhitespace(_ line: [UInt8]) -> [UInt8] {
-        let space = UInt8(ascii: " ")
-        return Array(line.split { $0 <= space }.joined(separator: [space]))
-    }
-
     /// Returns the last progress report in `batch`, and then the last value of each result, in
     /// order.
     ///
@@ -125,7 +96,6 @@ package struct ProgressReader: Equatable, Sendable {
         var progress: ProgressLine?
         var results: [(name: String, line: ProgressLine)] = []
         Self.eachMarked(in: batch) { bytes in
-            guard !isEchoedInput(bytes) else { return }
             guard let line = ProgressLine(bytes) else { return recordRejection(of: bytes) }
             switch line {
             case .progress: progress = line

@@ -64,17 +64,6 @@ import Vocabulary
         #expect(reader.read(LogBatch([.out("nothing")])).isEmpty)
     }
 
-    @Test(arguments: [
-        ("::set a=1", false), ("::set a=1\r", false), ("::set a=1' by li", false),
-        ("::progress 5 a b", false), ("::set b=2", false), ("::set a=12", true),
-        ("::set c=1", true),
-    ])
-    func `text that the task was given is plain output`(line: String, counts: Bool) {
-        var reader = ProgressReader()
-        reader.ignoreLines(of: "Fix it\r\n::set a=1\r\n::set\n  ::progress 5 a\tb\nx\\n::set b=2")
-        #expect(reader.read(LogBatch([.out(line)])).count == (counts ? 1 : 0))
-    }
-
     @Test func `of a run so many names count and no more`() {
         var reader = ProgressReader()
         let first = reader.read(LogBatch((0..<50).map { .out("::set n\($0)=1") }))

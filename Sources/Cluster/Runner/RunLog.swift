@@ -86,20 +86,9 @@ struct RunLog {
         self.keep = keep
     }
 
-    /// Begins the log of a run, in which the text of its multiline parameters sets no results.
-    init(for order: RunOrder) {
-        self.init(job: order.grant.key.job, keep: order.spec.keep)
-        // The libraries for workers already keep logged text apart from results.
-        if case .worker = order.spec.task { return }
-        for (name, parameter) in order.spec.flow.parameters where parameter.kind == .multiline {
-            let text = order.grant.inputs[InputName.parameter(name)] ?? parameter.defaultValue
-            progress.ignoreLines(of: text ?? "")
-        }
-    }
-
     /// Continues a log where a previous runner process stopped writing.
     init(continuing order: RunOrder) {
-        self.init(for: order)
+        self.init(job: order.grant.key.job, keep: order.spec.keep)
         end = nil
     }
 

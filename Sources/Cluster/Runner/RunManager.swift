@@ -200,7 +200,7 @@ package actor RunManager: EventLoopActor {
             rules.timeout = max(.milliseconds(1), SystemClock.wall.duration(to: deadline))
         }
         runs[run] = Active(order: order, machine: RunMachine(rules))
-        var output = RunLog(for: order)
+        var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
         output.canStoreWhole = startsInBurst()
         logs[run] = output

@@ -152,8 +152,10 @@ def test_an_oversized_body_is_verified(fleet: Cluster, sender: str) -> None:
 
 
 @shares_cluster
-def test_a_printed_parameter_sets_no_result(fleet: Cluster) -> None:
-    first = {"shell": 'echo ::set rows=1; echo "$text"', "parameters": {"text": {"type": "multiline", "default": "Fix\n::set rows=2"}}}
+def test_a_printed_parameter_neither_sets_nor_hides_a_result(fleet: Cluster) -> None:
+    shell = {"command": 'echo ::set rows=1; echo "$text"; echo "$COPY"', "environment": {"COPY": "{{parameters.text}}"}}
+    text = "::set rows=2\n::set rows=1\n::set rows=3\r\n::set rows=4"
+    first = {"shell": shell, "parameters": {"text": {"type": "multiline", "default": text}}}
     seen = fleet.folder / "rows"
     second = {"after": "first", "shell": {"command": f'echo "$ROWS" > {seen}', "environment": {"ROWS": "{{after.first.rows}}"}}}
     fleet.add({"first": first, "second": second})

@@ -43,13 +43,23 @@ extension TaskVariables {
         with values: [String: String]
     ) throws(SpawnError) -> Program {
         var task = task
-        for name in spec.flow.parameters.keys {
-            task.environment[name] = values[InputName.parameter(name)]
+        var values = values
+        for (name, parameter) in spec.flow.parameters {
+            let input = InputName.parameter(name)
+            if parameter.kind == .multiline { values[input] = values[input].map(indentingMarkers) }
+            task.environment[name] = values[input]
         }
         for (name, template) in spec.environmentTemplates {
             task.environment[name] = try SpawnError.forbidding { try template.filled(with: values) }
         }
         return task
+    }
+
+    /// Puts a space before each line that begins with `::`, so that printing it sets no result.
+    private static func indentingMarkers(in text: String) -> String {
+        // Compares bytes, because a carriage return and a line feed are one character.
+        let bytes = Array("\n\(text)".utf8).replacing(Array("\n::".utf8), with: Array("\n ::".utf8))
+        return String(decoding: bytes.dropFirst(), as: UTF8.self)
     }
 }
 
