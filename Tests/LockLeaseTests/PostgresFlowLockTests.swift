@@ -43,14 +43,7 @@ struct PostgresFlowLockTests {
         return await postgres.other.flowLocks(of: [tenant])
     }
 
-    /// Ends `grants`, which must wait for the member; `meanwhile` must not.
-    private func endWaiting(
-        _ grants: [Grant],
-        in lane: CommitLane,
-        meanwhile: () async throws -> Void = {}
-    ) async throws {
-        let flows = flows
-        async let ended: Void = flows.end(grants, by: flows.bench.store, in: lane)
+    private func requireWaiter() async throws {
         let waiters = Step(
             """
             SELECT count(*) FROM pg_locks
@@ -60,6 +53,17 @@ struct PostgresFlowLockTests {
         try await requireEventually {
             try member.run([waiters], until: PostgresBench.soon)[0].first?.integer(0) == 1
         }
+    }
+
+    /// Ends `grants`, which must wait for the member; `meanwhile` must not.
+    private func endWaiting(
+        _ grants: [Grant],
+        in lane: CommitLane,
+        meanwhile: () async throws -> Void = {}
+    ) async throws {
+        let flows = flows
+        async let ended: Void = flows.end(grants, by: flows.bench.store, in: lane)
+        try await requireWaiter()
         try await meanwhile()
         _ = try member.run([Step("COMMIT")], until: PostgresBench.soon)
         try await ended
@@ -116,6 +120,26 @@ struct PostgresFlowLockTests {
             Step("SELECT pg_advisory_xact_lock($1::int4, -3)", [await postgres.other.lockSpace])
         ])
         try await endWaiting(grants, in: .flows(tenant: "default"))
+    }
+
+    @Test func `a delivery waits for the same request under its other key`() async throws {
+        let job = try #require(flows.jobs["a"])
+        let orders = [("body", "id"), ("id", "body")].map { key, alias -> TimerOrder in
+            var setting = TimerSetting(.after(.zero), requestToken: 1)
+            setting.alias = TimerSetting.Alias(TimerKey(alias), requestToken: 77)
+            let changes = [TimerChange(.set(setting), TimerKey(key))]
+            return TimerOrder(.change(changes, revision: job.revision, capacity: 9), of: job.uid)
+        }
+        _ = try await postgres.other.identify()
+        let locks = await postgres.other.aliasLocks(for: orders[0])
+        try hold([try #require(locks)])
+        let store = flows.bench.store
+        async let outcome = store.timers(orders[1], posting: [])
+        try await requireWaiter()
+        _ = try member.run([Step("COMMIT")], until: PostgresBench.soon)
+        let added = try await outcome.added
+        #expect(added == 1)
+        #expect(try await store.timers(orders[0], posting: []).added == 0)
     }
 }
 

@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite struct `A delivery with an alias` {
     @Test(arguments: BackEnd.allCases)
-    func `finds the timer of an old release, but only for the keep period`(
+    func `finds the timer of an old release, which then matches no other key`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerBench(backEnd)
@@ -18,7 +18,20 @@ import Vocabulary
         try await timers.end(timers.take())
         #expect(try await timers.change(.set(again), "id") == .kept)
         #expect(try await timers.counts() == [.done: 1])
-        again.keep = .zero
+        again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 78)
+        #expect(try await timers.change(.set(again), "other") == .created)
+    }
+
+    @Test(arguments: [false, true])
+    func `ignores an old timer that was rerun or was due long ago`(isRerun: Bool) async throws {
+        let timers = try await TimerBench(.sqlite)
+        try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
+        timers.bench.advance(to: 5)
+        try await timers.end(timers.take())
+        if isRerun { #expect(try await timers.change(.rerun, "body") == .retried) }
+        var again = timers.setting(5)
+        again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
+        again.keep = .seconds(5)
         #expect(try await timers.change(.set(again), "id") == .created)
     }
 }

@@ -144,6 +144,17 @@ import Vocabulary
         #expect(try await states() == [.waiting: 2])
     }
 
+    @Test(arguments: ["keep", "drop"])
+    func `recognizes a call from before duplicates was set`(choice: String) async throws {
+        try await Self.apply([:], in: shop)
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        let first = await send("body".utf8, id: "one")
+        shop.fleet.outdated.withLock { $0 = [] }
+        try await Self.apply(["duplicates": .string(choice)], in: shop)
+        #expect(await send("body".utf8, id: "one") == ("repeated", first.key))
+        #expect(await send("body".utf8, id: "two").result == "accepted")
+    }
+
     @Test(arguments: [1, 4, 5])
     func `repeats a commit whose response was lost`(losses: Int) async throws {
         try await Self.apply(["duplicates": "keep"], in: shop)

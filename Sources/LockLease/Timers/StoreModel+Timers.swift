@@ -159,6 +159,7 @@ extension StoreModel {
             .cancel where timer == nil && call.outcome.added >= capacity:
             result = .overQuota
         case .set(let setting):
+            if let alias = setting.alias, id.key == alias.key { timer?.adopt(alias) }
             result = timer?.set(setting, at: now) ?? .created
             timer = timer ?? TimerRecord(id, setting, at: now)
         case .cancel:

@@ -48,6 +48,15 @@ package struct TimerOrder: Equatable, Sendable {
         return Set(keys).map { TimerID($0, of: job) }.sorted()
     }
 
+    /// The tokens of the order's aliases, which are the same under either key of a request.
+    package var aliasTokens: [UInt64] {
+        guard case .change(let changes, _, _) = action else { return [] }
+        return changes.compactMap { change -> UInt64? in
+            guard case .set(let setting) = change.request else { return nil }
+            return setting.alias?.requestToken
+        }
+    }
+
     package var claim: TimerClaim? { if case .claim(let claim) = action { claim } else { nil } }
 
     /// Whether the order has several items, and therefore ``halves``.

@@ -66,6 +66,22 @@ extension PostgresLeaseStore {
         return try write(call, until: client.deadline()) { _ in try load(for: order) }
     }
 
+    /// Returns the statement that keeps two members from storing a request under both its keys.
+    ///
+    /// `FOR UPDATE` cannot lock a row that does not exist yet. A job has only 32 of these locks,
+    /// because the server's lock table is small. Their numbers are below all others of the store.
+    func aliasLocks(for order: TimerOrder) -> Step? {
+        let stripes = order.aliasTokens.map { Int64($0 % 32) }
+        guard !stripes.isEmpty else { return nil }
+        let sql = """
+            SELECT pg_advisory_xact_lock($1::int4, number) FROM (
+                SELECT DISTINCT (-32 - (hashtext($2::text) & 16777215) * 32 - stripe)::int4
+                    AS number
+                FROM unnest($3::int8[]) AS stripe ORDER BY number) AS ordered
+            """
+        return Step(sql, [lockSpace, .text(order.job), .integers(stripes)])
+    }
+
     /// Loads the data for `order` in one round trip, plus one for a claim under a quota.
     private func load(for order: TimerOrder) throws -> Slice {
         let jobs = Parameter.texts([order.job])
@@ -75,6 +91,9 @@ extension PostgresLeaseStore {
             .jobs(where: "uid=ANY($1)", [jobs], .optimistic),
             .ledger([HistoryAcceptance.key]),
             .plain(Step(Self.limitedTenants, [jobs])),
+        ]
+        if let locks = aliasLocks(for: order) { reads.append(.plain(locks)) }
+        reads += [
             SliceRead(step: TimerStatements.lock(for: order, clock: clock)) { slice, rows in
                 try slice.model.add(rows.timerPage(), for: order)
             },

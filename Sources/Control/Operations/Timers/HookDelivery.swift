@@ -208,16 +208,19 @@ package struct HookDelivery: Sendable {
             if let key = key(named: headers[Self.idempotencyHeader]) { return key }
             if body.isEmpty || hook.duplicates == .keep { return fallbackKey }
         }
-        return TimerKey(Hashing.sha256(body).hexadecimal)
+        return bodyKey
     }
+
+    private var bodyKey: TimerKey { TimerKey(Hashing.sha256(body).hexadecimal) }
 
     /// The other key under which a duplicate may be stored during an upgrade from release 0.3.0.
     ///
     /// The key depends on `hasOldMembers`, on which the cluster's members may briefly disagree.
     private func alias(of key: TimerKey, by hook: HookSpec) -> TimerSetting.Alias? {
-        guard hook.scheme == .token, let name = headers[Self.idempotencyHeader], !name.isEmpty
+        guard hook.scheme == .token, hook.keyPart == nil,
+            let name = headers[Self.idempotencyHeader], !name.isEmpty
         else { return nil }
-        let keys = [false, true].compactMap { self.key(by: hook, .null, hasOldMembers: $0) }
+        let keys = [self.key(by: hook, .null, hasOldMembers: false) ?? key, bodyKey]
         return keys.first { $0 != key }.map {
             TimerSetting.Alias($0, requestToken: Hashing.digest(Array(name.utf8)).low)
         }
