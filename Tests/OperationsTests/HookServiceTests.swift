@@ -212,6 +212,43 @@ import Vocabulary
         #expect(try await operations.rejections.listedRefusals().count == reports)
     }
 
+    @Test func `hashes only two oversized bodies at a time, if their headers are valid`()
+        async throws
+    {
+        try await Self.apply(["verify": "stripe"], in: shop)
+        let code = String(repeating: "a", count: 64)
+        let now = operations.editor.clock.now.unixSeconds
+        let valid = "t=\(now),v1=\(code)"
+        let signatures = ["", "t=\(now),v1=a", "t=\(now - 900),v1=\(code)", valid, valid, valid]
+        // The second pass needs the slots of the first.
+        for _ in 0..<2 {
+            var open: [TimerService.OversizedDelivery] = []
+            for signature in signatures {
+                let head = HookDelivery(headers: [("Stripe-Signature", signature)], body: [])
+                if let begun = try await operations.timers.beginOversized(head, to: job.key) {
+                    open.append(begun)
+                }
+            }
+            let areHashed = open.map { $0.verifier != nil }
+            #expect(areHashed == [false, false, false, true, true, false])
+            for delivery in open { await operations.timers.record(delivery) }
+        }
+        try await operations.deliveries.flushAll()
+        #expect(try await operations.deliveries.log(of: job.uid).counts == [.unverified: 12])
+    }
+
+    @Test func `logs an oversized request although its secret cannot be read`() async throws {
+        let problem = Problems.timers.hookSecretMissing()
+        let head = HookDelivery(headers: [], body: [])
+        let begun = try await operations.timers.beginOversized(head, to: job.key) {
+            _ throws(Problem) in throw problem
+        }
+        await operations.timers.record(try #require(begun))
+        try await operations.deliveries.flushAll()
+        let entries = try await operations.deliveries.log(of: job.uid).entries[.unverified]
+        #expect(entries?.first?.reason?.code == problem.reason.code)
+    }
+
     @Test func `has a bounded log, which is removed with the job`() async throws {
         for number in 0..<60 { _ = await send(#"{"wrong":\#(number)}"#.utf8) }
         for _ in 0..<60 { _ = await send([], token: "a guess") }

@@ -17,6 +17,7 @@ package struct Operations: OperationService {
     package let editor: Editor
     let timerBatcher: TimerBatcher
     package let deliveries: DeliveryRecorder
+    let verificationSlots = VerificationSlots()
     let rejectionTally = RejectionTally()
 
     /// - Parameters:
@@ -75,7 +76,8 @@ package struct Operations: OperationService {
             editor: editor,
             rejections: rejections,
             timerBatcher: timerBatcher,
-            deliveries: deliveries
+            deliveries: deliveries,
+            verificationSlots: verificationSlots
         )
     }
     package var tokens: TokenService { TokenService(editor: editor) }

@@ -71,9 +71,9 @@ final class Exchange: Sendable {
         guard let length = head.header("content-length").map({ Int($0) ?? .max }), length > limit
         else { return .YES }
         let reader = service.onOversized?(head)
-        // Reject at once if the body is too large to drain, or is not yet sent and has no reader.
+        // Reject at once if the body is too large to drain, or is neither sent yet nor needed.
         let waits = head.header("expect")?.lowercased() == "100-continue"
-        if waits && reader == nil || length / Self.discardFactor > limit {
+        if waits && reader?.needsBody != true || length / Self.discardFactor > limit {
             guard let reader else { return send(.bodyTooLarge(limit: limit)) }
             Task {
                 await reader.prepare()

@@ -48,6 +48,8 @@ package typealias OversizedHandler = @Sendable (HTTPRequest) -> (any OversizedBo
 
 /// Sees a body that exceeds the server's limit, while the server discards it.
 package protocol OversizedBodyReader: Sendable {
+    /// Whether a client that waits for `100 Continue` should be asked for the body.
+    var needsBody: Bool { get }
     /// The response that refuses the request.
     var response: HTTPResponse { get }
     /// Called before the first piece; the server reads no more of the request until it returns.

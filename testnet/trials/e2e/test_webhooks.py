@@ -152,6 +152,16 @@ def test_an_oversized_body_is_verified(fleet: Cluster, sender: str) -> None:
 
 
 @shares_cluster
+def test_an_oversized_body_without_a_signature_is_not_asked_for(fleet: Cluster) -> None:
+    save(fleet, "unsigned", {"shell": "true", "hook": {"verify": "github", "secret": "new"}})
+    request = requests.Request("POST", f"{fleet.url_of('n1')}/hooks/default/unsigned").prepare()
+    request.headers.update({"Content-Length": str(5 * LIMIT), "Expect": "100-continue"})
+    with requests.Session() as session:
+        assert session.send(request, timeout=30).status_code == 413
+    eventually(lambda: logged(fleet, "unsigned") == {"unverified": 1})
+
+
+@shares_cluster
 def test_a_printed_parameter_neither_sets_nor_hides_a_result(fleet: Cluster) -> None:
     shell = {"command": 'echo ::set rows=1; echo "$text"; echo "$COPY"', "environment": {"COPY": "{{parameters.text}}"}}
     text = "::set rows=2\n::set rows=1\n::set rows=3\r\n::set rows=4"

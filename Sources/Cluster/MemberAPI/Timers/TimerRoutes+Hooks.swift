@@ -76,6 +76,7 @@ private final class OversizedHookReader: OversizedBodyReader {
         self.timers = timers
     }
 
+    var needsBody: Bool { head.hasSignature }
     var response: HTTPResponse { TimerService.OversizedDelivery.problem.response }
 
     func prepare() async {
@@ -88,6 +89,6 @@ private final class OversizedHookReader: OversizedBodyReader {
     func read(_ bytes: [UInt8]) { delivery.withLock { $0?.read(bytes) } }
 
     func finish() async {
-        if let delivery = delivery.withLock({ $0 }) { await timers.record(delivery) }
+        if let delivery = delivery.withLock({ $0.take() }) { await timers.record(delivery) }
     }
 }

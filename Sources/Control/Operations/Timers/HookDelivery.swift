@@ -52,6 +52,12 @@ package struct HookDelivery: Sendable {
         fallbackKey = timer.id.key
     }
 
+    /// Whether the request has the header of any scheme that signs the body.
+    package var hasSignature: Bool {
+        ["x-hub-signature-256", "stripe-signature", "webhook-signature", "svix-signature"]
+            .contains { headers[$0] != nil }
+    }
+
     /// Throws unless one of `secrets` authenticates the request and any timestamp is recent.
     func verify(by hook: HookSpec, secrets: [String], at now: Instant) throws(Problem) {
         var verifier = HookVerifier(hook, secrets: secrets, headers: headers)

@@ -69,11 +69,35 @@ struct HookVerifier: Sendable {
             expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
         }
         guard isAuthentic else { throw Problems.timers.hookSignatureWrong(header) }
-        guard let time else { return }
+        guard isRecent(at: now) else { throw Problems.timers.hookTooOld(Self.tolerance) }
+    }
+
+    /// Whether the headers leave it possible that the request is authentic.
+    func canSucceed(at now: Instant) -> Bool {
+        func hasHexadecimalCode(after prefix: String) -> Bool {
+            offered.contains { one in
+                let digits = one.dropFirst(prefix.count)
+                return one.hasPrefix(prefix) && digits.utf8.count == 64
+                    && digits.allSatisfy(\.isHexDigit)
+            }
+        }
+        guard !secrets.isEmpty, isRecent(at: now) else { return false }
+        return switch hook.scheme {
+        case .github: hasHexadecimalCode(after: "sha256=")
+        case .stripe: hasHexadecimalCode(after: "v1=")
+        case .standard:
+            offered.contains {
+                $0.hasPrefix("v1,") && Base64.bytes(String($0.dropFirst(3)))?.count == 32
+            }
+        case .token: true
+        }
+    }
+
+    private func isRecent(at now: Instant) -> Bool {
+        guard let time else { return true }
+        guard let seconds = Int64(time) else { return false }
         let slack = Self.tolerance.milliseconds / 1_000 - 1
-        guard let seconds = Int64(time),
-            (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
-        else { throw Problems.timers.hookTooOld(Self.tolerance) }
+        return (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
     }
 }
 

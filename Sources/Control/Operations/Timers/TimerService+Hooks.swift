@@ -25,7 +25,11 @@ extension TimerService {
         fileprivate let job: UID
         fileprivate let name: ObjectKey
         fileprivate let arrival: Instant
-        fileprivate var verifier: HookVerifier
+        /// `nil` if the request is logged as unverified, whatever its body is.
+        fileprivate(set) var verifier: HookVerifier?
+        fileprivate var slot: VerificationSlots.Slot?
+        /// Why the hook's secrets could not be read.
+        fileprivate var failure: Problem?
         fileprivate var byteCount = 0
 
         /// Why such a request is refused, whoever has sent it.
@@ -35,7 +39,7 @@ extension TimerService {
 
         /// Adds the next piece of the body.
         package mutating func read(_ bytes: [UInt8]) {
-            verifier.read(bytes)
+            verifier?.read(bytes)
             byteCount += bytes.count
         }
     }
@@ -163,35 +167,55 @@ extension TimerService {
         _ head: HookDelivery,
         to address: ObjectKey
     ) async throws(Problem) -> OversizedDelivery? {
+        try await beginOversized(head, to: address) { hook throws(Problem) in
+            try await secrets(of: hook, in: address.tenant)
+        }
+    }
+
+    /// Does the same with the secrets from `readSecrets`, whose error is logged with the request.
+    func beginOversized(
+        _ head: HookDelivery,
+        to address: ObjectKey,
+        readSecrets: (HookSpec) async throws(Problem) -> [String?]
+    ) async throws(Problem) -> OversizedDelivery? {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
         guard let record = try await editor.replica.object(name), !record.isDeleted,
             let hook = try timerBatcher.job(of: record).spec.hook
         else { return nil }
-        let secrets = try await secrets(of: hook, in: name.tenant).compactMap(\.self)
+        var delivery = OversizedDelivery(job: record.uid, name: name, arrival: clock.now)
+        var secrets: [String] = []
+        do throws(Problem) {
+            secrets = try await readSecrets(hook).compactMap(\.self)
+        } catch { delivery.failure = error }
         let verifier = HookVerifier(
             hook,
             secrets: secrets,
             headers: head.headers,
             keyLimit: OversizedDelivery.keyLimit
         )
-        return OversizedDelivery(
-            job: record.uid,
-            name: name,
-            arrival: clock.now,
-            verifier: verifier
-        )
+        guard verifier.canSucceed(at: delivery.arrival) else { return delivery }
+        if verifier.readsBody {
+            guard let slot = verificationSlots.take() else { return delivery }
+            delivery.slot = slot
+        }
+        delivery.verifier = verifier
+        return delivery
     }
 
     /// Logs `delivery` after its body has ended, and opens an incident if it is authentic.
     package func record(_ delivery: OversizedDelivery) async {
+        var isVerified = false
         // A copy of a small signed request must not raise an alert by stating a false length.
-        let isLarge = delivery.byteCount > TimerData.hookByteLimit || !delivery.verifier.readsBody
-        let isAuthentic = ifValid { try delivery.verifier.verify(at: delivery.arrival) } != nil
+        if let verifier = delivery.verifier,
+            delivery.byteCount > TimerData.hookByteLimit || !verifier.readsBody
+        {
+            isVerified = ifValid { try verifier.verify(at: delivery.arrival) } != nil
+        }
         await recordLoss(
-            OversizedDelivery.problem,
+            delivery.failure ?? OversizedDelivery.problem,
             of: delivery.job,
             delivery.name,
-            isVerified: isLarge && isAuthentic
+            isVerified: isVerified
         )
     }
 
