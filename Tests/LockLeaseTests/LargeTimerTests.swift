@@ -43,15 +43,19 @@ import Vocabulary
         #expect(try await !store.timerPage(queries[0], bytes: 1_000).isCut)
     }
 
-    @Test func `are never changed by half a batch`() async {
-        let changes = ["a", "b"].map { TimerChange(.cancel, TimerKey($0)) }
-        let order = TimerOrder(.change(changes, revision: .zero, capacity: 0), of: UID("job"))
-        #expect(order.readBytes > 1_000 * 2 * TimerData.byteLimit)
-        await #expect(throws: TimerOrder.needsSplitting) {
-            try await order.inParts(posting: []) { part, _ throws(StoreError) in
-                if part.isDivisible { throw TimerOrder.needsSplitting }
-                return TimerOutcome(at: .epoch)
+    @Test(arguments: [BackEnd.sqlite, .postgres], [TimerData.byteLimit, 1 << 20])
+    func `limit a batch, which small ones do not`(_ backEnd: BackEnd, size: Int) async throws {
+        let timers = try await TimerBench(backEnd)
+        let keys = (0..<(9 << 20) / size).map { "k\($0)" }
+        try await timers.change(.set(timers.setting(0, String(repeating: "x", count: size))), keys)
+        if size > TimerData.byteLimit {
+            await #expect(throws: TimerOrder.needsSplitting) {
+                try await timers.change(.cancel, keys)
             }
+            #expect(try await timers.counts() == [.waiting: keys.count])
+        } else {
+            try await timers.change(.cancel, keys)
+            #expect(try await timers.counts() == [.cancelled: keys.count])
         }
     }
 

@@ -85,10 +85,12 @@ extension TimerOrder {
     package static let needsSplitting = StoreError.tooLarge(
         "the timers do not fit one commit; send fewer in each batch"
     )
-    /// The stored bytes that a batch of changes may name.
-    ///
-    /// This covers 1,000 timers that are not large, each with a replacement and its attempts.
-    private static let changeBytes = 160 << 20
+    /// The stored bytes of large timers that a batch of changes may name.
+    private static let changeBytes = 8 << 20
+
+    /// Whether only large timers count toward ``readBytes``, so that every batch that release 0.3.0
+    /// applied in one commit still fits.
+    package var countsOnlyLargeTimers: Bool { if case .change = action { true } else { false } }
 
     /// The stored bytes at which a back end stops loading timers for this order.
     package var readBytes: Int {

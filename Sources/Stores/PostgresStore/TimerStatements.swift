@@ -14,6 +14,9 @@ enum TimerStatements {
     /// SQL for the transaction's start time, shared by its statements so no timer falls between
     /// two.
     private static let start = "coalesce($3, floor(extract(epoch FROM now()) * 1000)::int8)"
+    /// SQL for a row's size, or 0 if it could be a small timer with a replacement and its attempts.
+    private static let sizeIfLarge =
+        "(CASE WHEN octet_length(body)>\(164 << 10) THEN octet_length(body) ELSE 0 END)"
     private static let page = """
         \(select) WHERE job=$1 AND state=$2 AND (at, mark)>($3, $4) ORDER BY at, mark LIMIT $5
         """
@@ -35,16 +38,18 @@ enum TimerStatements {
         _ sql: String,
         _ values: [Parameter],
         by order: String,
-        bytes: Int
+        bytes: Int,
+        countingOnlyLarge: Bool = false
     ) -> Step {
+        let size = countingOnlyLarge ? sizeIfLarge : "octet_length(body)"
         let limit = "$\(values.count + 1)::int8"
         return Step(
             """
             SELECT job, key, body, (total>=\(limit))::int4::int8 FROM (
-                SELECT *, sum(octet_length(body))
+                SELECT *, sum(\(size))
                     OVER (ORDER BY \(order) ROWS UNBOUNDED PRECEDING) AS total
                 FROM (\(sql)) AS found) AS sized
-            WHERE total-octet_length(body)<\(limit) ORDER BY \(order)
+            WHERE total-\(size)<\(limit) ORDER BY \(order)
             """,
             values + [.integer(bytes)]
         )
@@ -107,7 +112,8 @@ enum TimerStatements {
                 "\(select) WHERE mark=ANY($1) AND job||''=$2 ORDER BY mark, job, key FOR UPDATE",
                 [.integers(order.ids.map(\.keyHash.rawValue)), .text(order.job)],
                 by: "mark, job, key",
-                bytes: order.readBytes
+                bytes: order.readBytes,
+                countingOnlyLarge: order.countsOnlyLargeTimers
             )
         }
     }

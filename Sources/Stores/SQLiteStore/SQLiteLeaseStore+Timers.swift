@@ -72,7 +72,10 @@ extension StoreFile {
         var found: [TimerRecord] = []
         var remaining = order.readBytes
         for id in order.ids where remaining > 0 {
-            found += try timers("WHERE mark=? AND job=? AND key=?", id.values, &remaining)
+            let before = remaining
+            let named = try timers("WHERE mark=? AND job=? AND key=?", id.values, &remaining)
+            if order.countsOnlyLargeTimers, !named.contains(where: \.isLarge) { remaining = before }
+            found += named
         }
         if case .purge(let state, _, let limit) = order.action {
             found = try timers(.page(order.job, state, after: nil, limit: limit), &remaining)

@@ -183,13 +183,13 @@ def test_a_job_without_a_hook_and_a_negative_delay(fleet: Cluster) -> None:
 
 
 @shares_cluster
-def test_a_batch_of_large_timers_is_applied_or_refused_whole(fleet: Cluster, is_full: bool) -> None:
-    total = 170 if is_full else 6
+def test_a_batch_of_large_timers_is_applied_or_refused_whole(fleet: Cluster) -> None:
+    total = 10
     save(fleet, "bulk", {"shell": "true", "hook": TOKEN_HOOK})
     keys = [post(fleet, "bulk", b"\xff" * LIMIT, BEARER).json()["timer"] for _ in range(total)]
     items = [{"op": "cancel", "key": key} for key in keys[1:]]
     answer = fleet.session.post(f"{fleet.url}/v1/jobs/bulk/timers:batch", json={"items": items})
-    assert (answer.status_code, counts(fleet, "bulk")["failed"]) == ((413, total) if is_full else (200, 1))
+    assert (answer.status_code, counts(fleet, "bulk")["failed"]) == (413, total)
     fleet.rota("timer", "cancel", "bulk", "--state", "failed", "--yes")
     assert counts(fleet, "bulk") == {"cancelled": total}
 

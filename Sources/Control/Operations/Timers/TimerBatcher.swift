@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// Keeps one commit per job in flight, and batches requests that arrive meanwhile into the next.
 final class TimerBatcher: OperationService {
-    private typealias Result = Swift.Result<[TimerResponse], Problem>
+    typealias Result = Swift.Result<[TimerResponse], Problem>
 
     private struct Request {
         let changes: [TimerChange]
@@ -85,26 +85,35 @@ final class TimerBatcher: OperationService {
     }
 
     private func sendAll(_ key: QueueKey) async {
-        while let batch = nextBatch(of: key) { await send(batch[...], key) }
+        while let batch = nextBatch(of: key) {
+            let results = await Self.results(of: batch.map(\.changes)[...]) {
+                changes throws(Problem) in try await commit(changes, key, posting: [])
+            }
+            for (request, result) in zip(batch, results) {
+                request.continuation.resume(returning: result)
+            }
+        }
     }
 
     /// Commits `batch`; if it is too large, it is divided between requests, and never within one.
-    private func send(_ batch: ArraySlice<Request>, _ key: QueueKey) async {
+    static func results(
+        of batch: ArraySlice<[TimerChange]>,
+        commit: ([TimerChange]) async throws(Problem) -> [TimerResponse]
+    ) async -> [Result] {
         do throws(Problem) {
-            var responses = try await commit(batch.flatMap(\.changes), key, posting: [])[...]
-            for request in batch {
-                let own = Array(responses.prefix(request.changes.count))
-                responses = responses.dropFirst(request.changes.count)
-                request.continuation.resume(returning: .success(own))
+            var responses = try await commit(Array(batch.joined()))[...]
+            return batch.map { changes in
+                defer { responses = responses.dropFirst(changes.count) }
+                return .success(Array(responses.prefix(changes.count)))
             }
         } catch {
-            if error.kind == .tooLarge, batch.count > 1 {
-                await send(batch.prefix(batch.count / 2), key)
-                await send(batch.dropFirst(batch.count / 2), key)
-            } else {
-                for request in batch { request.continuation.resume(returning: .failure(error)) }
+            guard error.kind == .tooLarge, batch.count > 1 else {
+                return Array(repeating: .failure(error), count: batch.count)
             }
         }
+        let first = await results(of: batch.prefix(batch.count / 2), commit: commit)
+        let second = await results(of: batch.dropFirst(batch.count / 2), commit: commit)
+        return first + second
     }
 
     private func nextBatch(of key: QueueKey) -> [Request]? {
