@@ -129,4 +129,19 @@ import Vocabulary
         try await flow.take()
         #expect(try await flow.take().map(\.cause) == [.shard(on: NodeName("n1"))])
     }
+
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `killing a pending retry ends the step`(_ backEnd: BackEnd, hasShards: Bool) async throws {
+        let spec: Value = hasShards ? ["retries": 1, "shards": 2] : ["retries": 1]
+        let flow = try await FlowBench(backEnd, ["a": spec, "tidy": ["after": ["a": "ended"]]])
+        var grants = try await flow.tick("a")
+        if hasShards {
+            grants = try await flow.take()
+            try await flow.end(grants.dropFirst())
+        }
+        try await flow.end(grants.prefix(1), as: .failed)
+        #expect(try await flow.due() == ["a"])
+        _ = try await flow.bench.store.kill(flow.bench.order(try #require(grants.first).run))
+        #expect(try await flow.due() == ["tidy"])
+    }
 }

@@ -144,7 +144,7 @@ extension PostgresLeaseStore {
             (SELECT uid FROM open_run WHERE id=$1 UNION ALL SELECT uid FROM closed_run WHERE id=$1)
             """
         let values: [Parameter] = [.text(run.text)]
-        let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual')"
+        let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual', 'part')"
         var slice = try loadSlice([
             .begin,
             .jobs(where: "uid IN \(job)", values, .locking),

@@ -81,9 +81,10 @@ extension SQLiteLeaseStore {
     ) throws(StoreError) -> RunRecord? {
         try transact(posting: writes) { file, model, _ in
             guard let run = try file.storedRun(order.run) else { return }
+            try file.load(job: run.record.key.job, into: &model)
             model.add(run)
             try file.loadTriggers(
-                where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual')",
+                where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual', 'part')",
                 [.text(run.record.key.job.text), .instant(run.record.key.scheduledTime)],
                 into: &model
             )
