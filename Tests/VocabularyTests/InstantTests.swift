@@ -18,6 +18,7 @@ import Vocabulary
     @Test(arguments: [
         "2025-02-29T00:00:00Z", "2025-01-01T24:00:00Z", "2025-01-01T00:00:60Z", "2025-01-01",
         "2025-01-01T00:00:00", "2025-01-01T00:00:00.Z", "2025-01-01T00:00:00Zx", "",
+        "2025\r01\r01T00:00:00Z", "2025-01-01T00\u{1A}00:00Z",
     ])
     func `are not read from anything else`(text: String) {
         #expect(Instant(rfc3339: text) == nil)

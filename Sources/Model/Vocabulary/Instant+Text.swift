@@ -46,7 +46,8 @@ private struct DigitScanner {
 
     /// Consumes `character`, in either case, if it comes next, and returns whether it did.
     mutating func accept(_ character: Unicode.Scalar) -> Bool {
-        guard let first = rest.first, first | 0x20 == UInt8(ascii: character) | 0x20 else {
+        let caseBit: UInt8 = character.properties.isAlphabetic ? 0x20 : 0
+        guard let first = rest.first, first | caseBit == UInt8(ascii: character) | caseBit else {
             return false
         }
         rest.removeFirst()
