@@ -311,4 +311,11 @@ import Vocabulary
         }
         #expect(try await fast.sessions().count == 1)
     }
+
+    @Test func `relies on no backlog from before the caches were reset`() async throws {
+        _ = try await fast.triggerOutlook(perJob: 1)
+        #expect(await fast.backlogs.revision > 0)
+        await fast.resetCaches()
+        #expect(await fast.backlogs.revision == 0)
+    }
 }

@@ -8,7 +8,7 @@ struct Backlogs {
     /// How many triggers are read at a time; only jobs with more than this are cached.
     fileprivate static let pageSize = 250
 
-    fileprivate var revision: Int64 = 0
+    fileprivate(set) var revision: Int64 = 0
     /// The triggers of each job, in key order.
     fileprivate var starts: [UID: [PendingTrigger]] = [:]
 }

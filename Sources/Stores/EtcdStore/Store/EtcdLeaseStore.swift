@@ -54,6 +54,7 @@ package actor EtcdLeaseStore: LeaseStore {
         gateway.resetRevision()
         renewals.resetRevision()
         cache.forgetAll()
+        backlogs = Backlogs()
         triggerIDs = TriggerIDBlock()
         identity = nil
         knownRunChanges = nil
