@@ -1,5 +1,6 @@
 import StoreFixtures
 import API
+import Fields
 import JobList
 import LockLease
 import Manifests
@@ -253,5 +254,16 @@ import Vocabulary
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
         let steps = try await operations.manifests.apply([manifest("a")], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code) == ["rename-old-name-reused"])
+    }
+
+    @Test(arguments: ["{{other}}", "{{"])
+    func `rewrites a result beside braces that are not a placeholder`(rest: String) throws {
+        func document(_ job: String) -> Value {
+            let environment: Value = ["A": .string("{{after.\(job).x}} \(rest)")]
+            return ["after": "old", "shell": ["command": "true", "environment": environment]]
+        }
+        let spec = try JobSpec(checking: document("old"))
+        let renamed = JobRenames(["old": "new"]).rewritingTemplates(in: document("old"), of: spec)
+        #expect(renamed == document("new"))
     }
 }

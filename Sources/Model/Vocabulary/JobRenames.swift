@@ -30,7 +30,8 @@ package struct JobRenames: Sendable {
         let templates = Set(spec.inputTemplates.map(\.template))
         let jobs = Set(spec.flow.after.keys)
         func isTemplate(_ text: String) -> Bool {
-            [[], MessageTask.names].contains { names in
+            if let data = spec.possibleTemplate(in: text), templates.contains(data) { return true }
+            return [[], MessageTask.names].contains { names in
                 ifValid { try TaskTemplate(text, allowing: names) }.map(templates.contains) == true
             }
         }
