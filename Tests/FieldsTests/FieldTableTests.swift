@@ -120,7 +120,7 @@ private struct Car: Document, Equatable {
 
     @Test func `gives no document that lacks what it cannot do without`() {
         func read(_ value: Value) -> Car? {
-            Car.format.read(value, Place("#", in: DecodingContext()))
+            Car.format.read(value, DocumentLocation("#", in: DecodingContext()))
         }
         #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
         #expect(read(["name": 7, "rent": 1]) == nil)
@@ -133,7 +133,7 @@ private struct Car: Document, Equatable {
         let reading = DecodingContext()
         _ = Car.format.read(
             .object(Dictionary(uniqueKeysWithValues: names)),
-            Place("#", in: reading)
+            DocumentLocation("#", in: reading)
         )
         #expect(reading.errors.count == Problem.errorLimit + 1)
     }
@@ -159,7 +159,7 @@ private struct Car: Document, Equatable {
     @Test func `can do without some fields, and demand others`() {
         let table = Engine.table.without([\.warmUp]).requiring([\.cylinders])
         let reading = DecodingContext()
-        _ = table.format.read(["warm_up": "5s"], Place("#", in: reading))
+        _ = table.format.read(["warm_up": "5s"], DocumentLocation("#", in: reading))
         #expect(reading.errors.map(\.pointer) == ["#/warm_up", "#/cylinders"])
     }
 }

@@ -58,8 +58,8 @@ final class Desk: Sendable {
     /// Runs `line`, whose words are divided by blanks outside of single quotes.
     func rota(_ line: String) async -> Outcome {
         let words = line.matches(of: /(?:'[^']*'|[^ '])+/).map { String($0.0.filter { $0 != "'" }) }
-        let machine = World.thisMachine(transport: self)
-        let world = World(
+        let machine = CommandEnvironment.thisMachine(transport: self)
+        let world = CommandEnvironment(
             environment: environment,
             terminal: self,
             files: machine.files,
@@ -106,7 +106,7 @@ extension Desk: CommandTerminal {
     func readHidden() -> [UInt8] { read(limit: .max) }
 
     func run(_ line: String, arguments: [String]) throws(SystemError) -> Int32 {
-        let files = World.thisMachine(transport: self).files
+        let files = CommandEnvironment.thisMachine(transport: self).files
         let text = String(decoding: try files.read(arguments[0]), as: UTF8.self)
         try files.write(arguments[0], Array(state.withLock { $0.edit }(text).utf8), mode: 0o600)
         return 0

@@ -101,7 +101,7 @@ import Vocabulary
     @Test func `take a manifest of their own kind, and no other`() async throws {
         try await Desk.with { desk in
             let path = desk.yard.folder + "/pool.yaml"
-            try World.thisMachine(transport: desk).files
+            try CommandEnvironment.thisMachine(transport: desk).files
                 .write(path, Array("{kind: pool, name: db, spec: {limit: 2}}".utf8), mode: 0o600)
             #expect(await desk.rota("template add -f \(path)").errors.contains("not a template"))
             await desk.done("pool add -f \(path)")

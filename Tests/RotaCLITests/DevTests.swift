@@ -49,7 +49,7 @@ import Vocabulary
 @Suite struct `The context of a cluster to try` {
     private let url = "http://127.0.0.1:8480"
 
-    private func world(_ fake: FakeWorld, isRunning: Bool = true) -> World {
+    private func world(_ fake: FakeWorld, isRunning: Bool = true) -> CommandEnvironment {
         var world = fake.world
         world.devCluster = { [url] in isRunning ? ClusterContext(urls: [url], token: "dev") : nil }
         return world

@@ -63,8 +63,8 @@ final class FakeWorld: Sendable {
         }
     }
 
-    var world: World {
-        World(
+    var world: CommandEnvironment {
+        CommandEnvironment(
             environment: environment,
             terminal: self,
             files: self,

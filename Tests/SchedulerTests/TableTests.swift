@@ -98,7 +98,7 @@ import Vocabulary
         spec.selector.tags = ["disk": "ssd"]
         for me in names {
             var ranking = Ranking(me: me)
-            let audience = ranking.acquire(spec, in: "default")
+            let group = ranking.acquire(spec, in: "default")
             let before = ranking.rank(Ranking.everybody, shard, .plain)
             #expect(before == nil)
             var members = names.map { Candidate(name: $0, tags: ["disk": "ssd"]) }
@@ -110,7 +110,7 @@ import Vocabulary
             members[1].tags = [:]
             _ = ranking.update(members)
             let able = shard.ranked([names[2], names[3]])
-            let rankAmongAble = ranking.rank(audience, shard, .plain)
+            let rankAmongAble = ranking.rank(group, shard, .plain)
             #expect(rankAmongAble == able.firstIndex(of: me))
             let all = shard.ranked(Array(names[1...]))
             let rankAmongAll = ranking.rank(Ranking.everybody, shard, .plain)

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// The `rota` program, which does its I/O through an injected `World`.
+/// The `rota` program, which does its I/O through an injected `CommandEnvironment`.
 package enum RotaProgram {
     /// Runs a command line and returns its exit code.
     ///
@@ -14,7 +14,7 @@ package enum RotaProgram {
     ///   - words: The command line without the program's own name.
     ///   - world: The environment used for input, output and requests.
     /// - Returns: One of ``ExitCode``.
-    package static func run(_ words: [String], in world: World) async -> ExitCode {
+    package static func run(_ words: [String], in world: CommandEnvironment) async -> ExitCode {
         guard words != [CommandTable.manualCommand] else {
             let topics = HelpTopic.allCases.map { (title: $0.rawValue, text: $0.text) }
             world.print(RotaTable.table.manualPage(section: 1, topics: topics))
@@ -35,7 +35,10 @@ package enum RotaProgram {
         return .done
     }
 
-    private static func run(_ invocation: Invocation, in world: World) async -> ExitCode {
+    private static func run(
+        _ invocation: Invocation,
+        in world: CommandEnvironment
+    ) async -> ExitCode {
         switch invocation.path.joined(separator: " ") {
         case "version": world.print("rota \(rotaVersion)\n")
         case "help": return help(invocation.arguments("WORD"), in: world)
@@ -50,7 +53,10 @@ package enum RotaProgram {
         return .done
     }
 
-    private static func runInSession(_ invocation: Invocation, in world: World) async -> ExitCode {
+    private static func runInSession(
+        _ invocation: Invocation,
+        in world: CommandEnvironment
+    ) async -> ExitCode {
         let path = invocation.path.joined(separator: " ")
         let color = invocation.text(GlobalOption.color)
         let styler = Styler(option: color, world: world, stream: .errors)
@@ -103,7 +109,7 @@ package enum RotaProgram {
         return "\(error)\n"
     }
 
-    private static func help(_ words: [String], in world: World) -> ExitCode {
+    private static func help(_ words: [String], in world: CommandEnvironment) -> ExitCode {
         if words.count == 1, let topic = HelpTopic(rawValue: words[0]) {
             world.print(topic.text)
             return .done
@@ -125,7 +131,7 @@ package enum RotaProgram {
     }
 }
 
-extension World {
+extension CommandEnvironment {
     func printError(_ text: String) { terminal.write(Array(text.utf8), to: .errors) }
 
     func print(_ text: String) {

@@ -54,7 +54,7 @@ struct JobPlan: Sendable {
     /// schedule.
     let timeZone: String
     /// Identifies the nodes that may run the job, and their order.
-    let audience: Ranking.Audience
+    let rankingGroup: RankingGroup
     let misfires: Misfires
     let pause: Pause?
     let plannedPauses: [Pause]
@@ -104,7 +104,7 @@ struct PlanLibrary: Sendable {
     /// Reads `hasTimes` without copying the plan, since it is read for very many jobs.
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
     func pause(of index: JobPlan.Index, at now: Instant) -> Pause? { plans[index].pause(at: now) }
-    func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
+    func rankingGroup(of index: JobPlan.Index) -> RankingGroup { plans[index].rankingGroup }
     func lastEraEnd(of index: JobPlan.Index) -> Instant? { plans[index].lastEraEnd }
     func tenant(of index: JobPlan.Index) -> String { plans[index].tenant }
 
@@ -141,7 +141,7 @@ struct PlanLibrary: Sendable {
         var plan = JobPlan(
             tenant: outline.tenant,
             timeZone: outline.job.spec.timeZone,
-            audience: ranking.acquire(outline.job.spec, in: outline.tenant),
+            rankingGroup: ranking.acquire(outline.job.spec, in: outline.tenant),
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,
             plannedPauses: outline.job.plannedPauses,
@@ -178,7 +178,7 @@ struct PlanLibrary: Sendable {
             if shared[kept] == index { shared[kept] = nil }
             calendars.record(index, uses: nil, in: "")
         }
-        ranking.release(plan.audience, handler: plan.worker?.handler)
+        ranking.release(plan.rankingGroup, handler: plan.worker?.handler)
         releaseSchedules(of: plan)
     }
 

@@ -2,11 +2,11 @@
 
 internal import Vocabulary
 
+/// Identifies jobs with equal node requirements and routing policy, which share one ranking.
+typealias RankingGroup = Int
+
 /// This node's place in the order in which nodes try to claim a job, cached until members change.
 struct Ranking: Sendable {
-    /// Identifies jobs with equal node requirements and routing policy, which share one ranking.
-    typealias Audience = Int
-
     private struct Key: Hashable, Sendable {
         let terms: Eligibility.Requirements
         let route: RoutePolicy
@@ -29,16 +29,16 @@ struct Ranking: Sendable {
 
     private static let unknown: Int16 = -1
     private static let ineligible: Int16 = -2
-    /// The audience of jobs that any node may run, in the plain order.
-    static let everybody: Audience = 0
+    /// The group of jobs that any node may run, in the plain order.
+    static let everybody: RankingGroup = 0
 
     let me: NodeName
     private var candidates: [Candidate] = []
     /// Counts the changes of `candidates`, loads included.
     private var membership = 1
-    private var indexes: [Key: Audience]
+    private var indexes: [Key: RankingGroup]
     private var caches: [Cache?]
-    private var vacant: [Audience] = []
+    private var vacant: [RankingGroup] = []
 
     init(me: NodeName) {
         self.me = me
@@ -79,7 +79,7 @@ struct Ranking: Sendable {
 
     /// Which handlers have jobs at this node, and which at other nodes only.
     ///
-    /// - Complexity: O(audiences), and O(members) for each audience that excludes this node.
+    /// - Complexity: O(groups), and O(members) for each group that excludes this node.
     var workerPlacement: WorkerPlacement {
         var placement = WorkerPlacement()
         guard let own = candidates.first(where: { $0.name == me }) else { return placement }
@@ -108,17 +108,17 @@ struct Ranking: Sendable {
         return max(.zero, offsets.max() ?? .zero) - min(.zero, offsets.min() ?? .zero)
     }
 
-    /// Retains and returns the audience of jobs like `spec`; balance it with `release`.
-    mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
+    /// Retains and returns the group of jobs like `spec`; balance it with `release`.
+    mutating func acquire(_ spec: JobSpec, in tenant: String) -> RankingGroup {
         let key = Key(terms: Eligibility.Requirements(of: spec, in: tenant), route: spec.route)
-        let audience = retain(key)
+        let group = retain(key)
         if case .worker(let task) = spec.task {
-            caches[audience]?.handlers[task.handler, default: 0] += 1
+            caches[group]?.handlers[task.handler, default: 0] += 1
         }
-        return audience
+        return group
     }
 
-    private mutating func retain(_ key: Key) -> Audience {
+    private mutating func retain(_ key: Key) -> RankingGroup {
         if let index = indexes[key] {
             caches[index]?.referenceCount += 1
             return index
@@ -130,47 +130,47 @@ struct Ranking: Sendable {
         return index
     }
 
-    mutating func release(_ audience: Audience, handler: String? = nil) {
-        if let handler, let count = caches[audience]?.handlers[handler] {
-            caches[audience]?.handlers[handler] = count > 1 ? count - 1 : nil
+    mutating func release(_ group: RankingGroup, handler: String? = nil) {
+        if let handler, let count = caches[group]?.handlers[handler] {
+            caches[group]?.handlers[handler] = count > 1 ? count - 1 : nil
         }
-        caches[audience]?.referenceCount -= 1
-        guard let cache = caches[audience], cache.referenceCount == 0 else { return }
-        caches[audience] = nil
+        caches[group]?.referenceCount -= 1
+        guard let cache = caches[group], cache.referenceCount == 0 else { return }
+        caches[group] = nil
         indexes[cache.key] = nil
-        vacant.append(audience)
+        vacant.append(group)
     }
 
-    func route(of audience: Audience) -> RoutePolicy {
-        caches[audience]?.key.route ?? .spread
+    func route(of group: RankingGroup) -> RoutePolicy {
+        caches[group]?.key.route ?? .spread
     }
 
-    /// This node's zero-based rank for jobs of `audience` in `shard`; `nil` if it is not eligible.
+    /// This node's zero-based rank for jobs of `group` in `shard`; `nil` if it is not eligible.
     ///
     /// - Complexity: O(1), but O(members) for the first call after a change, and for every call
     ///   about a sticky job that last ran on another node.
     mutating func rank(
-        _ audience: Audience,
+        _ group: RankingGroup,
         _ shard: VirtualShard,
         _ context: RouteContext
     ) -> Int? {
-        refreshIfStale(audience)
-        guard caches[audience]?.ranks.isEmpty == false else { return nil }
+        refreshIfStale(group)
+        guard caches[group]?.ranks.isEmpty == false else { return nil }
         if case .sticky = context.route, let last = context.last {
-            return last == me ? 0 : order(audience, shard, context).firstIndex(of: me)
+            return last == me ? 0 : order(group, shard, context).firstIndex(of: me)
         }
-        var rank = caches[audience]?.ranks[shard.number] ?? Self.ineligible
+        var rank = caches[group]?.ranks[shard.number] ?? Self.ineligible
         if rank == Self.unknown {
             // The round-robin rotation is applied afterwards.
             let plain = RouteContext(route: context.route)
             rank =
-                order(audience, shard, plain).firstIndex(of: me).map { Int16(clamping: $0) }
+                order(group, shard, plain).firstIndex(of: me).map { Int16(clamping: $0) }
                 ?? Self.ineligible
-            caches[audience]?.ranks[shard.number] = rank
+            caches[group]?.ranks[shard.number] = rank
         }
         guard rank != Self.ineligible else { return nil }
         guard case .roundRobin = context.route else { return Int(rank) }
-        let count = Int64(caches[audience]?.eligible.count ?? 1)
+        let count = Int64(caches[group]?.eligible.count ?? 1)
         return Int(((Int64(rank) - context.ordinal) % count + count) % count)
     }
 
@@ -178,34 +178,34 @@ struct Ranking: Sendable {
     ///
     /// - Complexity: O(members · log members).
     mutating func order(
-        _ audience: Audience,
+        _ group: RankingGroup,
         _ shard: VirtualShard,
         _ context: RouteContext
     ) -> [NodeName] {
-        refreshIfStale(audience)
-        return shard.ranked(caches[audience]?.eligible ?? [], under: context)
+        refreshIfStale(group)
+        return shard.ranked(caches[group]?.eligible ?? [], under: context)
     }
 
-    /// The nodes that the audience's jobs select, by name, whether or not this node is eligible.
-    func selected(for audience: Audience) -> [NodeName] {
-        caches[audience].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
+    /// The nodes that the group's jobs select, by name, whether or not this node is eligible.
+    func selected(for group: RankingGroup) -> [NodeName] {
+        caches[group].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
     }
 
     /// The number of eligible nodes; 0 if this node is not eligible.
-    mutating func count(_ audience: Audience) -> Int {
-        refreshIfStale(audience)
-        return caches[audience]?.eligible.count ?? 0
+    mutating func count(_ group: RankingGroup) -> Int {
+        refreshIfStale(group)
+        return caches[group]?.eligible.count ?? 0
     }
 
     /// Whether these jobs rank the same nodes in the same order as jobs that any node may run.
-    mutating func usesDefaultOrder(_ audience: Audience) -> Bool {
-        guard audience != Self.everybody else { return true }
-        refreshIfStale(audience)
-        return caches[audience]?.usesDefaultOrder == true
+    mutating func usesDefaultOrder(_ group: RankingGroup) -> Bool {
+        guard group != Self.everybody else { return true }
+        refreshIfStale(group)
+        return caches[group]?.usesDefaultOrder == true
     }
 
-    private mutating func refreshIfStale(_ audience: Audience) {
-        guard var cache = caches[audience], cache.membership != membership else { return }
+    private mutating func refreshIfStale(_ group: RankingGroup) {
+        guard var cache = caches[group], cache.membership != membership else { return }
         cache.membership = membership
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
         cache.usesDefaultOrder = false
@@ -216,7 +216,7 @@ struct Ranking: Sendable {
         let isEligible = cache.eligible.contains { $0.name == me }
         cache.ranks = isEligible ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
         if !isEligible { cache.eligible = [] }
-        caches[audience] = cache
+        caches[group] = cache
     }
 }
 

@@ -287,7 +287,7 @@ extension SchedulerMachine {
 
     /// Whether this node and at least one other may run the job.
     private mutating func hasCompetitors(_ slot: JobSlot) -> Bool {
-        audience(of: slot).map { ranking.count($0) > 1 } ?? false
+        rankingGroup(of: slot).map { ranking.count($0) > 1 } ?? false
     }
 
     mutating func makeRequestID() -> RequestID {

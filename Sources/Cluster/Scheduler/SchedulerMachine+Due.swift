@@ -198,7 +198,7 @@ extension SchedulerMachine {
     private func mustCatchUpAll(_ slot: JobSlot, due: Instant, at now: Moment) -> Bool {
         guard due.duration(to: now.wall) > settings.lateAfter,
             let plan = jobs.plan(of: slot),
-            ranking.route(of: plans.audience(of: plan)) == .spread,
+            ranking.route(of: plans.rankingGroup(of: plan)) == .spread,
             case .all = plans[plan].misfires.policy
         else { return false }
         // Runs that fell into a pause are not caught up.
@@ -221,8 +221,8 @@ extension SchedulerMachine {
     private mutating func passedNodeCount(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
         let shard = jobs[record: slot].shard
         let passing = passedShards.passing(shard, at: due)
-        guard rank > 0, !passing.isEmpty, let audience = audience(of: slot) else { return 0 }
-        let order = ranking.order(audience, shard, routeContext(slot, audience, due: due))
+        guard rank > 0, !passing.isEmpty, let group = rankingGroup(of: slot) else { return 0 }
+        let order = ranking.order(group, shard, routeContext(slot, group, due: due))
         return order.prefix(rank).count(where: passing.contains)
     }
 

@@ -24,7 +24,7 @@ extension SchedulerMachine {
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
             || spec.isFollower || snapshot.isApproval
         if spec.flow.shards == .nodes, let plan = jobs.plan(of: item.job) {
-            snapshot.nodes = ranking.selected(for: plans.audience(of: plan))
+            snapshot.nodes = ranking.selected(for: plans.rankingGroup(of: plan))
         }
         let scheduledTimes =
             switch item.subject {

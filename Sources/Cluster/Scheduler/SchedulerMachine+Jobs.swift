@@ -270,36 +270,36 @@ extension SchedulerMachine {
     }
 
     /// The group of nodes that may run the job.
-    func audience(of slot: JobSlot) -> Ranking.Audience? {
-        jobs.plan(of: slot).map { plans.audience(of: $0) }
+    func rankingGroup(of slot: JobSlot) -> RankingGroup? {
+        jobs.plan(of: slot).map { plans.rankingGroup(of: $0) }
     }
 
     /// This node's rank for the run at `due`; `nil` if it is not eligible.
     mutating func rank(_ slot: JobSlot, due: Instant) -> Int? {
-        guard let audience = audience(of: slot) else { return nil }
-        return rank(slot, audience, routeContext(slot, audience, due: due))
+        guard let group = rankingGroup(of: slot) else { return nil }
+        return rank(slot, group, routeContext(slot, group, due: due))
     }
 
     /// This node's rank for a trigger of the job.
     mutating func rank(_ slot: JobSlot, trigger: Trigger) -> Int? {
-        guard let audience = audience(of: slot) else { return nil }
-        var context = RouteContext(route: ranking.route(of: audience))
+        guard let group = rankingGroup(of: slot) else { return nil }
+        var context = RouteContext(route: ranking.route(of: group))
         context.last = lastNodes[slot]?.node
         context.ordinal = trigger.id.rawValue
-        let rank = rank(slot, audience, context)
+        let rank = rank(slot, group, context)
         guard trigger.cause.isShard, context.route != .roundRobin else { return rank }
         // Spread the shards of one scheduled time over the nodes.
-        return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(audience)) }
+        return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(group)) }
     }
 
     private mutating func rank(
         _ slot: JobSlot,
-        _ audience: Ranking.Audience,
+        _ group: RankingGroup,
         _ context: RouteContext
     ) -> Int? {
-        let rank = ranking.rank(audience, jobs[record: slot].shard, context)
+        let rank = ranking.rank(group, jobs[record: slot].shard, context)
         // Other nodes may know where the job last ran, so let them go first.
-        guard context.route == .sticky, context.last == nil, ranking.count(audience) > 1 else {
+        guard context.route == .sticky, context.last == nil, ranking.count(group) > 1 else {
             return rank
         }
         return rank.map { $0 + 1 }
@@ -308,10 +308,10 @@ extension SchedulerMachine {
     /// The inputs that determine the order of the nodes for the job's run at `due`.
     func routeContext(
         _ slot: JobSlot,
-        _ audience: Ranking.Audience,
+        _ group: RankingGroup,
         due: Instant
     ) -> RouteContext {
-        var context = RouteContext(route: ranking.route(of: audience))
+        var context = RouteContext(route: ranking.route(of: group))
         switch context.route {
         case .spread, .leastLoaded, .node: break
         case .sticky: context.last = lastNodes[slot]?.node
@@ -328,8 +328,8 @@ extension SchedulerMachine {
 
     mutating func recordLastNode(_ lastNode: LastNode) {
         guard let slot = jobs.slot(of: lastNode.job),
-            let audience = audience(of: slot),
-            ranking.route(of: audience) == .sticky
+            let group = rankingGroup(of: slot),
+            ranking.route(of: group) == .sticky
         else { return }
         if let known = lastNodes[slot], known.fence >= lastNode.fence { return }
         lastNodes[slot] = lastNode
@@ -355,7 +355,7 @@ extension SchedulerMachine {
     ///
     /// It is `.startOfTime` for a job that does not use the default order of nodes.
     mutating func settledThrough(_ slot: JobSlot) -> Instant {
-        guard let audience = audience(of: slot), ranking.usesDefaultOrder(audience) else {
+        guard let group = rankingGroup(of: slot), ranking.usesDefaultOrder(group) else {
             return .startOfTime
         }
         return settledShards.reported(of: jobs[record: slot].shard)

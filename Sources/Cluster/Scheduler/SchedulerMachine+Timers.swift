@@ -23,15 +23,15 @@ extension SchedulerMachine {
             plans[index].hasTimers,
             !plans.isPaused(index, at: now)
         else { return nil }
-        let audience = plans.audience(of: index)
-        let context = RouteContext(route: ranking.route(of: audience))
+        let group = plans.rankingGroup(of: index)
+        let context = RouteContext(route: ranking.route(of: group))
         var lanes = TimerLanes()
         for lane in 0..<TimerLanes.count {
             // Each lane borrows the node ranking of a different job group, to spread the load.
             let number =
                 jobs[record: slot].shard.number + lane * VirtualShard.count / TimerLanes.count
             let shard = VirtualShard(number: number % VirtualShard.count)
-            guard let rank = ranking.rank(audience, shard, context) else { return nil }
+            guard let rank = ranking.rank(group, shard, context) else { return nil }
             if rank == 0 { lanes.insert(TimerLanes(lane: lane)) }
         }
         return TimerAssignment(

@@ -31,10 +31,10 @@ package final class DecodingContext {
     package static func result<Result>(
         zones: ZoneCatalog? = nil,
         at pointer: String,
-        of read: (Place) -> Result?
+        of read: (DocumentLocation) -> Result?
     ) throws(FieldErrors) -> Result {
         let context = DecodingContext(zones: zones)
-        let result = read(Place(pointer, in: context))
+        let result = read(DocumentLocation(pointer, in: context))
         guard let result, context.errors.isEmpty else { throw FieldErrors(context.errors) }
         return result
     }
@@ -43,7 +43,7 @@ package final class DecodingContext {
     package static func checked<Result>(
         zones: ZoneCatalog? = nil,
         at pointer: String = "#",
-        _ read: (Place) -> Result?
+        _ read: (DocumentLocation) -> Result?
     ) throws(Problem) -> Result {
         do { return try result(zones: zones, at: "#", of: read) } catch {
             throw Problem(error, pointer: pointer)

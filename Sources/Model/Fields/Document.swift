@@ -33,12 +33,15 @@ extension Document {
     ///
     /// Bounds are not checked, and an unknown or mistyped field is treated as absent.
     package init(lenient value: Value) {
-        self = Self.table.read(value, at: Place("#", in: .lenient))?.document ?? Self.blank
+        self =
+            Self.table.read(value, at: DocumentLocation("#", in: .lenient))?.document ?? Self.blank
     }
 
     /// Decodes like ``init(lenient:)``, but returns `nil` if `value` lacks a required field.
     package init?(complete value: Value) {
-        guard let document = Self.format.read(value, Place("#", in: .lenient)) else { return nil }
+        guard let document = Self.format.read(value, DocumentLocation("#", in: .lenient)) else {
+            return nil
+        }
         self = document
     }
 

@@ -16,7 +16,7 @@ package struct Field<Owner: Document>: Sendable {
     /// The key path that identifies the field in code; `nil` if it has no property of its own.
     let path: (any PartialKeyPath<Owner> & Sendable)?
     /// Decodes a value into the owner; returns whether it succeeded.
-    let read: @Sendable (Value, inout Owner, Place) -> Bool
+    let read: @Sendable (Value, inout Owner, DocumentLocation) -> Bool
     /// Encodes the field; returns `nil` if the owner has no value for it.
     private(set) var write: @Sendable (Owner) -> Value?
     private(set) var isEncoded: @Sendable (Owner) -> Bool

@@ -120,7 +120,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     ///   present.
     package func read(
         _ value: Value,
-        at location: Place,
+        at location: DocumentLocation,
         over defaults: Owner = .blank
     ) -> (document: Owner, isWhole: Bool)? {
         guard let given = location.members(of: value, known: known) else { return nil }

@@ -77,7 +77,7 @@ extension Format<[String]> {
     }
 }
 
-extension Place {
+extension DocumentLocation {
     /// The entries of `value`, which has to be a list of at most `count`.
     package func items(of value: Value, count: Int, advice: String? = nil) -> [Value]? {
         guard let items = value.array else {

@@ -8,13 +8,13 @@ package struct Format<Content>: Sendable {
     /// Decodes as much of a value as possible, and reports every error at its location.
     ///
     /// It returns `nil` only after reporting an error.
-    package let read: @Sendable (Value, Place) -> Content?
+    package let read: @Sendable (Value, DocumentLocation) -> Content?
     /// Encodes a value, so that `read` decodes it to an equal one.
     package let write: @Sendable (Content) -> Value
 
     package init(
         _ shape: Shape,
-        read: @escaping @Sendable (Value, Place) -> Content?,
+        read: @escaping @Sendable (Value, DocumentLocation) -> Content?,
         write: @escaping @Sendable (Content) -> Value
     ) {
         self.shape = shape
@@ -39,13 +39,14 @@ package struct Format<Content>: Sendable {
     }
 
     /// Returns a format with the same shape and encoding, which decodes with `read`.
-    package func reading(by read: @escaping @Sendable (Value, Place) -> Content?) -> Self {
+    package func reading(by read: @escaping @Sendable (Value, DocumentLocation) -> Content?) -> Self
+    {
         Self(shape, read: read, write: write)
     }
 
     /// Returns a format for another type; `convert` must report an error when it returns `nil`.
     package func converted<Other>(
-        _ convert: @escaping @Sendable (Content, Place) -> Other?,
+        _ convert: @escaping @Sendable (Content, DocumentLocation) -> Other?,
         back: @escaping @Sendable (Other) -> Content
     ) -> Format<Other> {
         Format<Other>(shape) { value, location in
@@ -66,14 +67,15 @@ package struct Format<Content>: Sendable {
     }
 
     /// Returns a format that rejects values failing `accepts`, which must report their errors.
-    package func refined(_ accepts: @escaping @Sendable (Content, Place) -> Bool) -> Self {
+    package func refined(_ accepts: @escaping @Sendable (Content, DocumentLocation) -> Bool) -> Self
+    {
         reading { value, location in
             read(value, location).flatMap { accepts($0, location) ? $0 : nil }
         }
     }
 
     /// Returns a format that also runs `check` on the decoded value, and keeps it despite errors.
-    package func checked(_ check: @escaping @Sendable (Content, Place) -> Void) -> Self {
+    package func checked(_ check: @escaping @Sendable (Content, DocumentLocation) -> Void) -> Self {
         refined { content, location in
             if location.context.collectsErrors { check(content, location) }
             return true
@@ -89,7 +91,7 @@ package struct Format<Content>: Sendable {
     }
 
     /// Returns a format that also runs `check` on the raw value, even if decoding failed.
-    package func inspected(_ check: @escaping @Sendable (Value, Place) -> Void) -> Self {
+    package func inspected(_ check: @escaping @Sendable (Value, DocumentLocation) -> Void) -> Self {
         reading { value, location in
             let content = read(value, location)
             if location.context.collectsErrors { check(value, location) }

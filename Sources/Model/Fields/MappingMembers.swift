@@ -7,14 +7,14 @@ package import Vocabulary
 /// Fields are identified by key path, so that each name is spelt only in its table. A lookup takes
 /// O(fields), so a rule that runs for every stored job should check the decoded document first.
 package struct MappingMembers<Owner: Document> {
-    package let location: Place
+    package let location: DocumentLocation
     private let given: [String: Value]
     /// The names of the members that are present but were not decoded.
     var unread: [String] = []
 
-    init(_ given: [String: Value], at location: Place) {
+    init(_ given: [String: Value], at location: DocumentLocation) {
         self.given = given
-        self.location = Place(location.pointer, in: location.context)
+        self.location = DocumentLocation(location.pointer, in: location.context)
     }
 
     /// Reuses the members of `other`, whose type has its fields in the same mapping.
@@ -44,7 +44,7 @@ package struct MappingMembers<Owner: Document> {
     package func isRead(_ name: String) -> Bool { self[name] != nil && !unread.contains(name) }
 
     /// Returns the location of a field, whether or not it is present.
-    package func location(of path: PartialKeyPath<Owner>) -> Place {
+    package func location(of path: PartialKeyPath<Owner>) -> DocumentLocation {
         location[Owner.name(of: path)]
     }
 

@@ -37,7 +37,7 @@ struct Contexts: CommandHandler {
     }
 
     /// Returns the context names for shell completion, each with its master URLs.
-    static func names(in world: World) throws(Failure) -> [CompletionWord] {
+    static func names(in world: CommandEnvironment) throws(Failure) -> [CompletionWord] {
         try ContextFile.usable(in: world).contexts.sorted { $0.key < $1.key }
             .map { CompletionWord($0.key, $0.value.shownURLs.joined(separator: ",")) }
     }

@@ -40,7 +40,7 @@ struct Invitations: CommandHandler {
     /// Returns the URL of the inviting master and its verified certificate authority.
     static func accept(
         _ text: String?,
-        in world: World
+        in world: CommandEnvironment
     ) async throws(Failure) -> (url: String, authority: String)? {
         guard let text else { return nil }
         do {

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Creates everything a ``DevPlan`` needs except its processes, keeping whatever exists.
 struct DevCluster {
     let plan: DevPlan
-    let world: World
+    let world: CommandEnvironment
 
     /// Creates the cluster's folder, key, store and admin token.
     func prepare() throws(Failure) {

@@ -24,7 +24,7 @@ final class DevContextFile: Sendable {
     /// Takes the lock in the first writable candidate folder.
     ///
     /// - Throws: If no folder is writable, or if this user is already running `rota dev`.
-    init(in world: World) throws(Failure) {
+    init(in world: CommandEnvironment) throws(Failure) {
         let candidateFolders = Self.candidateFolders(in: world)
         let usable = candidateFolders.first { folder in
             bestEffort { try FileStore.makePrivateFolder(folder) }
@@ -59,7 +59,7 @@ final class DevContextFile: Sendable {
     }
 
     /// Returns the context of this user's running `rota dev`, if any.
-    static func context(in world: World) -> ClusterContext? {
+    static func context(in world: CommandEnvironment) -> ClusterContext? {
         let folder = candidateFolders(in: world).first { folder in
             ifSuccessful { try FileLock.isHeld(path: lockFile(in: folder)) } == true
         }
@@ -71,7 +71,7 @@ final class DevContextFile: Sendable {
     }
 
     /// The candidate folders; the program's own folder is the fallback for users without a home.
-    private static func candidateFolders(in world: World) -> [String] {
+    private static func candidateFolders(in world: CommandEnvironment) -> [String] {
         ([world.folders.state] + [OwnProgram.folder].compactMap(\.self)).map { $0 + "/dev" }
     }
 

@@ -12,7 +12,7 @@ actor DevMembers {
     /// The unexpected exits of members.
     nonisolated let deaths = Mailbox<(member: DevPlan.Member, exit: ChildExit)>()
     private let plan: DevPlan
-    private let world: World
+    private let world: CommandEnvironment
     private let loop = EventLoop(name: "rota-dev")
     private var children: [String: ChildProcess] = [:]
     private var stopping: Set<String> = []
@@ -21,7 +21,7 @@ actor DevMembers {
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
 
-    init(_ plan: DevPlan, in world: World) {
+    init(_ plan: DevPlan, in world: CommandEnvironment) {
         self.plan = plan
         self.world = world
     }
@@ -29,7 +29,7 @@ actor DevMembers {
     /// Returns the path of one of Rota's daemons.
     ///
     /// - Throws: If the daemon is not installed.
-    static func path(of program: String, in world: World) throws(Failure) -> String {
+    static func path(of program: String, in world: CommandEnvironment) throws(Failure) -> String {
         let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
             throw Failure(

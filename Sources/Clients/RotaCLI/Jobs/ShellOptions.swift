@@ -14,7 +14,10 @@ enum ShellOptions {
     }
 
     /// Returns the command given by `--script`, `--shell` or `--argv`, if any.
-    static func command(_ given: Invocation, in world: World) throws(Failure) -> Command? {
+    static func command(
+        _ given: Invocation,
+        in world: CommandEnvironment
+    ) throws(Failure) -> Command? {
         let arguments = given.texts("argv")
         if let path = given.text("script") {
             return .script(try AttachedFiles.text(world.input(path), of: path))

@@ -11,7 +11,7 @@ enum CompletionResponder {
 
     private static let limit = 200
 
-    static func print(_ words: [String], in world: World) async {
+    static func print(_ words: [String], in world: CommandEnvironment) async {
         // A first pass finds which kind of name is needed, so that only that kind is fetched.
         var wanted: String?
         _ = RotaTable.table.complete(words) { kind in
@@ -31,7 +31,7 @@ enum CompletionResponder {
     private static func names(
         of kind: String,
         after words: [String],
-        _ world: World
+        _ world: CommandEnvironment
     ) async throws(Failure) -> [CompletionWord] {
         if kind == TimeOption.completionKind {
             return ([TimeReader.nowKeyword] + TimeReader.days.map(\.key)).map { CompletionWord($0) }

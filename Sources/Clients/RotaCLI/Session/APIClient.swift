@@ -31,7 +31,7 @@ package final class APIClient: Sendable {
     private let confirmsNewTenants: Bool
     private let timeout: Duration
     private let settings: Settings
-    private let world: World
+    private let world: CommandEnvironment
     private let transport: any APITransport
     private let revisionCache: RevisionCache
     private let state: Mutex<State>
@@ -39,7 +39,7 @@ package final class APIClient: Sendable {
     /// Creates a client; `timeout` applies per master, and is extended for large requests.
     init(
         settings: Settings,
-        world: World,
+        world: CommandEnvironment,
         confirmsNewTenants: Bool = false,
         timeout: Duration = .seconds(15)
     ) {

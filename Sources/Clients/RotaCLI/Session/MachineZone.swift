@@ -16,7 +16,7 @@ package enum MachineZone: Equatable, Sendable {
     /// `/etc/timezone`.
     ///
     /// - SeeAlso: tzset(3), localtime(5).
-    package init(of world: World, _ zones: ZoneCatalog) {
+    package init(of world: CommandEnvironment, _ zones: ZoneCatalog) {
         let setting = world.environment["TZ"] ?? Self.systemSetting(world)
         guard let setting else {
             self = .unset
@@ -45,7 +45,7 @@ package enum MachineZone: Equatable, Sendable {
 
     private static let link = "/etc/localtime"
 
-    private static func systemSetting(_ world: World) -> String? {
+    private static func systemSetting(_ world: CommandEnvironment) -> String? {
         if let target = world.files.link(at: link) { return target }
         guard let bytes = ifAvailable({ try world.files.read("/etc/timezone") }) else { return nil }
         return ifValid { try TextFileDecoder.oneLine(bytes) }

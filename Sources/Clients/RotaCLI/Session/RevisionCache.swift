@@ -15,9 +15,9 @@ package struct RevisionCache: Sendable {
     private let key: String
     /// A short hash of the token, which detects a new cluster at the same address.
     private let tokenHash: Value
-    private let world: World
+    private let world: CommandEnvironment
 
-    init(settings: Settings, world: World) {
+    init(settings: Settings, world: CommandEnvironment) {
         self.world = world
         path = world.folders.state + "/revisions.json"
         key = settings.cluster.key

@@ -10,14 +10,14 @@ internal import Vocabulary
 /// The arguments, settings and API client available to a running command.
 package struct Session: Sendable {
     package var invocation: Invocation
-    package let world: World
+    package let world: CommandEnvironment
     package let settings: Settings
     package let api: APIClient
     package let zones: ZoneCatalog
     /// Formats times in the zone and style that the user selected.
     package let times: TimeText
 
-    package init(_ invocation: Invocation, world: World) throws(Failure) {
+    package init(_ invocation: Invocation, world: CommandEnvironment) throws(Failure) {
         self.invocation = invocation
         self.world = world
         settings = try Settings(invocation, world: world)
@@ -159,7 +159,7 @@ package struct Session: Sendable {
     }
 }
 
-extension World {
+extension CommandEnvironment {
     fileprivate var canPrompt: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
 
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.

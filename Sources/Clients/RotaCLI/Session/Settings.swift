@@ -22,7 +22,7 @@ package struct Settings: Sendable {
     package let styler: Styler
     package let stderrStyler: Styler
 
-    package init(_ invocation: Invocation, world: World) throws(Failure) {
+    package init(_ invocation: Invocation, world: CommandEnvironment) throws(Failure) {
         isTenantNamed = invocation.text(GlobalOption.tenant) != nil
         format = OutputFormat(invocation)
         if let word = invocation.text(GlobalOption.output), ["dot", "svg"].contains(word),
@@ -47,7 +47,7 @@ package struct Settings: Sendable {
     }
 
     /// Creates quiet settings for a command's internal requests to `cluster`.
-    init(reaching cluster: ClusterContext, in world: World) throws(Failure) {
+    init(reaching cluster: ClusterContext, in world: CommandEnvironment) throws(Failure) {
         contextName = nil
         self.cluster = cluster
         token = .success(
@@ -61,7 +61,7 @@ package struct Settings: Sendable {
     }
 
     /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.
-    func otherCluster(than context: ClusterContext, in world: World) -> String? {
+    func otherCluster(than context: ClusterContext, in world: CommandEnvironment) -> String? {
         guard world.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
         if let url = world.variable("ROTA_URL") { return url.withoutCredentials }
         let file = ifAvailable { try ContextFile.usable(in: world) } ?? ContextFile()
@@ -71,7 +71,10 @@ package struct Settings: Sendable {
     }
 
     /// Returns `world` without the variables that conflict with using the local test cluster.
-    private static func world(_ world: World, for invocation: Invocation) -> World {
+    private static func world(
+        _ world: CommandEnvironment,
+        for invocation: Invocation
+    ) -> CommandEnvironment {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
         let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
@@ -85,7 +88,7 @@ package struct Settings: Sendable {
     private static func cluster(
         _ invocation: Invocation,
         _ file: ContextFile,
-        _ world: World
+        _ world: CommandEnvironment
     ) throws(Failure) -> (String?, ClusterContext) {
         let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
         let name = named ?? file.current
@@ -127,7 +130,10 @@ package struct Settings: Sendable {
     }
 
     /// Reads the CA certificates in the PEM file at `path`.
-    private static func authority(in path: String, _ world: World) throws(Failure) -> String {
+    private static func authority(
+        in path: String,
+        _ world: CommandEnvironment
+    ) throws(Failure) -> String {
         let bytes = try world.input(path)
         guard let text = ifValid({ try TextFileDecoder.read(bytes) }),
             text.contains("-BEGIN CERTIFICATE-"),
@@ -144,7 +150,7 @@ package struct Settings: Sendable {
     private static func token(
         _ invocation: Invocation,
         _ cluster: ClusterContext,
-        _ world: World
+        _ world: CommandEnvironment
     ) throws(Failure) -> String? {
         if let path = invocation.text(GlobalOption.tokenFile) { return try token(in: path, world) }
         if let token = world.variable("ROTA_TOKEN") { return String(token.trimmed) }
@@ -155,7 +161,10 @@ package struct Settings: Sendable {
     }
 
     /// The token in the file at `path`, or from standard input for `-`.
-    package static func token(in path: String, _ world: World) throws(Failure) -> String {
+    package static func token(
+        in path: String,
+        _ world: CommandEnvironment
+    ) throws(Failure) -> String {
         let bytes = try world.input(path)
         if path != "-", let mode = world.files.mode(of: path), mode & 0o077 != 0 {
             throw .exposed(path, holding: "a token", mode: mode)
@@ -184,7 +193,7 @@ extension TextFileError {
     }
 }
 
-extension World {
+extension CommandEnvironment {
     /// The bytes of the file at `path`, or of standard input for `-`; at most 16 MiB.
     package func input(_ path: String) throws(Failure) -> [UInt8] {
         guard path == "-" else {

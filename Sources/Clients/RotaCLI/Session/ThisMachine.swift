@@ -4,7 +4,7 @@ internal import FoundationEssentials
 internal import Platform
 internal import Vocabulary
 
-extension World {
+extension CommandEnvironment {
     /// Returns this process's I/O and environment; masters are reached through `transport`.
     package static func thisMachine(transport: any APITransport) -> Self {
         var world = Self(

@@ -6,7 +6,7 @@ internal import Vocabulary
 ///
 /// Headers and bodies are never shown: they hold tokens and secrets.
 struct TracingTransport: APITransport {
-    let world: World
+    let world: CommandEnvironment
 
     func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         try await trace(call) { () async throws(APITransportError) in

@@ -27,7 +27,7 @@ extension ChannelSpec {
     /// Requires `{{secret}}` in the `Authorization` header.
     ///
     /// A channel has only one secret, so a second credential for a proxy could not be hidden.
-    static func checkHeaders(_ headers: Value, at location: Place) {
+    static func checkHeaders(_ headers: Value, at location: DocumentLocation) {
         for (name, text) in (headers.object ?? [:]).sorted(by: { $0.key < $1.key })
         where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
             location.report(Reasons.messages.channelSecretExposed(name, "{{secret}}"))

@@ -100,7 +100,7 @@ extension Format where Content: WireValue {
         let format = Content.wireFormat
         return Self(
             format.shape,
-            read: { value, _ in format.read(value, Place("#", in: .lenient)) },
+            read: { value, _ in format.read(value, DocumentLocation("#", in: .lenient)) },
             write: format.write
         )
     }

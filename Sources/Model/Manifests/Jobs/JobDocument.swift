@@ -66,7 +66,9 @@ package enum JobDocument {
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [FieldError])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
         let context = DecodingContext()
-        return Job.format.read(value, Place("#", in: context)).map { ($0, context.errors) }
+        return Job.format.read(value, DocumentLocation("#", in: context)).map {
+            ($0, context.errors)
+        }
     }
 
     /// Returns `bytes` with the pauses and past schedules (eras) of `job`; other fields stay, even

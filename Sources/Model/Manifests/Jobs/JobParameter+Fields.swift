@@ -158,7 +158,7 @@ extension Format<[String]> {
     }
 }
 
-extension Place {
+extension DocumentLocation {
     /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
     fileprivate func sortedMembers(of value: Value) -> [(key: String, value: Value)]? {
         if value.object == nil {

@@ -350,7 +350,7 @@ extension JobSpec: Document {
         .honored(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),
     ]
 
-    private static func checkMailboxes(_ addresses: [String], at location: Place) {
+    private static func checkMailboxes(_ addresses: [String], at location: DocumentLocation) {
         for validationError in addresses.compactMap(Channel.sendmail.validationError) {
             location.report(.relaying(validationError))
         }

@@ -46,7 +46,11 @@ enum ScheduleCheck {
     }
 
     /// Returns whether `zone` is a known time zone, and reports an error if it is not.
-    private static func isZone(_ zone: String, in zones: ZoneCatalog, at location: Place) -> Bool {
+    private static func isZone(
+        _ zone: String,
+        in zones: ZoneCatalog,
+        at location: DocumentLocation
+    ) -> Bool {
         do throws(ScheduleError) {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
@@ -98,7 +102,12 @@ enum ScheduleCheck {
     }
 
     /// Reports an error if `text` cannot be parsed in `zone`, or is never due.
-    static func check(_ text: String, zone: String, in zones: ZoneCatalog, at location: Place) {
+    static func check(
+        _ text: String,
+        zone: String,
+        in zones: ZoneCatalog,
+        at location: DocumentLocation
+    ) {
         do throws(ScheduleError) {
             // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")

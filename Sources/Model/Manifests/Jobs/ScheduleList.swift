@@ -104,7 +104,7 @@ extension Format<ScheduleList> {
     }
 
     /// Joins the schedules of a list into one string, and reports an error if the list is invalid.
-    private static func joined(_ items: [Value], at location: Place) -> String {
+    private static func joined(_ items: [Value], at location: DocumentLocation) -> String {
         let texts = items.compactMap(ScheduleList.Entry.text)
         if texts.count != items.count || !ScheduleList.counts.contains(items.count) {
             location.report(Reasons.jobs.scheduleListInvalid())

@@ -191,7 +191,7 @@ extension JobSpec {
     }
 
     /// Reports webhook fields that have no effect, and undeclared or missing parameters.
-    private func check(_ hook: HookSpec, at location: Place) {
+    private func check(_ hook: HookSpec, at location: DocumentLocation) {
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
             location.report(Reasons.jobs.hookFieldNeedsToken())
         }

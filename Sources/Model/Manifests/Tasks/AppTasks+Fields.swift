@@ -53,7 +53,7 @@ extension WorkerTask: Document {
         set { exitsIfUnresponsive = newValue == .exit }
     }
 
-    private static func checkPayload(_ payload: Value, at location: Place) {
+    private static func checkPayload(_ payload: Value, at location: DocumentLocation) {
         location.checkSize(of: payload, limit: payloadBytes)
         for text in payload.allStrings.sorted() where text.namesInput {
             location.checkPublicTemplate(text)
@@ -177,7 +177,7 @@ extension PingTask: Document {
 
     private static let intervalFormat = Format.duration(in: .seconds(1) ... .seconds(366 * 86_400))
 
-    private static func checkUUID(_ uuid: String, at location: Place) {
+    private static func checkUUID(_ uuid: String, at location: DocumentLocation) {
         if uuid == PingUUID.placeholder {
             location.report(
                 Reasons.tasks.uuidHidden()

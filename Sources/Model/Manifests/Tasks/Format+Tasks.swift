@@ -4,7 +4,7 @@ internal import Documents
 internal import Fields
 internal import Vocabulary
 
-extension Place {
+extension DocumentLocation {
     /// Records an error if `value` has more than `limit` bytes as JSON.
     func checkSize(of value: Value, limit: Int) {
         let size = JSON.bytes(value).count

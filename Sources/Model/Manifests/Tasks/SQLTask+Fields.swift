@@ -103,7 +103,7 @@ extension SQLTask: Document {
         set { skipsWithoutRows = newValue != nil }
     }
 
-    private static func checkConnection(_ connection: String, at location: Place) {
+    private static func checkConnection(_ connection: String, at location: DocumentLocation) {
         location.checkTemplate(connection)
         location.validate { try ConnectionString(template: connection) }
     }

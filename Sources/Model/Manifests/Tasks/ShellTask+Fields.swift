@@ -207,7 +207,7 @@ extension Format<[String]> {
     }
 
     /// Returns whether `arguments` are within the size limit, and reports an error if they are not.
-    static func fitsCommandLine(_ arguments: [String], at location: Place) -> Bool {
+    static func fitsCommandLine(_ arguments: [String], at location: DocumentLocation) -> Bool {
         let limit = Limits.commandBytes
         let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
         return location.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))

@@ -42,7 +42,7 @@ extension Format<String> {
 
 extension ShellTask {
     /// Records an error if the script, files and file names together exceed the size limit.
-    func checkAttachedSize(at location: Place) {
+    func checkAttachedSize(at location: DocumentLocation) {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count
         }

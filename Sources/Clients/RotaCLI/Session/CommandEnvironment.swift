@@ -5,7 +5,7 @@ package import Platform
 package import Vocabulary
 
 /// The environment, terminal, files, clock, users and network available to a command.
-package struct World: Sendable {
+package struct CommandEnvironment: Sendable {
     package private(set) var environment: [String: String]
     package let terminal: any CommandTerminal
     package let files: any CommandFiles

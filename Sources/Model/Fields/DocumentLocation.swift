@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// A location in a document, at which errors can be reported.
-package struct Place {
+package struct DocumentLocation {
     package let context: DecodingContext
     private let parent: String
     /// The last path component; separate from `parent`, since most locations never need a pointer.

@@ -39,7 +39,7 @@ extension ContextFile {
     /// The file's contexts; none if there is no file.
     ///
     /// A file that holds tokens and that others may read is refused.
-    package static func read(in world: World) throws(Failure) -> Self {
+    package static func read(in world: CommandEnvironment) throws(Failure) -> Self {
         let path = world.folders.contextFile
         guard let mode = world.files.mode(of: path) else { return Self() }
         let bytes = try Failure.wrapping { try world.files.read(path) }
@@ -59,7 +59,7 @@ extension ContextFile {
     /// Returns the saved contexts plus one for a running `rota dev`, the default if none is set.
     ///
     /// The result must not be written back to the file.
-    static func usable(in world: World) throws(Failure) -> Self {
+    static func usable(in world: CommandEnvironment) throws(Failure) -> Self {
         var file = try read(in: world)
         guard file.contexts[DevContextFile.contextName] == nil, let dev = world.devCluster() else {
             return file
@@ -69,7 +69,7 @@ extension ContextFile {
         return file
     }
 
-    package func write(in world: World) throws(Failure) {
+    package func write(in world: CommandEnvironment) throws(Failure) {
         try Failure.wrapping {
             try world.files.write(world.folders.contextFile, bytes, mode: 0o600)
         }
