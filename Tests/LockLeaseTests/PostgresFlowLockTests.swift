@@ -146,10 +146,16 @@ struct PostgresFlowLockTests {
 @Suite struct FlowLanesTests {
     @Test func `a tenant keeps its lane, and others share one only beyond the limit`() {
         let lanes = LanePool<Int>(limit: 2)
-        func enter(_ tenant: String) -> Int { lanes.enter(for: tenant) { 0 }.place }
+        var created = 0
+        func enter(_ tenant: String) -> Int {
+            lanes.enter(for: tenant) {
+                created += 1
+                return created
+            }.place
+        }
         #expect(["a", "a", "b", "c"].map(enter) == [0, 0, 1, 1])
         for _ in 0..<2 { lanes.leave(0, for: "a") }
         #expect(enter("d") == 0)
-        #expect(lanes.all.count == 2)
+        #expect(created == 2)
     }
 }

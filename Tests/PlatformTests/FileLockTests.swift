@@ -9,7 +9,7 @@ import Testing
 
     @Test
     func `excludes others until it is let go`() throws {
-        defer { FileSystemKind.remove(path) }
+        defer { FileStore.discard(path) }
         let (first, second) = (try FileLock(path: path), try FileLock(path: path))
         #expect(try FileLock.isHeld(path: path) == false)
         #expect(try first.tryLock())
@@ -27,7 +27,7 @@ import Testing
 
     @Test
     func `is got by a thread that waits for it, whatever signals the thread has blocked`() throws {
-        defer { FileSystemKind.remove(path) }
+        defer { FileStore.discard(path) }
         let (holder, path) = (try FileLock(path: path), path)
         #expect(try holder.tryLock())
         let waits = Mutex<[Result<Bool, any Error>]>([])
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func `goes with its object`() throws {
-        defer { FileSystemKind.remove(path) }
+        defer { FileStore.discard(path) }
         do {
             let lock = try FileLock(path: path)
             #expect(try lock.tryLock())

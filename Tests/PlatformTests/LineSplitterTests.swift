@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct LineSplitterTests {
     @Test(arguments: [1, 3, 7, 1_000])
-    func `lines are the same in whatever pieces they come, and searched once`(size: Int) {
+    func `lines are the same in whatever pieces they come`(size: Int) {
         let long = String(repeating: "x", count: 2_000)
         let bytes = Array("one\n\n\(long)\nrest".utf8)
         var splitter = LineSplitter()
@@ -12,6 +12,5 @@ import Testing
         }
         #expect(lines.map { String(decoding: $0, as: UTF8.self) } == ["one", "", long])
         #expect(splitter.rest == Array("rest".utf8))
-        #expect(splitter.searched == bytes.count)
     }
 }

@@ -8,7 +8,7 @@ import Vocabulary
     /// A master that has one object of `kind`, and agrees to all else.
     private func fake(with name: String, of kind: ManifestKind) -> FakeWorld {
         let object = #"{"name":"\#(name)","version":1,"spec":{}}"#
-        let path = "/v1/\(kind.plural)/\(name.percentEncoded)"
+        let path = "/v1/\(kind.plural)/\(PercentCoding.encode(name))"
         return FakeWorld(
             answer: Canned.routes([
                 "GET /v1/\(kind.plural)?": Canned.json(Canned.list(object)),

@@ -307,9 +307,11 @@ struct RunManagerTests {
     }
 
     func processes(of order: RunOrder) -> [ProcessEntry] {
-        let mark = "ROTA_RUN_ID=\(order.grant.run)"
+        let run = "\(order.grant.run)"
         return ProcessTable.snapshot()
-            .filter { !$0.isZombie && ProcessTable.isMarked($0.processID, with: mark) }
+            .filter {
+                !$0.isZombie && ProcessTable.variable("ROTA_RUN_ID", of: $0.processID) == run
+            }
     }
 }
 

@@ -80,7 +80,7 @@ final class RunOrphanTests: Sendable {
         ) { _ in }
         // The kernel shows the environment only once the program has been loaded.
         try await requireEventually {
-            ProcessTable.isMarked(child.processID, with: "ROTA_RUN_ID=\(run)")
+            ProcessTable.variable("ROTA_RUN_ID", of: child.processID) == "\(run)"
         }
         try note("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
         let world = try RunFixture(folder: folder)

@@ -126,7 +126,7 @@ import Vocabulary
         settings.backoffLimit = .milliseconds(1)
         #expect(
             settings.errors() == [
-                "stagger 0.0 seconds is outside 10 ms to 10 s",
+                "stagger 0.0 seconds is outside 10 ms to 2 s",
                 "backoffLimit 0.001 seconds is less than backoff 0.05 seconds",
                 "firstBatch 0 is under 1",
             ]

@@ -74,7 +74,7 @@ extension Race {
 
     /// What one idle `rota-node` is resident with, beside the programs of this race.
     func measureNode() async throws {
-        let program = Terminal.environment["ROTA_RACE_NODE"] ?? ""
+        let program = ProcessVariables.value(of: "ROTA_RACE_NODE") ?? ""
         guard FileStore.exists(program) else {
             return say("# rota-node's memory is left out: ROTA_RACE_NODE names no program")
         }

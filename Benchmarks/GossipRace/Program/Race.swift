@@ -26,7 +26,7 @@ final class Race: Sendable {
         self.nodes = nodes
         self.isLong = isLong
         self.rounds = rounds ?? (isLong ? 5 : 2)
-        let environment = Terminal.environment
+        let environment = ProcessVariables.all
         folder = environment["ROTA_RACE_FOLDER"] ?? "/tmp/rota-gossip-race-\(Machine.processID)"
         isAlone = environment["ROTA_RACE_ALONE"] == "yes"
         hasSerf = !isLonely && FileStore.exists(SerfCluster.program)

@@ -22,7 +22,7 @@ enum AdminContext {
 
     /// Saves the context for the current user and, under sudo, also for the invoking user.
     private static func save(_ context: ClusterContext) async throws {
-        let environment = Terminal.environment
+        let environment = ProcessVariables.all
         let person =
             HostUser.ownID == 0 ? try environment["SUDO_USER"].flatMap(HostUser.named) : nil
         // `sudo -E` keeps the invoking user's home, where a root-owned file would block that user.

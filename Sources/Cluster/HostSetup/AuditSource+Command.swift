@@ -8,7 +8,7 @@ extension AuditSource {
     /// The audit source for the user who ran `rota-master words` on this host.
     package static func command(_ words: String) -> Self {
         Self(
-            name: Terminal.environment["SUDO_USER"] ?? HostUser.own.name,
+            name: ProcessVariables.value(of: "SUDO_USER") ?? HostUser.own.name,
             via: "rota-master \(words)",
             master: Machine.hostName
         )

@@ -11,7 +11,7 @@ package struct HostLayout: Equatable, Sendable {
     /// The system layout for root, or a layout in the home folder for any other user.
     static var ofCaller: Self {
         guard HostUser.ownID != 0 else { return .system }
-        let folders = UserFolders(Terminal.environment, home: HostUser.own.home)
+        let folders = UserFolders(ProcessVariables.all, home: HostUser.own.home)
         return Self(settingsFolder: folders.configuration, dataFolder: folders.state)
     }
 

@@ -58,15 +58,13 @@ package struct SchedulerSettings: Equatable, Sendable {
     package func errors() -> [String] {
         let constraints: [(holds: Bool, message: String)] = [
             (
-                stagger >= .milliseconds(10) && stagger <= .seconds(10),
-                "stagger \(stagger) is outside 10 ms to 10 s"
+                stagger >= .milliseconds(10) && stagger <= staggerLimit,
+                "stagger \(stagger) is outside 10 ms to 2 s"
             ),
-            (staggerLimit >= stagger, "staggerLimit \(staggerLimit) is less than \(stagger)"),
             (
                 (1...100_000).contains(catchUpRate),
                 "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
             ),
-            (holdBack >= stagger, "holdBack \(holdBack) is less than stagger \(stagger)"),
             (
                 backoffLimit >= backoff,
                 "backoffLimit \(backoffLimit) is less than backoff \(backoff)"

@@ -18,8 +18,6 @@ final class LanePool<Lane: Sendable>: Sendable {
 
     init(limit: Int) { self.limit = limit }
 
-    var all: [Lane] { entries.withLock { $0.map(\.lane) } }
-
     /// Returns the lane for a call of `tenant`, and its index to pass to ``leave(_:for:)``.
     func enter(for tenant: String, making make: () -> Lane) -> (place: Int, lane: Lane) {
         entries.withLock { entries in

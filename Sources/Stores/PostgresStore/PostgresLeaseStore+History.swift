@@ -75,7 +75,7 @@ extension PostgresLeaseStore {
         let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")
             .replacing("finished_at,", with: "$3,")
         let reason = Parameter.text(SkipReason.history.rawValue)
-        let causes = [Cause.schedule, .catchUp, .queued, .replacement].filter(\.isOfSchedule)
+        let causes = [Cause.schedule, .catchUp, .queued, .replacement]
         let putSkip = "INSERT INTO skip(uid, through, since, count, reason, at)"
         let onConflict = """
             ON CONFLICT (uid, through) DO UPDATE SET since=excluded.since, count=excluded.count,

@@ -77,9 +77,9 @@ struct SessionLocks: ~Copyable {
     }
 
     private func remove(_ session: SessionID) {
-        FileSystemKind.remove(file(of: session))
-        FileSystemKind.remove(holdFile(of: session))
-        FileSystemKind.remove(HoldDeadline(ofHoldFile: holdFile(of: session)).path)
+        FileStore.discard(file(of: session))
+        FileStore.discard(holdFile(of: session))
+        FileStore.discard(HoldDeadline(ofHoldFile: holdFile(of: session)).path)
     }
 
     private func file(of session: SessionID) -> String {

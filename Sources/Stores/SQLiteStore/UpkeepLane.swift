@@ -49,7 +49,7 @@ actor UpkeepLane {
         do throws(StoreError) {
             try file.run("VACUUM INTO ?", [.text(target)])
         } catch {
-            FileSystemKind.remove(target)
+            FileStore.discard(target)
             throw error
         }
     }

@@ -3,7 +3,7 @@
 internal import CLinux
 internal import Glibc
 
-/// Tells network file systems from local ones, and measures and deletes single files.
+/// Tells network file systems from local ones, and measures single files.
 package enum FileSystemKind {
     /// The `statfs(2)` magic numbers of file systems whose locks or shared memory do not reach all
     /// clients.
@@ -24,10 +24,5 @@ package enum FileSystemKind {
     /// The size of the file at `path` in bytes, or `nil` if there is none.
     package static func size(of path: String) -> Int64? {
         FileStore.status(of: path).map { Int64($0.st_size) }
-    }
-
-    /// Removes the file at `path`, if there is one.
-    package static func remove(_ path: String) {
-        unsafe unlink(path)
     }
 }

@@ -4,8 +4,6 @@
 package struct LineSplitter: Sendable {
     /// The incomplete last line received so far.
     package private(set) var rest: [UInt8] = []
-    /// How many bytes have been searched for a newline.
-    package private(set) var searched = 0
 
     package init() {}
 
@@ -20,7 +18,6 @@ package struct LineSplitter: Sendable {
             lines.append(exchange(&rest, with: []))
             start = end + 1
         }
-        searched += bytes.count
         rest += bytes[start...]
         return lines
     }

@@ -91,11 +91,6 @@ package enum ProcessTable {
         return found.map { String(decoding: $0.dropFirst(start.count), as: UTF8.self) }
     }
 
-    /// Whether `processID` was started with `variable`, such as `A=b`, in its environment.
-    package static func isMarked(_ processID: Int32, with variable: String) -> Bool {
-        environment(of: processID).contains { $0.elementsEqual(variable.utf8) }
-    }
-
     /// The id of the current boot; process ids from another boot are meaningless.
     package static var bootID: String { BootIdentity.current }
 

@@ -89,20 +89,6 @@ package enum Terminal {
         Glibc.exit(code)
     }
 
-    /// The environment variables of this process; for a duplicate name, the first value wins.
-    package static var environment: [String: String] {
-        var found: [String: String] = [:]
-        var next = unsafe environ
-        while let entry = unsafe next.pointee {
-            let text = unsafe String(cString: entry)
-            if let equals = text.firstIndex(of: "="), found[String(text[..<equals])] == nil {
-                found[String(text[..<equals])] = String(text[text.index(after: equals)...])
-            }
-            unsafe next += 1
-        }
-        return found
-    }
-
     /// Runs `line` with `/bin/sh` on this terminal, and waits for it to exit.
     ///
     /// `arguments` become `$1` and so on. Returns the exit code, or 128 plus the signal number.

@@ -297,7 +297,7 @@ package final class APIClient: Sendable {
     /// Returns the query string for `items` and the selected tenant.
     private func query(_ items: [(String, String)]) -> String {
         let tenant = settings.cluster.tenant.map { [("tenant", $0)] } ?? []
-        let all = (items + tenant).map { "\($0.0)=\($0.1.percentEncoded)" }
+        let all = (items + tenant).map { "\($0.0)=\(PercentCoding.encode($0.1))" }
         return all.isEmpty ? "" : "?" + all.joined(separator: "&")
     }
 

@@ -8,7 +8,7 @@ extension CommandEnvironment {
     /// Returns this process's I/O and environment; masters are reached through `transport`.
     package static func thisMachine(transport: any APITransport) -> Self {
         var world = Self(
-            environment: Terminal.environment,
+            environment: ProcessVariables.all,
             terminal: ProcessTerminal(),
             files: DiskFiles(),
             clock: MachineClock(),

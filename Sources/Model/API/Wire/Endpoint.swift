@@ -169,7 +169,7 @@ package struct EndpointDescription: Sendable {
 
     func path(with segments: [String]) -> String {
         zip(captures, segments).reduce(pattern) { path, step in
-            path.replacing("{\(step.0)}", with: step.1.percentEncoded)
+            path.replacing("{\(step.0)}", with: PercentCoding.encode(step.1))
         }
     }
 }

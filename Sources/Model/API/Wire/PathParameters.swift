@@ -43,21 +43,3 @@ extension RunID: PathParameters {
 
     package var segments: [String] { [text] }
 }
-
-extension String {
-    /// The string with all but RFC 3986's unreserved characters encoded as `%XX`, including
-    /// slashes.
-    package var percentEncoded: String {
-        let digits = Array("0123456789ABCDEF")
-        var text = ""
-        for byte in utf8 {
-            switch byte {
-            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F, 0x7E:
-                text.unicodeScalars.append(Unicode.Scalar(byte))
-            default:
-                text += "%\(digits[Int(byte >> 4)])\(digits[Int(byte & 15)])"
-            }
-        }
-        return text
-    }
-}

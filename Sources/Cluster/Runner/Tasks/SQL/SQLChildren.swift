@@ -135,7 +135,7 @@ final class SQLChildren: Sendable {
         let arguments = OwnProgram.leadingArguments + [SQLProcess.subcommand]
         var command = try host.command(running: program, arguments, environment: quiet)
         // A child with the runner's own user inherits all variables: it could read them in /proc.
-        let inherited = Terminal.environment.filter {
+        let inherited = ProcessVariables.all.filter {
             command.identity == nil || variables.contains($0.key)
         }
         command.environment.merge(inherited) { own, _ in own }
