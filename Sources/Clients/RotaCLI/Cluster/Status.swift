@@ -3,6 +3,7 @@
 internal import API
 internal import ClusterAccess
 internal import CommandTable
+internal import Messages
 internal import Vocabulary
 
 /// The command `status`.

@@ -3,6 +3,7 @@
 internal import API
 internal import CommandTable
 internal import Manifests
+internal import Messages
 internal import Vocabulary
 
 /// The command `job stats`.
@@ -80,16 +81,16 @@ struct JobStats: CommandHandler {
             "takes \(trend.percent.magnitude) % \(trend.percent > 0 ? "longer" : "less") \(since)"
     }
 
-    private func describe(for audience: [AudienceView.Item]) -> String {
+    private func describe(for audience: [Audience]) -> String {
         guard !audience.isEmpty else { return "nobody is notified" }
         return audience.map { item in
             var words = [item.channel]
             if !item.recipients.isEmpty {
                 words.append("(\(item.recipients.joined(separator: ", ")))")
             }
-            let wait = DurationText.format(.milliseconds(item.waitMilliseconds))
+            let wait = DurationText.format(item.wait)
             let terms =
-                (item.failures > 1 ? ["\(item.failures) failures"] : [])
+                (item.failuresInARow > 1 ? ["\(item.failuresInARow) failures"] : [])
                 + (item.waitMilliseconds > 0 ? [wait] : [])
             words.append(terms.isEmpty ? "at once" : "after " + terms.joined(separator: " and "))
             return words.joined(separator: " ")

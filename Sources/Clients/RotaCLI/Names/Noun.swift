@@ -3,6 +3,7 @@
 internal import API
 package import CommandTable
 package import Manifests
+internal import Messages
 internal import Vocabulary
 
 /// A resource type whose names are completed, accepted in `-o name` form, and suggested for typos.

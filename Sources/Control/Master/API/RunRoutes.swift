@@ -139,20 +139,12 @@ struct RunRoutes: RouteGroup {
     ) async throws(Problem) -> RetryPlanView {
         let query = request.query
         guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
-        let plan = try await operations.repairs.planRetry(
+        return try await operations.repairs.planRetry(
             of: request.path,
             isAgain: query.isRerun,
             isWholeChain: query.includesChain,
             as: caller(request)
         )
-        return RetryPlanView { view in
-            view.scheduledTime = plan.scheduledTime
-            view.attempt = plan.attempt
-            view.shards = plan.shards
-            view.jobs = plan.jobs
-            view.following = plan.following
-            view.paused = plan.paused
-        }
     }
 }
 

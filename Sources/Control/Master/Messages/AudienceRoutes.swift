@@ -26,15 +26,6 @@ struct AudienceRoutes: RouteGroup {
                 owner: job.spec.owner,
                 labels: job.spec.labels
             )
-            .map { level in
-                AudienceView.Item { item in
-                    item.policy = level.policy
-                    item.channel = level.channel
-                    item.recipients = level.recipients
-                    item.waitMilliseconds = level.wait.milliseconds
-                    item.failures = level.failuresInARow
-                }
-            }
             return view
         }
         Route(Endpoints.channelUse, .role(.reader)) { request in

@@ -1,5 +1,6 @@
 // Retries a job for a scheduled time whose run has finished, or records its outcome manually.
 
+package import API
 internal import Documents
 internal import LockLease
 internal import Manifests
@@ -61,7 +62,7 @@ package struct RepairService: OperationService {
         isAgain: Bool,
         isWholeChain: Bool,
         as caller: Caller
-    ) async throws(Problem) -> RetryPlan {
+    ) async throws(Problem) -> RetryPlanView {
         try caller.require(.retryRun)
         let run = try await runs.run(id, of: caller)
         let outcome: FlowOutcome
@@ -73,7 +74,7 @@ package struct RepairService: OperationService {
         }
         let graph = try await runs.graph(around: run.name.name, as: caller)
         let steps = try await runs.steps(in: graph, at: run.key.scheduledTime)
-        return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
+        return RetryPlanView(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
     }
 
     /// Records that `caller` did a job's work by other means, and lets downstream jobs continue.

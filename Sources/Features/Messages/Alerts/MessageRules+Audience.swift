@@ -4,14 +4,16 @@ package import Vocabulary
 
 /// The recipients that one level of one policy would notify about a job.
 package struct Audience: Equatable, Sendable {
-    package let policy: String
-    package let channel: String
+    package static let blank = Self()
+
+    package var policy = ""
+    package var channel = ""
     /// The recipients, or empty if the channel needs none.
-    package let recipients: [String]
+    package var recipients: [String] = []
     /// The delay after the policy's first alert.
-    package let wait: Duration
+    package var wait = Duration.zero
     /// How many consecutive runs must fail before the policy alerts.
-    package let failuresInARow: Int
+    package var failuresInARow = 1
 }
 
 extension MessageRules {

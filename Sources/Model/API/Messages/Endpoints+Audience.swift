@@ -15,41 +15,41 @@ extension Endpoints {
     )
 }
 
-/// The recipients who are notified if a job fails.
-package struct AudienceView: PayloadStruct {
-    /// One escalation level of one policy.
-    package struct Item: PayloadStruct {
-        package var policy = ""
-        package var channel = ""
-        package var recipients: [String] = []
-        package var waitMilliseconds: Int64 = 0
-        package var failures = 1
+extension Audience: Payload {
+    package static let schemaName: String? = "AudienceItem"
 
-        package static let table = FieldTable<Self>([
-            .always("policy", \.policy, "The policy's name.", as: "nightly"),
-            .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
-            .always(
-                "to",
-                \.recipients,
-                "The recipients; empty if the channel requires none.",
-                as: ["ada"]
-            ),
-            .always(
-                "after_ms",
-                \.waitMilliseconds,
-                "How long after an incident's first alert these recipients are notified, in "
-                    + "milliseconds.",
-                as: 900_000
-            ),
-            .always(
-                "failures",
-                \.failures,
-                "The number of consecutive failed runs that triggers the alert."
-            ),
-        ])
+    private var waitMilliseconds: Int64 {
+        get { wait.milliseconds }
+        set { wait = .milliseconds(newValue) }
     }
 
-    package var items: [Item] = []
+    package static let table = FieldTable<Self>([
+        .always("policy", \.policy, "The policy's name.", as: "nightly"),
+        .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
+        .always(
+            "to",
+            \.recipients,
+            "The recipients; empty if the channel requires none.",
+            as: ["ada"]
+        ),
+        .always(
+            "after_ms",
+            \.waitMilliseconds,
+            "How long after an incident's first alert these recipients are notified, in "
+                + "milliseconds.",
+            as: 900_000
+        ),
+        .always(
+            "failures",
+            \.failuresInARow,
+            "The number of consecutive failed runs that triggers the alert."
+        ),
+    ])
+}
+
+/// The recipients who are notified if a job fails.
+package struct AudienceView: PayloadStruct {
+    package var items: [Audience] = []
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The notifications, earliest first; empty if no one is notified.")

@@ -211,43 +211,33 @@ extension IncidentView {
 }
 
 /// A period in which no new notifications are sent for matching incidents.
+@dynamicMemberLookup
 package struct SilenceView: PayloadStruct {
-    package var id = ""
-    package var tenant = ""
-    package var subject: String?
-    package var incident: String?
-    package var start: Instant?
-    package var until = Instant.epoch
-    package var author = ""
-    package var reason = ""
+    private var record = Silence()
 
     package init() {}
 
-    package init(_ silence: Silence) {
-        id = silence.id
-        tenant = silence.tenant
-        subject = silence.subject
-        incident = silence.incident
-        start = silence.start
-        until = silence.until
-        author = silence.author
-        reason = silence.reason
+    package init(_ silence: Silence) { record = silence }
+
+    /// Forwards to the silence's properties; clients do not receive `since`.
+    package subscript<Property>(dynamicMember path: KeyPath<Silence, Property>) -> Property {
+        record[keyPath: path]
     }
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "The silence's id, used to end it.", as: "adfedd18d0"),
-        .tenant(\.tenant),
-        .optional("subject", \.subject, "The silenced jobs or nodes.", as: "etl/*"),
+        .always("id", \.record.id, "The silence's id, used to end it.", as: "adfedd18d0"),
+        .tenant(\.record.tenant),
+        .optional("subject", \.record.subject, "The silenced jobs or nodes.", as: "etl/*"),
         .optional(
             "incident",
-            \.incident,
+            \.record.incident,
             "For an acknowledgement: the incident that it covers.",
             as: IncidentView.exampleID
         ),
-        .optional("from", \.start, "When the silence begins, if it was planned ahead."),
-        .always("until", \.until, "When the silence ends."),
-        .always("by", \.author, "The user who created the silence.", as: "ada"),
-        .always("reason", \.reason, "The reason for the silence.", as: "moving the disk"),
+        .optional("from", \.record.start, "When the silence begins, if it was planned ahead."),
+        .always("until", \.record.until, "When the silence ends."),
+        .always("by", \.record.author, "The user who created the silence.", as: "ada"),
+        .always("reason", \.record.reason, "The reason for the silence.", as: "moving the disk"),
     ])
 }
 

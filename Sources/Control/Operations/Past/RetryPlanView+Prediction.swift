@@ -1,23 +1,11 @@
 // Predicts which jobs of a chain (a job and those that run after it) a retry will run; pure.
 
+internal import API
 internal import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
-/// The jobs that a retry of one scheduled time starts, and those that follow on success.
-package struct RetryPlan: Equatable, Sendable {
-    package let scheduledTime: Instant
-    /// The jobs that start immediately.
-    package private(set) var jobs: [String] = []
-    /// The downstream jobs, in chain order.
-    package private(set) var following: [String] = []
-    /// The jobs that would run but are skipped because they are paused.
-    package private(set) var paused: [String] = []
-    /// The number of the new attempt, if a single job is retried.
-    package let attempt: Int?
-    /// The number of shards that run again, if not all do.
-    package let shards: Int?
-
+extension RetryPlanView {
     /// Predicts from the store's dry-run `outcome` and `steps`, each job's state for that time.
     init(
         _ outcome: FlowOutcome,
@@ -26,6 +14,7 @@ package struct RetryPlan: Equatable, Sendable {
         _ steps: [String: FlowStep],
         now: Instant
     ) {
+        self.init()
         self.scheduledTime = scheduledTime
         attempt = outcome.attempt
         shards = outcome.shards
