@@ -222,7 +222,7 @@ extension NodeContext {
             log.warning("tzdata.differs", fields)
         }
         let common = Eligibility.commonRelease(of: alive.map { Candidate($0) })
-        let other = common == own || common.isEmpty ? nil : common
+        let other = common == own ? nil : common
         guard health.set(\.otherZoneData, to: other) else { return }
         guard let other else { return log.info("tzdata.back", ["ours": own]) }
         let fields: KeyValuePairs<String, String> = [

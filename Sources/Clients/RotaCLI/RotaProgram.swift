@@ -104,8 +104,11 @@ package enum RotaProgram {
 
     /// Formats a command's usage error in the same way as the parser's errors.
     private static func usage(_ failure: Failure, of command: String) -> String {
-        let example = failure.next.isEmpty ? nil : failure.next
-        let error = UsageError(command: command, problem: .other(failure.what), example: example)
+        let error = UsageError(
+            command: command,
+            problem: .other(failure.what),
+            example: failure.next
+        )
         return "\(error)\n"
     }
 

@@ -38,7 +38,7 @@ struct JoinClient {
     func requestAdmission(
         retryingUntil deadline: MonotonicInstant
     ) async throws -> (response: AdmissionView, master: String) {
-        var reported = ""
+        var reported: String?
         while true {
             var errors: [any Error] = []
             for address in invitation.addresses {
@@ -53,7 +53,7 @@ struct JoinClient {
             }
             if reported != "\(error)" {
                 reported = "\(error)"
-                Terminal.write(Array("Waiting to be admitted: \(reported)\n".utf8), to: .errors)
+                Terminal.write(Array("Waiting to be admitted: \(error)\n".utf8), to: .errors)
             }
             await Task.pause(for: Self.retryDelay)
         }

@@ -93,7 +93,7 @@ package struct UpcomingTable: Sendable {
     /// - Complexity: O(jobs).
     package var zones: Set<String> {
         let used = Set(slots.lazy.filter { !$0.name.isEmpty && $0.terms >= 0 }.map(\.terms))
-        return Set(used.map { terms[Int($0)].terms.zone }).subtracting([""])
+        return Set(used.compactMap { terms[Int($0)].terms.zone })
     }
 
     /// Returns the index of `wanted` in `terms`, adding it if it is new.

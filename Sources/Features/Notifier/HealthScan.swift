@@ -18,8 +18,8 @@ struct HealthScan {
     private let timings: Timings
     /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
     private var scansCutOff: [NodeName: Int] = [:]
-    /// The id after which the next page of incidents begins; empty to start over.
-    private var lastIncident = ""
+    /// The id after which the next page of incidents begins; `nil` to start over.
+    private var lastIncident: String?
     /// When each app that jobs need was first seen without a worker.
     private var appsWithoutWorker: [Incident.Topic: Instant] = [:]
     /// The apps in `appsWithoutWorker` that some job needed during this pass over all jobs.
@@ -40,8 +40,9 @@ struct HealthScan {
 
     /// Returns the next page of open incidents to check.
     mutating func nextIncidents(among alerts: AlertMachine) -> [Incident] {
-        let ids = alerts.open.values.filter { $0 > lastIncident }.sorted().prefix(Self.pageSize)
-        lastIncident = ids.count == Self.pageSize ? ids.last ?? "" : ""
+        let ids = alerts.open.values.filter { id in lastIncident.map { id > $0 } ?? true }
+            .sorted().prefix(Self.pageSize)
+        lastIncident = ids.count == Self.pageSize ? ids.last : nil
         return ids.compactMap { alerts.incidents[$0] }
     }
 

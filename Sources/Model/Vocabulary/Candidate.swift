@@ -118,8 +118,8 @@ package struct Eligibility: Equatable, Sendable {
         package let tags: [String: String]
         package let nodes: Set<NodeName>
         package let pinnedNode: NodeName?
-        /// The time zone of the job's schedule; empty if it needs no time zone data.
-        package let zone: String
+        /// The time zone of the job's schedule; `nil` if it needs no time zone data.
+        package let zone: String?
         /// The app whose workers a node must have, at `build` or later.
         package let app: AppName?
         let build: Int
@@ -127,7 +127,7 @@ package struct Eligibility: Equatable, Sendable {
         /// The Kubernetes cluster that a node must reach, if the task is a Pod.
         let cluster: String?
 
-        fileprivate var isZoned: Bool { !zone.isEmpty }
+        fileprivate var isZoned: Bool { zone != nil }
 
         package init(of spec: JobSpec, in tenant: String = "default") {
             let need = WorkerRequirement(of: spec.task, in: tenant)
@@ -139,7 +139,7 @@ package struct Eligibility: Equatable, Sendable {
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
             if case .node(let name) = spec.route { pinnedNode = name } else { pinnedNode = nil }
-            zone = spec.isZoned ? spec.timeZone : ""
+            zone = spec.isZoned ? spec.timeZone.nonEmpty : nil
         }
 
         /// Whether `node` serves the job's tenant, and its selector and route allow that node.
@@ -168,7 +168,7 @@ package struct Eligibility: Equatable, Sendable {
     /// - Complexity: O(members · log members).
     package init(of requirements: Requirements, among members: [Candidate]) {
         eligible = members.sorted { $0.name < $1.name }
-        let release = requirements.isZoned ? Self.commonRelease(of: eligible) : ""
+        let release = requirements.isZoned ? Self.commonRelease(of: eligible) : nil
         if let tenant = requirements.tenant {
             exclude { $0.servedTenants.contains(tenant) ? nil : .tenant(tenant) }
         }
@@ -185,7 +185,9 @@ package struct Eligibility: Equatable, Sendable {
         exclude { $0.isDraining ? .draining : nil }
         selected = eligible.filter { requirements.missingWorker(at: $0) == nil }.map(\.name)
         exclude { $0.isRunnerUnresponsive ? .runnerUnresponsive : nil }
-        exclude { $0.missingZones.contains(requirements.zone) ? .zone(requirements.zone) : nil }
+        if let zone = requirements.zone {
+            exclude { $0.missingZones.contains(zone) ? .zone(zone) : nil }
+        }
         exclude(requirements.missingWorker)
         excludeUnlessAll { $0.isClockSkewed ? .clock($0.clockOffset) : nil }
         excludeUnlessAll { $0.isStale ? .stale : nil }
@@ -194,7 +196,7 @@ package struct Eligibility: Equatable, Sendable {
         let isKnown = reporting.contains { $0.zoneData == release }
         // Two releases may yield different scheduled times, so the remaining nodes must use just
         // one.
-        let chosen = isKnown ? release : Self.commonRelease(of: reporting)
+        guard let chosen = isKnown ? release : Self.commonRelease(of: reporting) else { return }
         excludeUnlessAll {
             $0.zoneData.isEmpty || $0.zoneData == chosen
                 ? nil : .zoneData($0.zoneData, wanted: chosen)
@@ -219,12 +221,12 @@ package struct Eligibility: Equatable, Sendable {
     }
 
     /// Returns the most common time zone data release, preferring the newest in a tie.
-    package static func commonRelease(of members: [Candidate]) -> String {
+    package static func commonRelease(of members: [Candidate]) -> String? {
         var counts: [String: Int] = [:]
         for member in members where !member.zoneData.isEmpty {
             counts[member.zoneData, default: 0] += 1
         }
-        return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? ""
+        return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
     }
 
     private mutating func exclude(_ ineligibility: (Candidate) -> Ineligibility?) {

@@ -59,7 +59,7 @@ struct ForeignImport: CommandHandler {
     private func reconcileWithCluster(_ jobs: inout [ImportedJob]) async throws(Failure) {
         var target = try await target()
         // XXL-JOB ids must be checked against all jobs, whatever their prefix.
-        let query = JobsQuery(containing: kind == .xxlJob ? "" : given.text("prefix") ?? "")
+        let query = JobsQuery(containing: kind == .xxlJob ? nil : given.text("prefix"))
         for job in try await api.list(Endpoints.jobs(query: query)) {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
@@ -100,7 +100,7 @@ struct ForeignImport: CommandHandler {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
                     jobs[first].fields["cluster"] = .refused(
-                        error.errors.first?.detail ?? (error.why.isEmpty ? error.what : error.why)
+                        error.errors.first?.detail ?? error.why ?? error.what
                     )
                 }
             }

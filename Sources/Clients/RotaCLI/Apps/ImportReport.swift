@@ -10,9 +10,9 @@ struct ImportReport {
     let isPlan: Bool
     let styler: Styler
 
-    /// Returns a sentence that lists the skipped `items`, or an empty string if there are none.
-    static func sentence(skipping items: [String]) -> String {
-        items.isEmpty ? "" : "Skipped: \(items.map(\.sanitized).listed(atMost: 10))."
+    /// Returns a sentence that lists the skipped `items`, or `nil` if there are none.
+    static func sentence(skipping items: [String]) -> String? {
+        items.isEmpty ? nil : "Skipped: \(items.map(\.sanitized).listed(atMost: 10))."
     }
 
     /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
@@ -24,28 +24,28 @@ struct ImportReport {
         let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap {
             lines(of: $0, showsAllFields)
         }
-        guard !jobs.isEmpty || !usersHint.isEmpty else { return "" }
+        guard !jobs.isEmpty || usersHint != nil else { return "" }
         let hint = "To see the manifests, add -o yaml. To import them, run again without --plan."
         let end = [
             Self.sentence(skipping: plan.skipped), usersHint, pausesHint,
-            isPlan && showsAllFields ? hint : "", totals,
+            isPlan && showsAllFields ? hint : nil, totals,
         ]
-        return (jobs + end.filter { !$0.isEmpty }).map { $0 + "\n" }.joined()
+        return (jobs + end.compactMap(\.self)).map { $0 + "\n" }.joined()
     }
 
     private var importable: [ImportedJob] { plan.jobs.filter { $0.refusal == nil } }
 
-    /// Advice to let the nodes run jobs as the Unix users that the jobs name; empty if none do.
-    private var usersHint: String {
+    /// Advice to let the nodes run jobs as the Unix users that the jobs name; `nil` if none do.
+    private var usersHint: String? {
         let names = Set(importable.compactMap { $0.spec.text(at: "shell.user") }).sorted()
-        guard !names.isEmpty else { return "" }
+        guard !names.isEmpty else { return nil }
         return "Add this line to the host rule of these jobs' nodes: user "
             + names.joined(separator: " ")
     }
 
-    private var pausesHint: String {
+    private var pausesHint: String? {
         let kinds = Difference.allCases.filter(Set(importable.flatMap(\.unaccepted)).contains)
-        guard !kinds.isEmpty else { return "" }
+        guard !kinds.isEmpty else { return nil }
         let flags = kinds.map { " --accept " + $0.rawValue }.joined()
         return
             "Jobs with changes are imported paused. Review the changes, then: rota job resume JOB"

@@ -215,12 +215,12 @@ struct ClusterBackup: CommandHandler {
             return (taken, try await post(Endpoints.finishRestore(id)).revision.description)
         } catch {
             // After a rejection, rerunning the command without the fix would fail the same way.
-            let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
+            let remedy = error.code == .failed ? error.next.map { "\($0); then " } ?? "" : ""
             let option = given.text(Self.recoveryFile).map { " --recovery-file \($0)" } ?? ""
             throw Failure(
                 error.code,
                 "The restore is not finished",
-                why: "\(error.what). \(error.why)",
+                why: "\(error.what). \(error.why ?? "")",
                 next: "\(remedy)rota cluster restore \((path + option).sanitized) again; "
                     + "data already restored is kept"
             )

@@ -54,10 +54,11 @@ extension Session {
 
     /// Adds the closest existing name to `failure` as a suggestion, if it is a not-found error.
     func suggesting(on failure: Failure) async -> Failure {
-        guard failure.code == .notFound, !failure.next.hasPrefix(Self.suggestionPrefix) else {
+        guard failure.code == .notFound, failure.next?.hasPrefix(Self.suggestionPrefix) != true
+        else {
             return failure
         }
-        let message = "\(failure.what) \(failure.why)".lowercased()
+        let message = "\(failure.what) \(failure.why ?? "")".lowercased()
         let words = nameArguments
         for (given, noun) in words {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word
@@ -72,7 +73,7 @@ extension Session {
             if let near = name.nearest(among: names.map(\.word)) {
                 return failure.withHint("\(Self.suggestionPrefix) \(near.sanitized)?")
             }
-            if failure.next.isEmpty { return failure.withHint(noun.listCommand) }
+            if failure.next == nil { return failure.withHint(noun.listCommand) }
         }
         return failure
     }

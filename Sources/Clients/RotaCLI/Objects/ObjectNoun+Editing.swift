@@ -95,7 +95,7 @@ extension ObjectNoun {
             session.report(title(name), "changed", change)
         } catch {
             let saved = "Your draft is saved in \(draft.path)."
-            let why = error.why.isEmpty ? saved : "\(error.why) \(saved)"
+            let why = error.why.map { "\($0) \(saved)" } ?? saved
             throw error.reworded(why: why, next: draft.resumeCommand)
         }
     }
@@ -158,8 +158,8 @@ extension ObjectNoun {
     }
 
     /// The first example in the help of `verb`.
-    func exampleOf(_ verb: CommonVerb) -> String {
-        RotaTable.table.command(at: [word, verb.rawValue])?.examples.first?.line ?? ""
+    func exampleOf(_ verb: CommonVerb) -> String? {
+        RotaTable.table.command(at: [word, verb.rawValue])?.examples.first?.line
     }
 
     private func specOfEdits(_ session: Session) throws(Failure) -> Value {

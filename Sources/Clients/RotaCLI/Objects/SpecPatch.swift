@@ -24,7 +24,7 @@ struct SpecPatch {
 
     let fields: [FieldDescription]
     /// An example command line, shown when an edit is malformed.
-    private(set) var example = ""
+    private(set) var example: String?
 
     /// A value that an edit assigns to one path; a nonempty mapping expands to its leaves.
     private struct Assignment {

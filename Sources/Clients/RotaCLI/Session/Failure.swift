@@ -54,10 +54,10 @@ package struct Failure: Error, Equatable, Sendable {
     package private(set) var code: ExitCode
     /// The problem; `why` is its cause, and `next` is the suggested next step.
     package var what: String
-    package var why: String
-    package var next: String
+    package var why: String?
+    package var next: String?
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
-    package private(set) var requestID = ""
+    package private(set) var requestID: String?
     /// The validation errors in the request, each with its location.
     package private(set) var errors: [InvalidField] = []
     /// Whether the command line itself is at fault.
@@ -79,15 +79,15 @@ package struct Failure: Error, Equatable, Sendable {
     private static let updateMasterHint =
         "update the master; its release does not support this command or option"
 
-    package init(_ code: ExitCode, _ what: String, why: String = "", next: String = "") {
+    package init(_ code: ExitCode, _ what: String, why: String? = nil, next: String? = nil) {
         self.code = code
         self.what = what
-        self.why = why
-        self.next = next
+        self.why = why?.nonEmpty
+        self.next = next?.nonEmpty
     }
 
     /// Creates a failure with the general exit code, 1.
-    init(_ what: String, why: String = "", next: String = "") {
+    init(_ what: String, why: String? = nil, next: String? = nil) {
         self.init(.failed, what, why: why, next: next)
     }
 
@@ -95,7 +95,7 @@ package struct Failure: Error, Equatable, Sendable {
     init(_ error: any Error) { self = error as? Self ?? Self("\(error)".sanitized) }
 
     /// Returns a usage error for a mistake that the command table cannot detect.
-    package static func usage(_ what: String, next: String = "") -> Self {
+    package static func usage(_ what: String, next: String? = nil) -> Self {
         var failure = Self(.usage, what, next: next)
         failure.isUsage = true
         return failure
@@ -121,7 +121,7 @@ package struct Failure: Error, Equatable, Sendable {
     /// Runs `work`, and turns its error into the cause of the failure `what`.
     static func wrapping<Result>(
         as what: String,
-        next: String = "",
+        next: String? = nil,
         _ work: () throws -> Result
     ) throws(Failure) -> Result {
         do { return try work() } catch {
@@ -139,13 +139,13 @@ package struct Failure: Error, Equatable, Sendable {
         let title =
             problem.title.isEmpty ? "\(sender) returned HTTP \(response.status)" : problem.title
         self.init(Self.code(ofStatus: response.status), title.sanitized)
-        why = Self.reason(in: problem).sanitized
-        next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized
+        why = Self.reason(in: problem).sanitized.nonEmpty
+        next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized.nonEmpty
         if isFromProxy, response.status == 413 {
             why = "The request is larger than the proxy allows."
             next = "raise the proxy's limit; in nginx, set client_max_body_size 4m"
         }
-        requestID = problem.requestID.sanitized
+        requestID = problem.requestID.sanitized.nonEmpty
         errors = Self.errors(in: problem)
         newTenant = problem.newTenant
         if !problem.detail.isEmpty { self.response = document }
@@ -162,7 +162,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
         var named = withHint(next)
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
-            named.why.replace("items/\(index)/", with: "\(title.sanitized): ")
+            named.why?.replace("items/\(index)/", with: "\(title.sanitized): ")
         }
         let field = ProblemView.name(of: \.errors)
         guard let written = response?[field]?.array else { return named }
@@ -223,9 +223,9 @@ package struct Failure: Error, Equatable, Sendable {
     /// Formats the failure as at most three newline-terminated lines, or four with `--verbose`.
     package func text(styler: Styler, verbosity: Verbosity) -> String {
         var text = styler.apply(.bad, "✕") + " \(what)\n"
-        if !why.isEmpty { text += "  \(why)\n" }
-        if !next.isEmpty { text += "  Try: \(next)\n" }
-        if verbosity == .verbose, !requestID.isEmpty { text += "  Request: \(requestID)\n" }
+        if let why { text += "  \(why)\n" }
+        if let next { text += "  Try: \(next)\n" }
+        if verbosity == .verbose, let requestID { text += "  Request: \(requestID)\n" }
         return text
     }
 
@@ -239,18 +239,18 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The failure as a problem document, with the fields that the client can fill in itself.
     private var asProblem: Value {
-        let reason = Reason.relaying(why.isEmpty ? what : why)
+        let reason = Reason.relaying(why ?? what)
         var problem = WrittenFields<ProblemView>()
         problem[\.title] = .string(what)
         problem[\.detail] = .string(reason.text)
         problem[\.code] = .string(reason.code)
         problem[\.values] = .object(reason.values)
-        problem[\.hint] = next.isEmpty ? nil : .string(next)
+        problem[\.hint] = next.map(Value.string)
         return .object(problem.members)
     }
 
     /// Returns a copy with `next` as the suggested next step.
-    func withHint(_ next: String) -> Self {
+    func withHint(_ next: String?) -> Self {
         var advised = reworded(why: why, next: next)
         advised.errors = errors
         advised.response = response
@@ -258,14 +258,14 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// Returns the same problem with another cause and next step, without the master's response.
-    func reworded(why: String, next: String) -> Self {
+    func reworded(why: String?, next: String?) -> Self {
         var failure = Self(code, what, why: why, next: next)
         failure.requestID = requestID
         return failure
     }
 
     /// Returns a copy whose suggested commands include `--tenant`, if `tenant` is set.
-    func inTenant(_ tenant: String?) -> Self { isUsage ? self : withHint(next.inTenant(tenant)) }
+    func inTenant(_ tenant: String?) -> Self { isUsage ? self : withHint(next?.inTenant(tenant)) }
 
     /// The failure with exit code 1 changed to 2, as in diff(1), where 1 means that inputs differ.
     package var withUsageExitCode: Self {

@@ -101,11 +101,11 @@ package struct CheckResult: Equatable, Sendable {
 }
 
 extension [CheckResult] {
-    /// Converts the findings to API views; `member` is empty for the cluster as a whole.
-    package func views(of member: String) -> [Encoded<FindingView>] {
+    /// Converts the findings to API views; `member` is `nil` for the cluster as a whole.
+    package func views(of member: String?) -> [Encoded<FindingView>] {
         (CheckResult.isInImage ? map(\.forImage) : self).map { result in
             var view = FindingView()
-            view.member = member
+            if let member { view.member = member }
             view.check = OpenEnum(result.check)
             view.status = OpenEnum(result.status)
             view.detail = result.detail

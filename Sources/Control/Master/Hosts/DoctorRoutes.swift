@@ -72,12 +72,12 @@ struct DoctorRoutes: RouteGroup {
             return try await checkStore() + master.notifierIncidents(of: nil).map(CheckResult.of)
                 + checkAlerting() + checkProvisioning()
         }
-        var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
+        var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: nil)
         items += await reportingStoreFailure {
             try await master.editor.restoreProblem().map {
                 [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
-        }.views(of: "")
+        }.views(of: nil)
         let replies = await pendingReplies
         for member in members {
             var seen = snapshot.checks(of: member)

@@ -81,8 +81,8 @@ package struct JobsQuery: PayloadStruct {
 
     package init() {}
 
-    /// Selects the jobs that contain `text`, or all jobs if it is empty.
-    package init(containing text: String) { self.text = text.isEmpty ? nil : text }
+    /// Selects the jobs that contain `text`, or all jobs if there is none.
+    package init(containing text: String?) { self.text = text?.nonEmpty }
 
     package static let table = FieldTable<Self>(
         [.optional("q", \.text, "Return only jobs that contain this string.", as: "report")],

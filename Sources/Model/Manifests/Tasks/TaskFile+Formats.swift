@@ -8,8 +8,8 @@ extension Format<TaskFile> {
     static var script: Self {
         let file = Format<String>.fileText.mapped(TaskFile.init(script:), back: \.text)
         return file.refined { script, location in
-            let validationError = script.scriptError
-            return location.require(validationError == nil, .relaying(validationError ?? ""))
+            guard let error = script.scriptError else { return true }
+            return location.require(false, .relaying(error))
         }
     }
 }
