@@ -100,7 +100,7 @@ struct ForeignImport: CommandHandler {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
                     jobs[first].fields["cluster"] = .refused(
-                        error.errors.first?.detail ?? error.why ?? error.what
+                        error.errors.first?.detail ?? error.why.nonEmpty ?? error.what
                     )
                 }
             }
@@ -138,7 +138,7 @@ struct ForeignImport: CommandHandler {
         guard !plan.jobs.isEmpty else {
             throw Failure(
                 "\(shown) contains no \(kind.rawValue) jobs",
-                why: ImportReport.sentence(skipping: plan.skipped),
+                why: ImportReport.sentence(skipping: plan.skipped) ?? "",
                 next: "rota help job import \(kind.rawValue)"
             )
         }

@@ -220,7 +220,7 @@ struct ClusterBackup: CommandHandler {
             throw Failure(
                 error.code,
                 "The restore is not finished",
-                why: "\(error.what). \(error.why ?? "")",
+                why: "\(error.what). \(error.why)",
                 next: "\(remedy)rota cluster restore \((path + option).sanitized) again; "
                     + "data already restored is kept"
             )

@@ -91,7 +91,7 @@ struct JobStats: CommandHandler {
             let wait = DurationText.format(item.wait)
             let terms =
                 (item.failuresInARow > 1 ? ["\(item.failuresInARow) failures"] : [])
-                + (item.waitMilliseconds > 0 ? [wait] : [])
+                + (item.wait.milliseconds > 0 ? [wait] : [])
             words.append(terms.isEmpty ? "at once" : "after " + terms.joined(separator: " and "))
             return words.joined(separator: " ")
         }.joined(separator: ", ")

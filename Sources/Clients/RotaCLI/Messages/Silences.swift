@@ -98,5 +98,5 @@ struct Silences: CommandHandler {
 }
 
 extension SilenceView: Titled {
-    var title: String { "silence/\(id)" }
+    var title: String { "silence/\(self.id)" }
 }

@@ -146,7 +146,7 @@ struct KillCommands: CommandHandler {
                 response = try await api.change(batch).response
             } catch {
                 // Masters of release 0.2.0 reject `limit`, and cancel all starts at once.
-                guard error.why?.hasPrefix("There is no parameter") == true else { throw error }
+                guard error.why.hasPrefix("There is no parameter") else { throw error }
                 response = try await api.change(Endpoints.cancelTriggers(name)).response
             }
             cancelled += response.items

@@ -54,7 +54,7 @@ package struct Failure: Error, Equatable, Sendable {
     package private(set) var code: ExitCode
     /// The problem; `why` is its cause, and `next` is the suggested next step.
     package var what: String
-    package var why: String?
+    package var why: String
     package var next: String?
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
     package private(set) var requestID: String?
@@ -79,15 +79,15 @@ package struct Failure: Error, Equatable, Sendable {
     private static let updateMasterHint =
         "update the master; its release does not support this command or option"
 
-    package init(_ code: ExitCode, _ what: String, why: String? = nil, next: String? = nil) {
+    package init(_ code: ExitCode, _ what: String, why: String = "", next: String? = nil) {
         self.code = code
         self.what = what
-        self.why = why?.nonEmpty
+        self.why = why
         self.next = next?.nonEmpty
     }
 
     /// Creates a failure with the general exit code, 1.
-    init(_ what: String, why: String? = nil, next: String? = nil) {
+    init(_ what: String, why: String = "", next: String? = nil) {
         self.init(.failed, what, why: why, next: next)
     }
 
@@ -139,7 +139,7 @@ package struct Failure: Error, Equatable, Sendable {
         let title =
             problem.title.isEmpty ? "\(sender) returned HTTP \(response.status)" : problem.title
         self.init(Self.code(ofStatus: response.status), title.sanitized)
-        why = Self.reason(in: problem).sanitized.nonEmpty
+        why = Self.reason(in: problem).sanitized
         next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized.nonEmpty
         if isFromProxy, response.status == 413 {
             why = "The request is larger than the proxy allows."
@@ -162,7 +162,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
         var named = withHint(next)
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
-            named.why?.replace("items/\(index)/", with: "\(title.sanitized): ")
+            named.why.replace("items/\(index)/", with: "\(title.sanitized): ")
         }
         let field = ProblemView.name(of: \.errors)
         guard let written = response?[field]?.array else { return named }
@@ -223,7 +223,7 @@ package struct Failure: Error, Equatable, Sendable {
     /// Formats the failure as at most three newline-terminated lines, or four with `--verbose`.
     package func text(styler: Styler, verbosity: Verbosity) -> String {
         var text = styler.apply(.bad, "✕") + " \(what)\n"
-        if let why { text += "  \(why)\n" }
+        if !why.isEmpty { text += "  \(why)\n" }
         if let next { text += "  Try: \(next)\n" }
         if verbosity == .verbose, let requestID { text += "  Request: \(requestID)\n" }
         return text
@@ -239,7 +239,7 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The failure as a problem document, with the fields that the client can fill in itself.
     private var asProblem: Value {
-        let reason = Reason.relaying(why ?? what)
+        let reason = Reason.relaying(why.nonEmpty ?? what)
         var problem = WrittenFields<ProblemView>()
         problem[\.title] = .string(what)
         problem[\.detail] = .string(reason.text)
@@ -258,7 +258,7 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// Returns the same problem with another cause and next step, without the master's response.
-    func reworded(why: String?, next: String?) -> Self {
+    func reworded(why: String, next: String?) -> Self {
         var failure = Self(code, what, why: why, next: next)
         failure.requestID = requestID
         return failure
