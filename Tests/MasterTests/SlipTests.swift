@@ -148,6 +148,7 @@ import Vocabulary
     @Test func `of asking an old master for something new is told as that`() {
         func advice(_ body: String) -> String {
             Failure(response: ClientResponse(status: 404, headers: [], body: Array(body.utf8))).next
+                ?? ""
         }
         for detail in ["There is nothing at /v1/secrets.", "There is no parameter set here."] {
             #expect(advice(#"{"detail": "\#(detail)", "hint": "GET /v1"}"#).contains("update"))
