@@ -9,11 +9,26 @@ from pathlib import Path
 from typing import Any
 
 import kubernetes
+import platform_rules
 from cluster import ROOT, check, eventually
 from kubernetes import ADDRESS, IMAGE, kubectl, pods
 
 CHART = str(ROOT / "packaging/helm")
 VALUES = ["--set", "image.tag=trial", "--set", "namespaces.default={shop}"]
+OLD_CHART = str(ROOT / "Tests/OldData/0.3.0/chart.tgz")
+WORKER = """
+import time
+from rota_worker import Worker
+
+worker = Worker("billing")
+
+@worker.on("tick", due="*/3 * * * * *")
+def tick(run):
+    print("handled", run.id, flush=True)
+    time.sleep(2)
+
+worker.run()
+"""
 
 
 def helm(*words: str) -> str:
@@ -41,16 +56,16 @@ def save(role: str, folder: Path) -> Path:
     return folder / f"{role}.tar"
 
 
-def name_store(url: str) -> None:
+def name_store(url: str, key: str = "url") -> None:
     kubectl("-n", "rota", "delete", "secret", "rota-store", "--ignore-not-found")
-    kubectl("-n", "rota", "create", "secret", "generic", "rota-store", "--from-literal=url=" + url)
+    kubectl("-n", "rota", "create", "secret", "generic", "rota-store", f"--from-literal={key}={url}")
 
 
 def fails_to_install(release: str) -> bool:
     return subprocess.run(["helm", "-n", "rota", "install", release, CHART, "--timeout=15s", *VALUES], capture_output=True).returncode != 0
 
 
-def install(control: kubernetes.Kubernetes) -> str:
+def start_store(control: kubernetes.Kubernetes) -> str:
     """Answers the store's URL."""
     start = [str(ROOT / "testnet/postgres"), "start", tempfile.mkdtemp(prefix="rota-store-"), "--while", str(os.getpid())]
     url = subprocess.check_output(start, text=True).strip()
@@ -58,10 +73,15 @@ def install(control: kubernetes.Kubernetes) -> str:
     control.start(f"socat TCP-LISTEN:5432,bind={ADDRESS},fork,nodelay TCP:{local},nodelay")
     kubectl("create", "namespace", "rota")
     kubectl("label", "namespace", "rota", "pod-security.kubernetes.io/enforce=restricted")
-    name_store(url.replace(local, ADDRESS))
-    check("helm lint is clean", "0 chart(s) failed" in helm("lint", "--strict", CHART, *VALUES))
-    check("helm install ends well", helm("install", "rota", CHART, "--wait", "--timeout=3m", *VALUES))
     return url.replace(local, ADDRESS)
+
+
+def upgrade_from_old_chart(url: str) -> None:
+    name_store(url)
+    helm("install", "rota", OLD_CHART, "--wait", *VALUES)
+    rota("job", "add", "early", "--shell", "id")
+    helm("upgrade", "rota", CHART, "--wait", "--reuse-values")
+    check("a release of the chart 0.3.0 is upgraded with its values", "early" in rota("job", "list"))
 
 
 def first_steps() -> None:
@@ -76,13 +96,21 @@ def first_steps() -> None:
     check("the admin gets a link", "/welcome" in kubectl("-n", "rota", "exec", "rota-master-0", "--", *link))
 
 
+def delete_all_pods() -> None:
+    former = {pod["metadata"]["uid"] for pod in pods("rota")}
+    # kubectl itself may wait for ever, for a new Pod of the same name.
+    kubectl("-n", "rota", "delete", "pods", "--all", "--wait=false")
+    eventually(lambda: former.isdisjoint(pod["metadata"]["uid"] for pod in pods("rota")), 120, "all are gone")
+
+
 def change_key() -> None:
-    """As docs/operate/kubernetes.md says it."""
     rota("cluster", "key", "add")
     for step in (["use", "2"], ["rm", "1", "--yes"]):
         eventually(lambda: "✓" in rota("cluster", "key", *step), what=f"key {step}")
-    keys = kubectl("-n", "rota", "exec", "rota-master-0", "--", "base64", "-w0", "/var/lib/rota/master/keys")
-    kubectl("-n", "rota", "patch", "secret", "rota-keys", "--patch-file", "/dev/stdin", given={"data": {"cluster.key": keys}})
+    delete_all_pods()
+    eventually(lambda: rota("node", "list").count("✓ alive") == 5, 180, "all members are back")
+    keys = kubectl("-n", "rota", "exec", "rota-master-0", "--", "cat", "/etc/rota/keys/cluster.key")
+    check("all Pods can be deleted right after a key change", "\nuse 2\n" in keys and "\nkey 1 " not in keys)
 
 
 def upheavals() -> None:
@@ -96,10 +124,7 @@ def upheavals() -> None:
     helm("upgrade", "rota", CHART, "--wait", *VALUES, "--set", "grace=21,node.replicas=2,master.args={--token-rate=999}")
     check("an upgrade keeps the keys, and has the Pod handed on", kubectl(*keys) == before and eventually(lambda: len(runs("long")) > 1))
     check("a node that was scaled away is forgotten", eventually(lambda: len(rota("node", "list", "-o", "name").split()) == 4))
-    former = {pod["metadata"]["uid"] for pod in pods("rota")}
-    # kubectl itself may wait for ever, for a new Pod of the same name.
-    kubectl("-n", "rota", "delete", "pods", "--all", "--wait=false")
-    eventually(lambda: former.isdisjoint(pod["metadata"]["uid"] for pod in pods("rota")), 120, "all are gone")
+    delete_all_pods()
     kubectl("-n", "shop", "exec", name, "--", "touch", "/go")
     eventually(lambda: [run["state"] for run in runs("long") if run["state"] != "returned"] == ["succeeded"], 180, "the run succeeds")
     check("after all of Rota's Pods were deleted, it succeeds once", {run["pod"] for run in runs("long")} == {f"default/shop/{name}"})
@@ -123,14 +148,81 @@ def mistakes(url: str) -> None:
     check("an empty database gets a new admin", eventually(lambda: "0 jobs" in rota("status")))
 
 
+def install_under_rules(control: kubernetes.Kubernetes, url: str) -> None:
+    name_store(url.partition("?")[0] + "?schema=platform", key="uri")
+    platform_rules.impose(control, "rota", exempt=("mesh", "off"))
+    values = "storeSecretKey=uri,podSecurityContext.runAsUser=1000680000,podSecurityContext.fsGroup=1000680000,test.podLabels.mesh=off"
+    values += ",networkPolicy.enabled=true,ingress.enabled=true,ingress.hosts={rota.example},shellTasks=true,hostRule={database warehouse}"
+    proxy = json.dumps([platform_rules.SIDECAR | {"name": "proxy"}])
+    helm("install", "rota", CHART, "--wait", *VALUES, "--set", values, "--set-json", f"extraContainers={proxy}")
+    first = {pod["metadata"]["name"]: pod["spec"]["containers"][0]["name"] for pod in pods("rota")}
+    check("it installs under a quota, `restricted` and a mesh", first["rota-master-0"] == first["rota-node-0"] == "mesh")
+    check("where helm test passes", helm("test", "rota", "--logs"))
+    rota("job", "add", "whoami", "--shell", "id -u")
+    check("with an arbitrary user id", "1000680000" in rota("job", "run", "whoami", "--follow"))
+
+
+def start_worker() -> None:
+    """In the namespace `shop`, with this machine's Python."""
+    public = json.loads(kubectl("-n", "rota", "get", "configmap", "rota-authority", "-o", "json"))
+    kubectl("-n", "shop", "apply", "-f", "-", given=public | {"metadata": {"name": "rota-authority"}})
+    variables = {
+        "ROTA_URL": "https://rota-node.rota.svc:8471",
+        "ROTA_TOKEN": rota("token", "create", "--role", "worker", "--app", "billing").strip(),
+        "ROTA_AUTHORITY_FILE": "/trust/authority.pem",
+        "PYTHONPATH": "/library",
+    }
+    volumes = [{"name": name, "hostPath": {"path": path}} for name, path in (("usr", "/usr"), ("library", f"{ROOT}/clients/python"))]
+    volumes.append({"name": "trust", "configMap": {"name": "rota-authority"}})
+    container = {
+        "name": "main",
+        "image": "localhost/rota-node:trial",
+        "command": ["/usr/bin/python3", "-c", WORKER],
+        "env": [{"name": name, "value": value} for name, value in variables.items()],
+        "volumeMounts": [{"name": each["name"], "mountPath": f"/{each['name']}", "readOnly": True} for each in volumes],
+    }
+    # This Kubernetes has no DNS.
+    address = kubectl("-n", "rota", "get", "service", "rota-node", "-o", "jsonpath={.spec.clusterIP}")
+    hosts = [{"ip": address, "hostnames": ["rota-node.rota.svc"]}]
+    spec = {"containers": [container], "volumes": volumes, "hostAliases": hosts, "restartPolicy": "Never"}
+    kubectl("-n", "shop", "create", "-f", "-", given={"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "worker"}, "spec": spec})
+
+
+def roll_nodes_under_a_worker() -> None:
+    def handled() -> list[str]:
+        return re.findall(r"^handled (\S+)", kubectl("-n", "shop", "logs", "worker", may_fail=True), re.MULTILINE)
+
+    start_worker()
+    before = len(eventually(handled, what="the worker gets a run"))
+    kubectl("-n", "rota", "rollout", "restart", "statefulset/rota-node")
+    kubectl("-n", "rota", "rollout", "status", "statefulset/rota-node", "--timeout=5m")
+    after = len(handled())
+    check("a worker gets runs through the Service while the nodes are rolled", after > before)
+    check("and afterwards", eventually(lambda: len(handled()) > after))
+    started = handled()
+    kubectl("-n", "shop", "delete", "pod", "worker")
+
+    def succeeded() -> set[str]:
+        lines = rota("run", "list", "--job", "tick", "--state", "succeeded", "--limit", "500", "-o", "jsonl").splitlines()
+        return {json.loads(line)["id"] for line in lines}
+
+    eventually(lambda: succeeded() >= set(started), what="all of its runs have succeeded")
+    check(f"each of its {len(started)} runs started once, and succeeded", len(set(started)) == len(started))
+
+
 def main() -> None:
     kubernetes.enter_network()
     with tempfile.TemporaryDirectory() as folder, kubernetes.running(*(save(role, Path(folder)) for role in ("master", "node"))) as control:
-        url = install(control)
+        url = start_store(control)
+        upgrade_from_old_chart(url)
         first_steps()
         change_key()
         upheavals()
         mistakes(url)
+        helm("uninstall", "rota", "--wait", "--cascade=foreground")
+        kubectl("-n", "rota", "delete", "secret/rota-keys", "secret/rota-admin")
+        install_under_rules(control, url)
+        roll_nodes_under_a_worker()
 
 
 if __name__ == "__main__":

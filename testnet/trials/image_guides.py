@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 
 import kubernetes
+import platform_rules
 from cluster import ROOT, eventually, is_listening
 from kubernetes import ADDRESS, IMAGE
 from manual import Page
@@ -21,7 +22,7 @@ CONTAINERS = Page(ROOT / "docs/operate/containers.md")
 KUBERNETES = Page(ROOT / "docs/operate/kubernetes.md")
 # A block that is added to either page fails here, until a part runs it.
 BUILD_AND_COMPOSE, JOIN, DOCKERFILE = CONTAINERS.blocks
-INSTALL, CONNECT, SAVE_KEYS = KUBERNETES.blocks
+INSTALL, CONNECT = KUBERNETES.blocks
 # Only the build can reach Debian's mirror.
 BUILD, COMPOSE = BUILD_AND_COMPOSE.split("\n", 1)
 
@@ -111,7 +112,7 @@ def connect_and_run_a_pod() -> None:
     assert "from a Pod" in shell("rota run logs hello --follow")
 
 
-def rotate_and_save_keys() -> None:
+def rotate_keys() -> None:
     def saved() -> str:
         return base64.b64decode(shell(r"kubectl -n rota get secret rota-keys -o 'jsonpath={.data.cluster\.key}'")).decode()
 
@@ -120,8 +121,7 @@ def rotate_and_save_keys() -> None:
     shell(f"{master} rota cluster key add")
     for step in ("use 2", "rm 1 --yes"):
         eventually(lambda: "✓" in shell(f"{master} rota cluster key {step}", may_fail=True), what=f"key {step}")
-    shell(SAVE_KEYS)
-    assert before != saved() == shell(f"{master} cat /var/lib/rota/master/keys")
+    eventually(lambda: before != saved() == shell(f"{master} cat /var/lib/rota/master/keys"), what="the Secret has the new keys")
 
 
 def helm() -> None:
@@ -129,9 +129,12 @@ def helm() -> None:
     with kubernetes.running(save_image("master"), save_image("node")) as control:
         control.start(f"dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --local=/#/ --host-record=db,{ADDRESS}")
         try:
-            assert "0 jobs" in shell(INSTALL)
+            create_namespace, install = INSTALL.split("\n", 1)
+            shell(f"helm package packaging/helm; {create_namespace}")
+            platform_rules.impose(control, "rota", exempt=("app.kubernetes.io/component", "test"))
+            assert "0 jobs" in shell(install)
             connect_and_run_a_pod()
-            rotate_and_save_keys()
+            rotate_keys()
         except AssertionError:
             shell("kubectl -n rota get pods,events; kubectl -n rota logs --prefix -l app.kubernetes.io/name=rota", may_fail=True)
             raise

@@ -1,25 +1,54 @@
+{{- define "rota.rules" -}}
+set-up:
+  - {apiGroups: [""], resources: [secrets, configmaps], verbs: [create]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [{{ . }}-keys, {{ . }}-admin]}
+  - {apiGroups: [""], resources: [secrets], verbs: [delete], resourceNames: [{{ . }}-admin]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [get, patch], resourceNames: [{{ . }}-authority]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [patch], resourceNames: [{{ . }}-set-up]}
+master:
+  - {apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ . }}-keys]}
+node:
+  - {apiGroups: [""], resources: [pods], verbs: [create, get, list, watch, patch, delete]}
+  - {apiGroups: [""], resources: [pods/log], verbs: [get]}
+  - {apiGroups: [""], resources: [events], verbs: [list, watch]}
+{{- end }}
+
+{{- $name := include "rota.name" . }}
+{{- $forPods := list }}
+{{- range .Values.namespaces }}
+  {{- if has $.Release.Namespace . }}{{ fail "namespaces has Rota's own, where a Pod could read its keys. Name another one." }}{{ end }}
+  {{- range . }}{{ $forPods = append $forPods (dict "name" (printf "%s-%s-pods" $.Release.Namespace $name) "namespace" .) }}{{ end }}
+{{- end }}
+
+{{- $created := list }}
+{{- range $role, $rules := include "rota.rules" $name | fromYaml }}
+{{- $values := include "rota.values" (list $ $role) | fromJson }}
+{{- $account := include "rota.account" (list $ $role) }}
+{{- $hook := eq $role "set-up" | ternary (include "rota.hook" -1 | fromYaml) dict }}
+{{- if $values.serviceAccount.create }}
+{{- if has $account $created }}
+{{- fail (printf "The ServiceAccount %s would be created twice. Set a different serviceAccount.name under master, node and setUp." $account) }}
+{{- end }}
+{{- $created = append $created $account }}
+---
 apiVersion: v1
 kind: ServiceAccount
-metadata: {name: {{ .Release.Name }}-node}
-{{- $all := list }}
-{{- range .Values.namespaces }}{{ $all = concat $all . }}{{ end }}
-{{- if has .Release.Namespace $all }}
-{{- fail "namespaces has Rota's own, where a Pod could read its keys. Name another one." }}
+metadata: {{ include "rota.metadata" (list $ $role $values.serviceAccount (dict "name" $account) $hook) }}
 {{- end }}
-{{- $name := printf "%s-%s-pods" .Release.Namespace .Release.Name }}
-{{- range uniq $all }}
+{{- if $values.rbac.create }}
+{{- range eq $role "node" | ternary (uniq $forPods) (list $hook) }}
+{{- $metadata := include "rota.metadata" (list $ $role .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: {name: {{ $name }}, namespace: {{ quote . }}}
-rules:
-  - {apiGroups: [""], resources: [pods], verbs: [create, get, list, patch, delete]}
-  - {apiGroups: [""], resources: [pods/log], verbs: [get]}
-  - {apiGroups: [""], resources: [events], verbs: [list]}
+metadata: {{ $metadata }}
+rules: {{ toJson $rules }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: {name: {{ $name }}, namespace: {{ quote . }}}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
-subjects: [{kind: ServiceAccount, name: {{ $.Release.Name }}-node, namespace: {{ $.Release.Namespace }}}]
+metadata: {{ $metadata }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ (fromJson $metadata).name }}}
+subjects: [{kind: ServiceAccount, name: {{ $account }}, namespace: {{ quote $.Release.Namespace }}}]
+{{- end }}
+{{- end }}
 {{- end }}

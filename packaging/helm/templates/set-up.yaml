@@ -1,43 +1,37 @@
-{{- $name := printf "%s-set-up" .Release.Name }}
-{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- $first := dict "name" $name "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook) | toJson -}}
-apiVersion: v1
-kind: ServiceAccount
-metadata: {{ $first }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: {{ $first }}
-rules:
-  - {apiGroups: [""], resources: [secrets], verbs: [create]}
-  - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [{{ .Release.Name }}-keys, {{ .Release.Name }}-admin]}
-  - {apiGroups: [""], resources: [secrets], verbs: [delete], resourceNames: [{{ .Release.Name }}-admin]}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata: {{ $first }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
-subjects: [{kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }}}]
----
+{{- define "rota.hook" -}}
+annotations:
+  helm.sh/hook: pre-install,pre-upgrade
+  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  helm.sh/hook-weight: {{ quote . }}
+{{- end }}
+
+{{- define "rota.setUp" }}
+{{- $top := first . }}
+{{- $values := include "rota.values" . | fromJson }}
+serviceAccountName: {{ include "rota.account" . }}
+automountServiceAccountToken: true
+# A Pod with an injected sidecar never fails, so the Job would not replace it.
+restartPolicy: OnFailure
+containers:
+  - name: set-up
+    args: [bash, -c, {{ print ($top.Files.Get "api") ($top.Files.Get "set-up") | toJson }}, set-up, {{ include "rota.name" $top }}]
+    volumeMounts:
+      - {name: store, mountPath: /etc/rota}
+      - {name: scratch, mountPath: /tmp}
+volumes:
+  - name: store
+    secret: {secretName: {{ $values.storeSecret }}, defaultMode: 0440, items: [{key: {{ quote $values.storeSecretKey }}, path: url}]}
+  - {name: scratch, emptyDir: {medium: Memory}}
+{{- end -}}
+
 apiVersion: batch/v1
 kind: Job
-metadata: {name: {{ $name }}, annotations: {{ toJson $hook }}}
+metadata: {{ include "rota.metadata" (list . "set-up" (include "rota.hook" 0 | fromYaml)) }}
 spec:
-  template:
-    spec:
-      {{- include "rota.pod" . | nindent 6 }}
-      serviceAccountName: {{ $name }}
-      restartPolicy: Never
-      containers:
-        - name: set-up
-          {{- include "rota.container" (list . "master") | nindent 10 }}
-          args: [bash, -c, {{ .Files.Get "set-up" | toJson }}, set-up, {{ .Release.Name }}]
-          workingDir: /tmp
-          volumeMounts:
-            - {name: store, mountPath: /etc/rota}
-            - {name: scratch, mountPath: /tmp}
-            {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      volumes:
-        {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
-        - {name: store, secret: {secretName: {{ .Values.storeSecret }}, defaultMode: 0440}}
-        - {name: scratch, emptyDir: {medium: Memory}}
+  # The script ends the Job by changing these numbers, which only an indexed Job allows.
+  completionMode: Indexed
+  completions: 1
+  parallelism: 1
+  # At this limit, after about a day, Kubernetes deletes the Pod with its log.
+  backoffLimit: 300
+  template: {{- include "rota.pod" (list . "set-up" "rota.setUp") | nindent 4 }}

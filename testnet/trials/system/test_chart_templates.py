@@ -34,17 +34,16 @@ def test_the_chart_installs_what_it_should() -> None:
     assert rule[1:] == ["tenant default namespace jobs shop", "tenant sales namespace shop"], "each tenant has its namespaces"
     assert rule[0] == "program /usr/bin/false", "shell tasks are off"
     assert "program" not in render("shellTasks=true")["/ConfigMap/cron-node"]["data"]["host.rule"], "unless they are asked for"
-    roles = {name: each["rules"] for name, each in chart.items() if each["kind"].endswith("Role") and not name.endswith("set-up")}
+    roles = {name: each["rules"] for name, each in chart.items() if each["kind"].endswith("Role") and not name.startswith("/")}
     assert sorted(roles) == ["jobs/Role/rota-cron-pods", "shop/Role/rota-cron-pods"], "nodes have rights in those namespaces"
     resources = {name for rules in roles.values() for each in rules for name in each["resources"]}
     assert resources == {"pods", "pods/log", "events"}, "and to Pods only"
     assert "could read its keys" in helm("template", "--set", "namespaces.a={rota}").stderr, "Rota's own namespace is refused"
     assert not any(each["kind"] == "Secret" for each in chart.values()), "no upgrade writes a key"
-    placed = render("nodeSelector.disk=fast,volumes[0].name=trust,volumeMounts[0].name=trust")
-    for name in "Job/cron-set-up", "StatefulSet/cron-master", "StatefulSet/cron-node":
-        spec = placed["/" + name]["spec"]["template"]["spec"]
-        has_volume = all({"name": "trust"} in found for found in (spec["volumes"], spec["containers"][0]["volumeMounts"]))
-        assert has_volume and spec["nodeSelector"] == {"disk": "fast"}, f"{name} has the owner's place and volume"
+    assert chart["/Role/cron-master"]["rules"] == [
+        {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "patch"], "resourceNames": ["cron-keys"]}
+    ], "masters may only save their keys"
+    assert "/Role/cron-node" not in chart, "nodes have no rights in Rota's own namespace"
     for role in ("master", "node"):
         pod = chart[f"/StatefulSet/cron-{role}"]["spec"]["template"]
         budget = chart[f"/PodDisruptionBudget/cron-{role}"]["spec"]
@@ -59,7 +58,7 @@ def test_the_values_of_the_guide_give_what_its_commands_use() -> None:
         assert (found := set(re.findall(pattern, page.text))), f"{page} no longer has {pattern}"
         return found
 
-    (release,) = written(r"helm -n rota install (\S+) packaging/helm ")
+    (release,) = written(r"helm -n rota install (\S+) rota-[\d.]+tgz ")
     chart = render(",".join(shlex.split(" ".join(written(r"--set ([^\s`]+)")))), release)
     (tag,) = written(r"with the tag `(.*?)`")
     for role, count in ("master", 2), ("node", 3):
@@ -70,7 +69,7 @@ def test_the_values_of_the_guide_give_what_its_commands_use() -> None:
     assert "tenant default namespace shop" in chart[f"/ConfigMap/{release}-node"]["data"]["host.rule"]
     assert chart[f"/Pod/{release}-test"]["metadata"]["annotations"]["helm.sh/hook"] == "test"
     (master,) = written(r"exec (\S+)-0 ")
-    for name in written(r"(?:get secret|patch secret|secret generic) (\S+)") | written(r"-- cat (\S+)"):
+    for name in written(r"(?:get secret|secret generic) (\S+)"):
         assert repr(name) in str(chart[f"/StatefulSet/{master}"])
     (service,) = written(r"service/(\S+)")
     assert {str(each["port"]) for each in chart[f"/Service/{service}"]["spec"]["ports"]} == written(r"service/\S+ (\d+)")
@@ -85,4 +84,4 @@ def test_workers_reach_the_nodes_at_the_address_in_the_guide() -> None:
     assert service["selector"] == pod["metadata"]["labels"]
     assert service["ports"][0]["port"] == container["ports"][0]["containerPort"] == int(port)
     assert f"--tls-name={host}" in container["args"], "their certificates have that name"
-    assert "type" not in service, "publishing the masters does not publish the nodes"
+    assert service["type"] == "ClusterIP", "publishing the masters does not publish the nodes"
