@@ -50,7 +50,7 @@ dist: ; ./packaging/dist
 jar: ; ./clients/java/build jar && ./clients/java/build javadoc
 # The three Debian packages, into dist/.
 deb: ; ./packaging/deb
-# The tar file, the Debian packages, the jar and the wheel, with their checksums, into dist/.
+# The tar file, the Debian packages, the jar, the wheel, the images and the chart, with their checksums, into dist/; as root.
 artifacts: ; ./packaging/artifacts
 # Images of node, master and a PostgreSQL for the compose file, by podman.
 images: deb ; ./packaging/containers/build

@@ -13,13 +13,17 @@ jobs:
 
   build:
     runs-on: ubuntu-latest
-    container: swift:6.3-bookworm
+    container:
+      image: swift:6.3-bookworm
+      # Building the images needs mounts and cgroups, and storage that is not an overlay itself.
+      options: --privileged --cgroupns=host --volume /var/lib/containers
     steps:
       - uses: actions/checkout@v4
       - run: ./testnet/packages bzip2
       # It fetches Spring Boot, against which the jar is compiled.
       - uses: mamba-org/setup-micromamba@v2
-      - run: make artifacts
+      - run: ROTA_REGISTRY="ghcr.io/${GITHUB_REPOSITORY,,}" make artifacts
+        shell: bash
       - name: Check that the tag names this version
         run: test "$(bin/rota version)" = "rota ${GITHUB_REF_NAME#v}"
       - uses: actions/upload-artifact@v4
@@ -32,15 +36,24 @@ jobs:
     runs-on: ubuntu-latest
     permissions:
       contents: write
+      packages: write
     steps:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
           name: dist
           path: dist
+      - name: Push the images and the chart to this repository's registry
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          packaging/push "${GITHUB_REF_NAME#v}"
       - name: Create a draft of the release, with its section of the changelog
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { is_wanted = $2 == version; next } is_wanted' CHANGELOG.md >notes.md
+          echo "The Helm chart is \`oci://ghcr.io/${GITHUB_REPOSITORY,,}/charts/rota\`." >>notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md dist/*

@@ -12,33 +12,18 @@ import pytest
 
 import conda_tools
 from cluster import PROGRAMS, ROOT
+from image_builds import ISOLATED, build_variables, podman_settings
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("images")]
 
-# No process and no mount outlives a command that is started with these words.
-ISOLATED = ["unshare", "--mount", "--ipc", "--pid", "--mount-proc", "--kill-child", "catatonit", "--"]
 STEPS = [sys.executable, "-B", "-u", str(ROOT / "testnet/trials/image_guides.py")]
-
-
-def podman_settings(home: Path) -> dict[str, str]:
-    """Writes settings that keep Podman's state in `home`, and returns the variables that name them."""
-    (home / "storage.conf").write_text(f'[storage]\ndriver = "overlay"\ngraphroot = "{home}/storage"\nrunroot = "{home}/run"\n')
-    # The runtime and the limits suit a machine that is a container itself.
-    (home / "containers.conf").write_text(
-        f'[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "none"\nlock_type = "file"\ntmp_dir = "{home}/libpod"\n'
-        '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\nlog_driver = "k8s-file"\n'
-        f'[network]\nnetwork_backend = "netavark"\nnetwork_config_dir = "{home}/networks"\n'
-    )
-    return {"CONTAINERS_STORAGE_CONF": str(home / "storage.conf"), "CONTAINERS_CONF": str(home / "containers.conf")}
 
 
 def build_images(home: Path) -> None:
     # The guide writes dist/ and .env, so it gets a copy of the repository.
     shutil.copytree(ROOT, home / "rota", symlinks=True, ignore=shutil.ignore_patterns(".*", "bin", "dist"))
     (home / "rota/.build").symlink_to(ROOT / ".build")
-    variables = {"ROTA_PROGRAMS": str(PROGRAMS), "XDG_CACHE_HOME": str(home / "cache"), "DPKG_DEB_COMPRESSOR_TYPE": "none"}
-    subprocess.run([*ISOLATED, *STEPS, "build"], cwd=home / "rota", env=os.environ | podman_settings(home) | variables, check=True)
-    shutil.rmtree(home / "cache")
+    subprocess.run([*ISOLATED, *STEPS, "build"], cwd=home / "rota", env=build_variables(home), check=True)
 
 
 @pytest.fixture(scope="module")

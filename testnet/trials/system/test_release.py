@@ -1,16 +1,20 @@
 """The files of a release, and the workflows that make and test them."""
 
+import json
 import os
 import re
 import subprocess
+import tempfile
 import zipfile
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import yaml
 
 import conda_tools
-from cluster import PROGRAMS, ROOT
+from cluster import PROGRAMS, ROOT, eventually, free_port, is_listening
+from image_builds import CACHE, ISOLATED, build_variables
 
 WORKFLOWS = sorted(ROOT.glob(".github/workflows/*.yml"))
 
@@ -26,20 +30,74 @@ def test_the_workflow_has_the_targets_of_the_local_script() -> None:
     assert sorted(hosted) == sorted(local) and {"lint", "test", "test-e2e", "test-system"} <= set(hosted)
 
 
+class Release:
+    """What `make artifacts` makes of the programs under test, for a registry on this machine."""
+
+    def __init__(self, home: Path) -> None:
+        self.home, self.files, self.port = home, home / "dist", free_port()
+        self.registry = f"127.0.0.1:{self.port}/team"
+        self.version = subprocess.check_output([PROGRAMS / "rota", "version"], text=True).split()[1]
+        variables = build_variables(home) | {"DESTDIR": str(self.files), "ROTA_REGISTRY": self.registry}
+        subprocess.run([*ISOLATED, "make", "artifacts"], cwd=ROOT, env=variables, check=True)
+
+    def shell(self, script: str, **variables: str) -> str:
+        command = [*ISOLATED, "bash", "-ec", script]
+        return subprocess.check_output(command, cwd=self.home, env=build_variables(self.home) | variables, text=True)
+
+
+@pytest.fixture(scope="module")
+def release(root: None) -> Iterator[Release]:
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o755)
+        yield Release(Path(folder))
+
+
 @pytest.mark.slow
-def test_one_target_makes_every_file_with_its_checksum(tmp_path: Path) -> None:
-    version = subprocess.check_output([PROGRAMS / "rota", "version"], text=True).split()[1]
+@pytest.mark.xdist_group("release")
+def test_one_target_makes_every_file_with_its_checksum(release: Release) -> None:
+    version = release.version
     machine = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
-    # The programs of a debug build are large, and compressing them well would take minutes.
-    variables = {"DESTDIR": str(tmp_path), "ROTA_PROGRAMS": str(PROGRAMS), "DPKG_DEB_COMPRESSOR_LEVEL": "0", "GZIP": "-1"}
-    subprocess.run(["make", "artifacts"], cwd=ROOT, env=os.environ | variables, check=True)
     wanted = {f"{package}_{version}_{machine}.deb" for package in ("rota", "rota-node", "rota-master")}
     wanted |= {f"rota-{version}-linux-{machine}.tar.gz", f"rota_worker-{version}-py3-none-any.whl"}
     wanted |= {f"rota-worker-{version}.jar", f"rota-worker-{version}-sources.jar"}
-    checked = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=tmp_path, text=True)
+    wanted |= {f"rota-{role}-{version}-linux-{machine}.oci.tar" for role in ("master", "node")} | {f"rota-{version}.tgz"}
+    checked = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=release.files, text=True)
     assert set(checked.splitlines()) == {f"{name}: OK" for name in wanted}
-    with zipfile.ZipFile(tmp_path / f"rota-worker-{version}.jar") as jar:
+    with zipfile.ZipFile(release.files / f"rota-worker-{version}.jar") as jar:
         assert {"module-info.class", "rota/boot/RotaAutoConfiguration.class"} <= set(jar.namelist())
-    listing = subprocess.check_output(["dpkg", "--contents", tmp_path / f"rota-master_{version}_{machine}.deb"], text=True)
+    listing = subprocess.check_output(["dpkg", "--contents", release.files / f"rota-master_{version}_{machine}.deb"], text=True)
     assert "usr/share/rota/manual/index.html" in listing
     assert f"\n## {version}" in (ROOT / "CHANGELOG.md").read_text()
+
+
+@pytest.mark.slow
+@pytest.mark.xdist_group("release")
+def test_the_pushed_chart_names_the_pushed_images(release: Release) -> None:
+    release.shell("openssl req -x509 -newkey rsa -nodes -subj /CN=registry -addext subjectAltName=IP:127.0.0.1 -keyout key -out pem")
+    http = {"addr": f"127.0.0.1:{release.port}", "tls": {"certificate": "pem", "key": "key"}}
+    storage = {"filesystem": {"rootdirectory": str(release.home / "registry")}}
+    (release.home / "registry.yaml").write_text(json.dumps({"version": "0.1", "storage": storage, "http": http}))
+    helm = Path(conda_tools.find("helm", "kubernetes-helm"))
+    variables = {"SSL_CERT_FILE": str(release.home / "pem"), "PATH": f"{helm.parent}:/usr/sbin:/usr/bin", "HOME": str(release.home)}
+    with subprocess.Popen(["docker-registry", "serve", "registry.yaml"], cwd=release.home, stdout=subprocess.DEVNULL) as server:
+        try:
+            eventually(lambda: is_listening(release.port))
+            release.shell(f"{ROOT}/packaging/push {release.version} dist", **variables)
+            chart = release.shell(f"helm template oci://{release.registry}/charts/rota --version {release.version}", **variables)
+            images = {f"{release.registry}/{program}:{release.version}": program for program in ("rota-master", "rota-node")}
+            assert set(re.findall(r"image: (\S+)", chart)) == set(images)
+            for image, program in images.items():
+                assert release.version in release.shell(f"podman run --rm --network none {image} {program} --version", **variables)
+        finally:
+            server.kill()
+
+
+@pytest.mark.slow
+@pytest.mark.xdist_group("release")
+def test_the_tar_file_builds_an_image_for_any_user(release: Release) -> None:
+    release.shell(f"""tar -xf dist/*.tar.gz
+        printf 'FROM scratch\\nADD base.tar /' | podman build --tag debian --file - {CACHE}/rota-images
+        podman build --layers=false --network none --build-arg BASE=localhost/debian --tag rota rota-{release.version}""")
+    script = "rota version; rota-node --version; rota-master --version; curl --version >/dev/null"
+    said = release.shell(f"podman run --rm --network none --read-only --passwd=false --user 54321 rota bash -ec '{script}'")
+    assert said.count(release.version) == 3
