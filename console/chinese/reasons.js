@@ -1400,7 +1400,7 @@ export default {
   'check-namespace-closed': '无法列出 {site} 的 Pod：{why}',
   'check-logs-not-handed-over': '它停止前未能移交全部日志，这些日志将随其磁盘一起丢失：{why}',
   'check-key-file-outdated': '{path} 未指定正在使用的密钥；若所有成员都被替换，该密钥将丢失',
-  'check-save-keys': '请用主控数据目录中的 keys 文件替换它：见手册“Rota on Kubernetes”的“Keys”一节',
+  'check-save-keys': '请用主控数据目录中的 keys 文件替换它。Helm chart 会在两分钟内自动完成，否则主控的 save-keys 容器会记录原因',
   'check-newer-image': '请在所有容器中使用最新的镜像',
   'check-clock-of-machine': '请在其容器所在的机器上运行时间服务',
   'check-see-container': '请检查所有容器是否在运行，并查看其日志',

@@ -89,7 +89,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
     cluster.restart("n1", "--host-rule", rule)
 
     def findings() -> list[dict[str, Any]]:
-        return cluster.ask("GET", "doctor")["items"]
+        return json.loads(cluster.rota("doctor", "-o", "json", codes=range(9)))["items"]
 
     errors = ["has failed: please sign in", "printed no ExecCredential", "sets as for the user other", 'has no context "typo"']
     for text in [f"{name}/shop is reachable" for name in working] + errors:

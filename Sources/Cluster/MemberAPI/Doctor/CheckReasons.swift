@@ -174,8 +174,8 @@ package final class CheckReasons: Catalogue {
     package let saveKeys = PlainSentence(
         "check-save-keys",
         """
-        replace the key file with a copy of the file named "keys" in a master's data folder; see \
-        the manual's guide to Kubernetes
+        replace the key file with a copy of the file named "keys" in a master's data folder. The \
+        Helm chart does so within two minutes, or else the masters' container save-keys logs why
         """
     )
     package let newerImage = PlainSentence(
