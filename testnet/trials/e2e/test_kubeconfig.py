@@ -96,7 +96,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
         eventually(lambda: any(text in finding["detail"] for finding in findings()), what=text)
     expiries = [finding for finding in findings() if "for the Kubernetes cluster" in finding["detail"]]
     states = {finding["detail"].partition("cluster ")[2].split()[0]: finding["status"] for finding in expiries}
-    assert states == {"certificate": "ok", "expiring": "fail", "file": "ok"}
+    assert states == {"certificate": "OK", "expiring": "FAIL", "file": "OK"}
     eventually(lambda: len((folder / "renewals").read_text()) > 1, what="an expired token is renewed")
     assert [json.loads(line)["kind"] for line in (folder / "calls").read_text().splitlines()] == ["ExecCredential"]
     path.chmod(0o666)
