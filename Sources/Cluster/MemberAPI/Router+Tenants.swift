@@ -64,6 +64,10 @@ extension Router {
     }
 
     /// Rejects a feed that would replay the history of a removed tenant with the same name.
+    ///
+    /// A feed streams job list changes and run events, and `since` holds the position at which to
+    /// resume each. It is rejected if either would resume from before the removal, unless the
+    /// caller has a cluster-wide role.
     private func checkFeedStart(of call: Call) async throws(Problem) {
         guard call.principal.clusterRole == nil,
             let since = ifValid({ try FeedResponse.position(call) })
@@ -72,7 +76,8 @@ extension Router {
         }
         let topics = call.values("topics")
         let followsList = topics.isEmpty ? true : try !FeedTopics(topics).kinds.isEmpty
-        // A tenant with a token cannot be removed, so most readers need no store read here.
+        // A tenant with a token cannot be removed, so a list position at or after the creation of
+        // the caller's token is also after any removal. That saves most readers a store read.
         let mayReplayList =
             followsList && call.principal.tokenRevision.map { since.list < $0 } ?? true
         guard mayReplayList || since.runs != nil,

@@ -38,9 +38,11 @@ extension ObjectKind {
 }
 
 extension Trigger {
-    /// The skip that a backup stores for this pending start, which the old cluster may still run.
+    /// An event that records this pending start's scheduled time as skipped, for use in a backup.
     ///
-    /// `nil` unless it comes from a schedule or a chain, whose times must be either run or skipped.
+    /// The restored cluster must not run the start, because the old cluster may still do so. The
+    /// event is `nil` unless a schedule or an upstream job caused the start, since only those times
+    /// must appear in the history as either run or skipped.
     package var savedSkip: RunEvent? {
         cause.isOfSchedule || cause == .after
             ? .skipped(key.job, name, .single(key.scheduledTime, because: .history)) : nil

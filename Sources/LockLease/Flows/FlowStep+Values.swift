@@ -1,7 +1,8 @@
 // Passes parameters and results between steps; a step is the state of one scheduled time of a job.
 //
 // Parameters are given when a job starts. Results are named values that its runs report, and that
-// downstream jobs receive as inputs. Shards are parallel runs of one step.
+// downstream jobs receive as inputs. Shards are parallel runs of one step. A chain is a job and the
+// downstream jobs that run after it for the same scheduled time.
 
 internal import Vocabulary
 
@@ -46,6 +47,7 @@ extension FlowStep {
         }
         results = all.forwardedResults
         shards.owners = shards.owners.filter { results[$0.key] != nil }
+        // `.total` means that the results together exceed their size limit.
         for name in all.keys.sorted() where results[name] == nil { drop(name, .total) }
         for (name, loss) in lost.sorted(by: { $0.key < $1.key }) { drop(name, loss) }
         if let shard { appendToShardLists(given, of: shard) }
@@ -115,12 +117,16 @@ extension FlowStep {
             let largest = shards.results.keys.max(by: { (size($0), $0) < (size($1), $1) })
         {
             shards.results[largest] = nil
+            // `.parts` means that the shards' lists together exceed their size limit.
             // Ignore `droppedNameLimit` here, or the list would restart without its first values.
             dropped[ResultName.shardsPrefix + largest] = .parts
         }
     }
 
     /// The value of `{{after.JOB.NAME}}` for this step's job, or the reason it may have been lost.
+    ///
+    /// The name `parts.X` yields a JSON array of the values that the shards reported for `X`, in
+    /// shard order. For an unsharded step, the array holds its single value.
     func result(_ name: String) -> (value: String?, loss: ResultLoss?) {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }
@@ -152,6 +158,9 @@ extension FlowStep {
     }
 
     /// Rebuilds a step that is not retained from the `runs` of its scheduled time, oldest first.
+    ///
+    /// `isWaiting` says that another start is pending for that time. A record with
+    /// `isMarkedOutcome` is not a real run, but an outcome that was declared, usually by a user.
     init(rebuiltFrom runs: [RunRecord], isWaiting: Bool, under flow: JobFlow) {
         self.init()
         guard let first = runs.first, let last = runs.last else { return }
@@ -178,6 +187,7 @@ extension FlowStep {
             for name in results.keys { dropped[ResultName.shardsPrefix + name] = .forgotten }
         }
         guard flow.isFollower else { return }
+        // A downstream job that a user started directly is standalone: it runs outside its chain.
         if case .manual = first.cause {
             isStandalone = first.key.attempt == 1 && !first.values.isMarkedOutcome
         }

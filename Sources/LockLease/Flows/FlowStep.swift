@@ -1,4 +1,7 @@
 // The state of one scheduled time of a job, across all its attempts and shards.
+//
+// A chain is a job and the downstream jobs that run after it for the same scheduled time. Steps are
+// kept in the ledger, the store's key-value records.
 
 package import Vocabulary
 

@@ -1,4 +1,7 @@
 // Encodes the outcome of a store request, so that a retry gets the same response and has no effect.
+//
+// A job's body is its encoded definition, and its cursor is the time up to which every scheduled
+// time was run or skipped. A trigger is a pending start, such as a manual one or a retry.
 
 package import Vocabulary
 
@@ -100,6 +103,7 @@ extension PackedBytes {
         case .commit(let sequence): put(Int64(clamping: sequence))
         case .trigger(let trigger): put(trigger)
         case .backfill(let verdicts): for verdict in verdicts { put(verdict.rawValue) }
+        // An outcome that was copied from the cluster's previous store is already encoded.
         case .moved(let bytes): writer.bytes = bytes
         }
     }

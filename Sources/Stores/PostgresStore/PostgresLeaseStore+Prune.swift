@@ -8,6 +8,10 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
+    /// Deletes expired data, and returns the approximate number of items removed.
+    ///
+    /// It counts runs, skips, sessions, deleted objects and job list commits, but not events or
+    /// request records.
     package func prune(_ retention: StoreRetention) throws(StoreError) -> Int {
         let now = try client.read([clockRead.step])[0].clock
         func ago(_ age: Duration) -> Instant { now - age }
@@ -19,6 +23,7 @@ extension PostgresLeaseStore {
                 return 0
             }
         }
+        // If the run history is still partitioned, continue merging it into one table.
         do { try HistoryTables(client: client).merge() } catch { failure = error }
         var count = attempt(try pruneRuns(at: now))
         let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
@@ -90,6 +95,8 @@ extension PostgresLeaseStore {
                 AND (is_good OR own_place>least(keep_runs, \(RunPruner.keptFailures))))
             """
         var count = 0
+        // Visit the jobs that ran recently, and one page (`slice`) of all jobs. `advance` splits
+        // them into batches, and remembers where the next call's page starts.
         for jobs in runUpkeep.advance(over: slice, active: active) {
             let ids = try client.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
                 .all("a run") { $0.text() }
@@ -99,6 +106,7 @@ extension PostgresLeaseStore {
                     Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
                 ])
             }
+            // An older failure may now be a job's newest run, which the table `failure` must list.
             if !ids.isEmpty { try recordFailures(of: Array(jobs)) }
         }
         return count

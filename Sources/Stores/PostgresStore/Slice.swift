@@ -1,10 +1,13 @@
 // The part of the store that one call reads, and how it is protected from concurrent changes.
+//
+// A call loads the rows that it needs (its slice) into an in-memory `StoreModel`, applies the
+// request to that model, and writes the model's changes back to the database.
 
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// How a slice is protected from concurrent changes until the difference is written.
+/// How a slice is protected from concurrent changes until the call's changes are written.
 enum SliceLockMode {
     /// Optimistic: the write rechecks each job's row version, and the call is decided again if one
     /// changed.
@@ -24,7 +27,7 @@ struct Slice {
     var isRepeated = false
     /// The version (`turn`) of each job's row when it was read.
     var turns: [UID: Int64] = [:]
-    /// Statements that check preconditions before any of the difference is written.
+    /// Statements that check preconditions before any of the call's changes are written.
     var guards: [Step] = []
 
     init(settings: PostgresStoreSettings) {
@@ -71,7 +74,8 @@ enum SliceQuery {
     /// SQL for sessions, whose open run count is 0 unless `openRuns` gives an expression for it.
     ///
     /// It never reports that a session's process has exited (``SessionView/isGone``), because a
-    /// broken connection does not prove that.
+    /// broken connection does not prove that. The heartbeat counter is the sum of `session.beat`,
+    /// which renewals raise, and `tally.beats`, which the session's other writes raise.
     static func sessions(where condition: String, openRuns: String = "0::int8") -> String {
         """
         SELECT id, node, boot_id, pid, address, beat + beats, term_ms, session.live, \(openRuns)

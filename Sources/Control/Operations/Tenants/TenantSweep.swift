@@ -17,7 +17,7 @@ struct TenantSweep {
 
     let tenancy: Tenancy
     let tenant: String
-    /// The removal's stored value while it is in progress.
+    /// The record that was stored when this removal began; the sweep stops if it has changed.
     let begun: Value
 
     private var store: any LeaseStore { tenancy.store }
@@ -35,10 +35,11 @@ struct TenantSweep {
             for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
             let notifier = try await ledger.value(MessageKeys.notifier)
             if let notifier, NotifierRecord.forgetting(tenant, in: notifier) != notifier {
-                try await post([], of: .notifier)
+                // Even without writes, this removes the tenant from the notifier's record.
+                try await commit([], of: .notifier)
             }
             let end = try await convertingErrors { try await TenantRemoval(endingIn: store) }
-            try await post([.put(removalKey, JSON.bytes(end.value))], of: .removal)
+            try await commit([.put(removalKey, JSON.bytes(end.value))], of: .removal)
         } catch  where error == Self.finishedElsewhere {}
     }
 
@@ -127,7 +128,7 @@ struct TenantSweep {
 
     private func remove(_ keys: [String], of kind: LedgerKind) async throws(Problem) {
         for page in keys.slices(ofAtMost: Self.pageSize) {
-            try await post(page.map { .remove($0) }, of: kind)
+            try await commit(page.map { .remove($0) }, of: kind)
         }
     }
 
@@ -135,7 +136,7 @@ struct TenantSweep {
     ///
     /// If the notifier caches entries of `kind`, the commit also removes the tenant from the
     /// notifier's record and makes it reload, even if `writes` is empty.
-    private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
+    private func commit(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
         try await Ledger.retrying {
             let found = try await ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }

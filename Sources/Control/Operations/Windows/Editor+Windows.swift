@@ -23,9 +23,11 @@ extension Editor {
         try requireSupport(for: .scheduledPauses, "a future start time", of: subject)
     }
 
+    /// Throws if `count` more silences would exceed the limit of `tenant`.
     func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
         let all = try await MessageLog(store).silences(at: clock.now)
         let present = all.count { $0.tenant == tenant }
+        // This checks for room for one more, so count all new silences but the last as present.
         try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
     }
 }

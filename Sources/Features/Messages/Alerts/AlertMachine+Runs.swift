@@ -119,7 +119,7 @@ package struct SkippedTimes: Sendable {
 }
 
 extension AlertMachine {
-    /// The number of consecutive replaced runs after which a job counts as failing.
+    /// A job counts as failing once this many runs in a row were killed to start a newer run.
     private static let replacementLimit = 3
 
     /// Resolves the incidents that were open because the job of `run` had not started.
@@ -232,12 +232,12 @@ extension AlertMachine {
         else { return }
         // Count one failure per scheduled time, however many shards fail.
         let isSameTime = run.cause.isShard && known[.instant] == incident[.instant]
-        recordRecurrence(incident, counting: !isSameTime)
+        addOccurrence(incident, counting: !isSameTime)
         if !isSameTime { queueNotice(topic.kind, end) }
     }
 
     /// Records another occurrence of an open incident.
-    private mutating func recordRecurrence(_ again: Incident, counting counts: Bool = true) {
+    private mutating func addOccurrence(_ again: Incident, counting counts: Bool = true) {
         raise(again, at: again.since)
         let policies = rules.policies[again.topic.tenant] ?? []
         recordRepetition(of: again.topic) { incident in
@@ -269,7 +269,7 @@ extension AlertMachine {
     package mutating func handleSkip(_ skip: SkippedTimes) {
         guard let incident = skipIncident(in: skip) else { return }
         guard let known = self[incident.topic] else { return raise(incident, at: skip.time) }
-        if known.last < skip.time { recordRecurrence(incident) }
+        if known.last < skip.time { addOccurrence(incident) }
     }
 
     private func skipIncident(in skip: SkippedTimes) -> Incident? {
@@ -283,6 +283,7 @@ extension AlertMachine {
         case .paused:
             guard job.isFollower else { return nil }
             var incident = skip.incident(.notStarted, Reasons.incidents.chainPaused(time).text)
+            // This fact hides the incident for as long as the job stays paused.
             incident[.cut] = "yes"
             incident.isPaused = true
             return incident

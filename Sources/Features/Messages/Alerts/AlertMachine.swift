@@ -4,7 +4,9 @@ package import Vocabulary
 
 /// Opens and closes incidents based on observations, and decides whom to notify.
 ///
-/// An incident is opened whether or not a policy matches it: policies only select recipients.
+/// An incident is opened whether or not a policy matches it: policies only select recipients. One
+/// that opens soon after a recovery is flapping (`isUnstable`), and closes only once its subject
+/// has stayed healthy for its `settleTime`.
 package struct AlertMachine: Sendable {
     /// A pending store update for one incident.
     package struct Change: Sendable {
@@ -18,7 +20,7 @@ package struct AlertMachine: Sendable {
     /// leave the rest for their next call.
     package static let tenantByteBudget = 128 << 10
 
-    /// An incident counts as flapping if it recurs within this time of its previous start.
+    /// An incident counts as flapping if it reopens within this time of its previous start.
     private static let flapWindow = Duration.seconds(3_600)
     /// The minimum healthy period before a flapping incident closes.
     package static let minSettleTime = Duration.seconds(300)
@@ -28,7 +30,7 @@ package struct AlertMachine: Sendable {
     package var origin = AlertOrigin()
     /// How often a firing alert is sent to Alertmanager again.
     package var refreshInterval = Timings().alertRefresh
-    /// The longest healthy period required to close an incident that has recurred only once.
+    /// The longest healthy period required to close an incident that has reopened only once.
     package var firstSettleLimit = Self.maxSettleTime
     /// The time until which missed starts are attributed to a store outage.
     package var storeOutageUntil = Instant.epoch
@@ -38,20 +40,23 @@ package struct AlertMachine: Sendable {
     package private(set) var open: [Incident.Topic: String] = [:]
     /// The incident ids that ``takeChanges()`` returns regardless of budget, with their tenants.
     package internal(set) var changed: [String: String] = [:]
-    /// The ids of incidents whose only unstored change is a recurrence, oldest first.
-    private var repeated: [String] = []
+    /// The ids of incidents with unstored changes from ``recordRepetition(of:_:)``, oldest first.
+    private var deferredChanges: [String] = []
     /// The recently recovered topics, used to detect flapping; a new notifier starts without them.
-    private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasUnstable: Bool)] =
+    private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasFlapping: Bool)] =
         [:]
-    /// How many runs of each job were replaced in a row.
+    /// How many runs of each job in a row were killed to start a newer run (`overlap: replace`).
     var replaced: [ObjectKey: Int] = [:]
     /// Finished runs that open no incident, but that some policy wants reported.
     var notices: [Incident] = []
-    /// When each policy last suppressed each incident because it alerts on the cause.
+    /// When an alert was last suppressed, by incident id and then by policy name.
+    ///
+    /// A policy suppresses an alert while it alerts on the underlying incident (`Incident.cause`),
+    /// such as the node failure behind a lost run.
     var inhibitedAt: [String: [String: Instant]] = [:]
     /// The silences of the last ``takeMessages(at:silences:offset:)``.
     var silences: [Silence] = []
-    /// When each incident was first attributed to a cause, which may itself be detected later.
+    /// When each incident, by id, was first attributed to another, which may not be open yet.
     var causeAwaited: [String: Instant] = [:]
     /// When each incident was last resent to Alertmanager.
     var refreshed: [String: Instant] = [:]
@@ -65,18 +70,18 @@ package struct AlertMachine: Sendable {
 
     /// Returns the changes to store since the last call.
     ///
-    /// Mere recurrences are limited to ``tenantByteBudget`` per tenant, and later calls return the
-    /// rest, because a tenant can easily produce a failure every second.
+    /// Repetitions of an open incident's problem are limited to ``tenantByteBudget`` per tenant,
+    /// and later calls return the rest, because a tenant can easily produce a failure every second.
     package mutating func takeChanges() -> [Change] {
         var used: [String: Int] = [:]
-        for id in exchange(&repeated, with: []) where changed[id] == nil {
+        for id in exchange(&deferredChanges, with: []) where changed[id] == nil {
             guard let incident = incidents[id] else { continue }
             let tenant = incident.topic.tenant
             if used[tenant, default: 0] < Self.tenantByteBudget {
                 used[tenant, default: 0] += incident.size
                 changed[id] = tenant
             } else {
-                repeated.append(id)
+                deferredChanges.append(id)
             }
         }
         return exchange(&changed, with: [:]).sorted { $0.key < $1.key }.map {
@@ -93,7 +98,7 @@ package struct AlertMachine: Sendable {
     /// Opens `incident`, or records that the open incident for its topic persists.
     package mutating func raise(_ incident: Incident, at now: Instant) {
         let topic = incident.topic
-        guard self[topic] == nil else { return recordRelapse(incident, at: now) }
+        guard self[topic] == nil else { return markUnhealthy(incident, at: now) }
         guard incidents[incident.id] == nil else { return }
         var incident = incident
         if let former = recoveries.removeValue(forKey: topic),
@@ -101,7 +106,7 @@ package struct AlertMachine: Sendable {
         {
             let settleTime = Self.settleTime(afterHealthy: former.ended.duration(to: now))
             incident.settleTime =
-                former.wasUnstable ? settleTime : min(settleTime, firstSettleLimit)
+                former.wasFlapping ? settleTime : min(settleTime, firstSettleLimit)
         }
         if now < storeOutageUntil, topic.kind.isOfJob, topic.kind != .failed {
             incident.cause = Incident.Topic(.storeTrouble, Incident.storeSubject, in: topic.tenant)
@@ -111,7 +116,10 @@ package struct AlertMachine: Sendable {
         changed[incident.id] = topic.tenant
     }
 
-    /// Raises an incident that can have several `causes`; each new cause sends a new alert.
+    /// Raises an incident that covers several problems; each new problem sends a new alert.
+    ///
+    /// `reason` is the explanation that users read. `causes` has one deduplication key per problem,
+    /// and is unrelated to `Incident.cause`, which refers to another incident.
     package mutating func raise(
         _ incident: Incident,
         because reason: Reason,
@@ -143,7 +151,7 @@ package struct AlertMachine: Sendable {
     }
 
     /// Records that an open incident's problem was seen again, which ends any healthy period.
-    private mutating func recordRelapse(_ again: Incident, at now: Instant) {
+    private mutating func markUnhealthy(_ again: Incident, at now: Instant) {
         guard let incident = self[again.topic] else { return }
         incidents[incident.id]?.last = max(now, incident.last)
         guard let healthySince = incident.healthySince else { return }
@@ -212,11 +220,13 @@ package struct AlertMachine: Sendable {
         changed[incident.id] = topic.tenant
     }
 
-    /// Modifies the open incident of `topic`; storing it may wait for room in the tenant's budget.
+    /// Modifies the open incident of `topic` because its problem occurred again.
+    ///
+    /// Unlike with ``change(_:_:)``, storing it may wait for room in the tenant's budget.
     mutating func recordRepetition(of topic: Incident.Topic, _ change: (inout Incident) -> Void) {
         guard var incident = self[topic] else { return }
         change(&incident)
         incidents[incident.id] = incident
-        if !repeated.contains(incident.id) { repeated.append(incident.id) }
+        if !deferredChanges.contains(incident.id) { deferredChanges.append(incident.id) }
     }
 }

@@ -90,7 +90,7 @@ final class EtcdGateway: Sendable {
         read: (inout GatewayScanner) throws -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
         var failure = GatewayError.notDone("no etcd member was contacted")
-        var hasToken = false
+        var hasRetriedSignIn = false
         var attempt = 0
         while attempt < settings.endpoints.count {
             let (endpoint, isVerified) = nextEndpoint()
@@ -114,8 +114,8 @@ final class EtcdGateway: Sendable {
                 // Send any retry to another member, but let the caller decide whether to retry.
                 recordFailure(endpoint)
                 throw failure
-            case .unauthenticated where !hasToken && settings.user != nil:
-                hasToken = true
+            case .unauthenticated where !hasRetriedSignIn && settings.user != nil:
+                hasRetriedSignIn = true
                 state.withLock { $0.token = nil }
             default: throw failure
             }
@@ -123,6 +123,7 @@ final class EtcdGateway: Sendable {
         throw failure
     }
 
+    /// Returns the endpoint to use; `isKnown` means it is verified to be in the expected cluster.
     func nextEndpoint() -> (name: String, isKnown: Bool) {
         let now = SystemClock.monotonic
         return state.withLock { $0.endpoints.next(at: now) }

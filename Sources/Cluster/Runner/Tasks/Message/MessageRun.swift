@@ -19,7 +19,7 @@ package struct MessageOrder: Equatable, Sendable {
 final class MessageRun: RunningTask {
     private struct State {
         var query: SQLRun?
-        var order: MessageOrder?
+        var messageOrder: MessageOrder?
         var isEnding = false
         var isOver = false
     }
@@ -43,30 +43,33 @@ final class MessageRun: RunningTask {
     ) throws(SpawnError) {
         loop = context.loop
         receive = context.receive
-        let (order, values, host) = (context.order, context.values, context.host)
+        // `runOrder` is the node's request to execute this run; a `MessageOrder` goes back to it.
+        let (runOrder, values, host) = (context.order, context.values, context.host)
         let mask = SecretMask(task.secretsOfParameters(among: values).map { Array($0.utf8) })
-        let post: @Sendable () -> Void = { [self] in
+        let submitMessages: @Sendable () -> Void = { [self] in
             let table = state.withLock { $0.query?.table ?? [] }
             // Fail rather than mask, which would change the message's address or text.
             guard table.joined().allSatisfy({ mask.masking($0) == $0 }) else {
                 return finish(.failed(Self.secretInRowsMessage))
             }
-            let plain = TaskVariables.values(for: order, secrets: [:])
-            let messages = MessageOrder(run: order.grant.run, values: plain, table: table)
-            state.withLock { $0.order = messages }
+            let plain = TaskVariables.values(for: runOrder, secrets: [:])
+            let messages = MessageOrder(run: runOrder.grant.run, values: plain, table: table)
+            state.withLock { $0.messageOrder = messages }
             waiting.map(submit)
         }
         guard let statement = task.query else {
-            loop.call(post)
+            loop.call(submitMessages)
             return
         }
-        var request = try SQLRequest(statement, for: order, values: values, rule: host.rule)
+        var request = try SQLRequest(statement, for: runOrder, values: values, rule: host.rule)
         request.wantsTable = true
         let query = try SQLRun(request, at: host, children: children) { [self] event in
             switch event {
             case .output, .result, .retry: receive(event)
             case .outputClosed: break
-            case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding): post()
+            // `.judged` is an outcome that the task's own code decided; no failure means success.
+            case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding):
+                submitMessages()
             case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsentMessage))
             case .ended(let ending): finish(ending)
             }
@@ -75,7 +78,7 @@ final class MessageRun: RunningTask {
     }
 
     /// The pending message order, which must be resent to a restarted node.
-    var waiting: MessageOrder? { state.withLock { $0.isOver ? nil : $0.order } }
+    var waiting: MessageOrder? { state.withLock { $0.isOver ? nil : $0.messageOrder } }
 
     /// Ends the run with the delivery outcome that the node reported.
     func settle(_ outcome: CallbackOutcome) {
@@ -98,7 +101,7 @@ final class MessageRun: RunningTask {
         state.withLock { $0.isEnding = true }
         query?.end(signal, in: snapshot)
         // If the statement is still running, its end finishes the run.
-        guard state.withLock({ $0.order != nil || $0.query == nil }) else { return }
+        guard state.withLock({ $0.messageOrder != nil || $0.query == nil }) else { return }
         loop.call { self.finish(.failed(Self.unsentMessage)) }
     }
 
