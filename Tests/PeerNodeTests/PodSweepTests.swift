@@ -99,6 +99,33 @@ import Vocabulary
         #expect(try await decision("pruned", kept, at: end) == .remove)
     }
 
+    @Test func `checks a new Pod once, and backs off after failures`() {
+        let pods = [PodState(["metadata": ["uid": "new"]]), PodState(["metadata": ["uid": "bad"]])]
+        var schedule = PodSweepSchedule()
+        var checks: [String: [Int]] = [:]
+        for second in 0..<60 {
+            let now = MonotonicInstant(sinceBoot: .seconds(second))
+            for pod in schedule.due(of: pods, isThorough: false, at: now) {
+                checks[pod.uid, default: []].append(second)
+                let failure = pod.uid == "bad" ? PodAPI.Failure(message: "forbidden") : nil
+                schedule.record(pod, failure: failure, at: now)
+            }
+            #expect(schedule.failure != nil)
+        }
+        #expect(checks == ["new": [0], "bad": [0, 6, 18, 42]])
+    }
+
+    @Test func `keeps twenty Pods of each job`() {
+        let pods = (0...21).map { (number: Int) in
+            let metadata: Value = [
+                "uid": .string("\(number)"), "labels": ["rota/job": number == 0 ? "a" : "b"],
+                "annotations": ["rota/kept-until": .of(Instant.epoch + .seconds(number))],
+            ]
+            return PodState(["metadata": metadata, "status": ["phase": "Failed"]])
+        }
+        #expect(PodSweep.surplus(of: pods) == ["1"])
+    }
+
     @Test func `takes a Pod without a record only if it is idle, and of a job of ours`()
         async throws
     {

@@ -34,7 +34,7 @@ private struct Transcript {
         let actions = machine.handle(answer, to: call, at: now)
         for action in actions + machine.handle(log: .complete, at: now) {
             if case .end(let end) = action { ending = end }
-            if case .wait(let words) = action { waits.append(words) }
+            if case .wait(let words) = action { waits.append(words ?? "") }
             if case .leave(let why) = action { leaving = why }
             if case .follow(let container, _) = action { followed.append(container) }
         }
@@ -98,6 +98,7 @@ private func recorded(_ name: String) throws -> [Value] {
         run.see(waiting)
         #expect(run.machine.call == .read)
         run.hear(.done(try #require(waiting.last)), after: 20)
+        run.see(waiting.suffix(1))
         #expect(run.machine.call == .delete(uid: PodState(pods[0]).uid))
         #expect(run.ending == nil)
         run.see(pods[waiting.endIndex...])
@@ -133,11 +134,9 @@ private func recorded(_ name: String) throws -> [Value] {
 
     @Test func `is never created again once it has been there`() {
         var run = Transcript()
-        for answer in [
-            PodResponse.unanswered("cut"), .missing, .exists, .unanswered("cut"), .missing,
-        ] {
-            run.hear(answer)
-        }
+        run.hear(.unanswered("cut"))
+        run.hear(.missing, after: 30)
+        for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.hear(answer) }
         #expect(run.calls == [.create, .read, .create, .read, .read] && run.ending == .vanished)
     }
 
@@ -159,14 +158,88 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(older == nil && run.calls.last == .read && run.machine.call == .read)
     }
 
-    @Test func `is left to others by a node that cannot reach it`() {
+    @Test func `is left to others by a node that cannot reach it`() throws {
         var run = Transcript(isAdopted: true)
-        let later = run.now.advanced(by: .seconds(60))
-        #expect(
-            run.machine.handle(.refused("Unauthorized"), to: .read, at: later) == [
-                .leave("Unauthorized")
-            ]
+        let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
+        run.see([pod])
+        for _ in 1...3 {
+            #expect(run.leaving == nil)
+            _ = run.machine.handle(copy: PodState(pod), at: run.now)
+            run.hear(.refused("Unauthorized"), after: 20)
+        }
+        #expect(run.leaving == "Unauthorized")
+    }
+
+    @Test(arguments: [false, true])
+    func `is absent only by a read sent after its creation has expired`(isAdopted: Bool) {
+        var run = Transcript(isAdopted: isAdopted)
+        run.hear(.unanswered("cut"))
+        run.machine.isKilled = true
+        run.hear(.missing, after: 29)
+        _ = run.machine.begin(.read, at: run.now)
+        run.hear(.missing, after: 9)
+        #expect(run.ending == nil && run.machine.mayHaveStarted)
+        run.hear(.missing)
+        #expect(run.ending != nil)
+    }
+
+    @Test func `is not stopped if it starts while evidence is collected`() throws {
+        let pods = try recorded("killed")
+        var run = Transcript()
+        run.hear(.done(pods[3]), after: 20)
+        run.hear(.done(pods[4]), after: 5)
+        #expect(run.calls.last == .read && run.machine.call == .read)
+    }
+
+    @Test func `gets its labels back before its run ends`() throws {
+        let pod = try #require(try recorded("bad").first { PodState($0).hasEnded })
+        let bare = pod.with(["metadata": (pod["metadata"] ?? [:]).with(["labels": [:]])])
+        var run = Transcript()
+        run.see([bare, pod])
+        #expect(run.calls.last == .mark(PodState(bare)) && run.ending == .exit(.code(3)))
+    }
+
+    @Test(arguments: ["good", "greedy", "slow"])
+    func `waits two minutes for its log, apart from held time`(name: String) throws {
+        let pod = try #require(try recorded(name).first { PodState($0).hasEnded })
+        var run = Transcript()
+        _ = run.machine.handle(.done(pod), to: .create, at: run.now)
+        for (seconds, isHeld) in [(300, true), (419, false), (420, false)] {
+            #expect(run.machine.logError == nil)
+            _ = run.machine.handle(
+                log: .stalled("away", isHeld: isHeld),
+                at: run.now + .seconds(seconds)
+            )
+        }
+        #expect(run.machine.logError == "away")
+    }
+
+    @Test(arguments: [(5, true), (600, false)])
+    func `is not disrupted by an eviction long after its exit`(delay: Int, isDisrupted: Bool) {
+        let end = Instant(unixSeconds: 1_000)
+        let exit: Value = ["terminated": ["exitCode": 0, "finishedAt": .of(end)]]
+        let eviction: Value = [
+            "type": "DisruptionTarget", "status": "True",
+            "lastTransitionTime": .of(end + .seconds(delay)),
+        ]
+        let status: Value = [
+            "phase": "Failed", "reason": "Evicted", "conditions": [eviction],
+            "containerStatuses": [["name": "main", "state": exit], ["name": "proxy"]],
+        ]
+        let metadata: Value = ["annotations": .object([PodLabel.container: "main"])]
+        let ending = PodState(["metadata": metadata, "status": status]).ending
+        let disrupted = RunMachine.Ending.disrupted(
+            .code(0),
+            Reasons.endings.podDisrupted("Evicted")
         )
+        #expect(ending == (isDisrupted ? disrupted : .exit(.code(0))))
+    }
+
+    @Test(arguments: [("failed calling webhook", true), ("etcdserver: request timed out", false)])
+    func `is certainly not stored if its admission fails`(cause: String, isCertain: Bool) {
+        let text = "Internal error occurred: " + cause
+        let response = PodResponse(status: 500, body: ["message": .string(text)])
+        #expect(response == (isCertain ? .deferred(text) : .unanswered(text)))
     }
 
     @Test(arguments: ["killed", "no-room"], [false, true])

@@ -7,7 +7,7 @@ import Vocabulary
 
 private struct Simulation {
     enum Request: CaseIterable { case create, read, gate, expire, delete, watch, log }
-    enum Fault: CaseIterable { case refuses, defers, hangs, losesReply, ignores }
+    enum Fault: CaseIterable { case refuses, defers, hangs, losesReply, ignores, landsLate }
 
     var random: SeededGenerator
     var machine: PodMachine
@@ -17,6 +17,8 @@ private struct Simulation {
     var workTime = Duration.zero
     var killAt = Duration.zero
     var kubeletDiesAt = Duration.zero
+    /// Whether the node leaves without waiting, as when its session ends.
+    var leavesAtOnce = false
     var nodeLeavesAt = Duration.zero
 
     // The Pod.
@@ -27,6 +29,11 @@ private struct Simulation {
     var startedAt: Duration?
     var exitCode: Int?
     var copy: PodState?
+    /// When a creation that got no response takes effect.
+    var landsAt: Duration?
+    /// How often the work has started, in this Pod and in those of runs that were given back.
+    var starts = 0
+    var wasGivenBack = false
 
     // What the run has reported.
     var ending: RunMachine.Ending?
@@ -42,6 +49,7 @@ private struct Simulation {
         random = SeededGenerator(seed: seed)
         machine = Self.machine(isAdopted: false, seed: seed, at: .zero)
         dropsGate = Bool.random(using: &random)
+        leavesAtOnce = Bool.random(using: &random)
         workTime = someTime()
         killAt = someTime()
         kubeletDiesAt = max(someTime(), someTime())
@@ -52,6 +60,7 @@ private struct Simulation {
             let end = start + someTime()
             faults[request] = (kind, start..<end)
         }
+        if seed.isMultiple(of: 8) { faults[.create] = (.landsLate, Duration.zero ..< .seconds(1)) }
     }
 
     var now: MonotonicInstant { MonotonicInstant(sinceBoot: time) }
@@ -77,7 +86,7 @@ private struct Simulation {
         let version = changes.count { $0 }
         var metadata: Value = [
             "uid": "u", "resourceVersion": .string("\(version)"), "finalizers": ["rota/record"],
-            "annotations": .object([PodLabel.container: "main"]),
+            "annotations": .object([PodLabel.container: "main"]), "labels": ["rota/run": "r"],
         ]
         if isDeleted { metadata = metadata.with(["deletionTimestamp": "2020-01-01T00:00:00Z"]) }
         let spec: Value = [
@@ -94,8 +103,32 @@ private struct Simulation {
         return ["metadata": metadata, "spec": spec, "status": startedAt == nil ? [:] : status]
     }
 
+    mutating func storePod() {
+        if exists { violations.insert("a second Pod was requested") }
+        (exists, isGated) = (true, !dropsGate)
+    }
+
+    /// Hands the Pod over, or gives the run back, so that it starts anew with another Pod.
+    mutating func leave() {
+        let isAdopted = machine.mayHaveStarted
+        if !isAdopted {
+            if startedAt == nil, exists && !isGated || landsAt != nil && dropsGate { starts += 1 }
+            (exists, isGated, isDeleted, deadline, wasGivenBack) = (false, true, false, 60, true)
+            (startedAt, exitCode, copy, landsAt) = (nil, nil, nil, nil)
+        } else if !exists, !leavesAtOnce, faults[.read] == nil {
+            violations.insert("a run that never began was not given back")
+        }
+        machine = Self.machine(isAdopted: isAdopted, seed: random.next(), at: time)
+        (isStuck, isBlocked) = (false, false)
+    }
+
     mutating func runKubelet() {
+        if let landing = landsAt, landing <= time {
+            landsAt = nil
+            storePod()
+        }
         guard exists, !isGated, time < kubeletDiesAt, exitCode == nil else { return }
+        if startedAt == nil { starts += 1 }
         let start = startedAt ?? time
         startedAt = start
         if time - start >= workTime { exitCode = 0 }
@@ -107,7 +140,7 @@ private struct Simulation {
             switch call {
             case .create: .create
             case .read: .read
-            case .openGate: .gate
+            case .openGate, .mark: .gate
             case .expire: .expire
             case .delete: .delete
             }
@@ -117,11 +150,11 @@ private struct Simulation {
         if fault == .refuses { return .refused("forbidden") }
         if fault == .defers { return .deferred("too many requests") }
         if fault == .hangs { return .unanswered("timed out") }
-        if request == .create {
-            if exists { violations.insert("a second Pod was requested") }
-            exists = true
-            isGated = !dropsGate
+        if request == .create, fault == .landsLate {
+            landsAt = time + PodCreation.serverTimeout
+            return .unanswered("gateway timeout")
         }
+        if request == .create { storePod() }
         guard exists else { return .missing }
         if fault != .ignores {
             if request == .gate { isGated = false }
@@ -132,7 +165,7 @@ private struct Simulation {
     }
 
     mutating func checkStart() {
-        guard exists, !isGated, !machine.mayHaveStarted else { return }
+        guard exists && !isGated || landsAt != nil, !machine.mayHaveStarted else { return }
         violations.insert("a node that leaves now would have the work started again")
     }
 
@@ -142,13 +175,16 @@ private struct Simulation {
             return machine.handle(log: isLogRead ? .complete : .stalled("away"), at: now)
         }
         if fault(of: .watch) == nil {
-            if exists { copy = PodState(document()) }
+            if exists {
+                copy = PodState(document())
+                machine.recordContact(at: now)
+            }
         } else if let start = faults[.watch]?.during.lowerBound, time > start + .seconds(90) {
             copy = nil
         }
         if let copy, let actions = machine.handle(copy: copy, at: now) { return actions }
         let call = machine.call
-        if call.canStartWork { machine.begin(call) }
+        guard machine.begin(call, at: now) else { return [.pause(.seconds(1))] }
         let response = respond(to: call)
         checkStart()
         return machine.handle(response, to: call, at: now)
@@ -158,21 +194,20 @@ private struct Simulation {
         while time < end, ending == nil, !isUnwatched {
             time += .milliseconds(10)
             runKubelet()
-            if time >= nodeLeavesAt, machine.mayHaveStarted {
+            if time >= nodeLeavesAt, leavesAtOnce || machine.prepareToLeave(at: now) {
                 nodeLeavesAt = end * 2
-                machine = Self.machine(isAdopted: true, seed: random.next(), at: time)
-                (isStuck, isBlocked) = (false, false)
+                leave()
             }
             machine.isKilled = time >= killAt
             for action in nextActions() where ending == nil {
                 switch action {
                 // Later steps are coarser, which keeps the test short.
                 case .pause(let length): time += max(length, time / 20)
-                case .stuck(let name): isStuck = !name.isEmpty
-                case .blocked(let why): (isBlocked, wasBlocked) = (!why.isEmpty, true)
+                case .stuck(let name): isStuck = name != nil
+                case .blocked(let why): (isBlocked, wasBlocked) = (why != nil, true)
                 case .leave: isUnwatched = true
                 case .end(let found): ending = found
-                case .wait, .follow, .rereadLog, .recordEvidence, .remove, .note: break
+                case .wait, .follow, .rereadLog, .recordEvidence, .release, .note: break
                 }
             }
             checkStart()
@@ -190,6 +225,8 @@ private struct Simulation {
             #expect(world.violations.isEmpty, "seed \(seed)")
             #expect((world.ending != nil) != isReported, "seed \(seed)")
             #expect(world.requests < 250, "seed \(seed)")
+            #expect(world.starts <= 1 && world.landsAt == nil, "seed \(seed)")
+            if world.wasGivenBack { outcomes.insert("returned") }
             if world.isStuck { outcomes.insert("stuck") }
             if world.wasBlocked { outcomes.insert("blocked") }
             guard let ending = world.ending else { continue }
@@ -197,6 +234,8 @@ private struct Simulation {
             #expect(ending != .exit(.code(0)) || world.isLogRead, "seed \(seed)")
             outcomes.insert(String("\(ending)".prefix { $0 != "(" }))
         }
-        #expect(outcomes.isSuperset(of: ["exit", "unread", "failed", "stuck", "blocked"]))
+        #expect(
+            outcomes.isSuperset(of: ["exit", "unread", "failed", "stuck", "blocked", "returned"])
+        )
     }
 }

@@ -119,6 +119,24 @@ import Vocabulary
         #expect(machine.hasNoPod == (state == .lost))
     }
 
+    @Test(arguments: [
+        RunMachine.Ending.unread(.code(9), "away"), .unread(.code(0), "away"),
+        .overdue(.code(143), .seconds(5)),
+    ])
+    func `says once that its log is unread, whatever its outcome`(ending: RunMachine.Ending) {
+        var task = task
+        task.skipCodes = [9]
+        var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
+        machine.podLogError = "away"
+        let actions = [RunMachine.Event.granted, .started, .ended(ending)].flatMap {
+            machine.handle($0, at: MonotonicInstant(sinceBoot: .zero))
+        }
+        let reason: Reason? =
+            if case .finish(_, _, let end) = actions.last { end.reason } else { nil }
+        let codes = reason?.codes ?? []
+        #expect(codes.filter { $0 == Reasons.endings.podLogUnread.code }.count == 1)
+    }
+
     @Test func `is refused with the advice of the rule's owner`() throws {
         let rule = try HostRuleReader.read("advice ask the database team", path: "r")
         let refusal = #expect(throws: HostDeniedError.self) {

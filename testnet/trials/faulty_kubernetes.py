@@ -15,8 +15,9 @@ import recorded_kubernetes as recorded
 
 Json = dict[str, Any]
 RETRY_AFTER = 9
-STATUSES = {"refuse": 403, "fail": 500, "throttle": 429}
-PATCHES = {"schedulingGates": "gate", "activeDeadlineSeconds": "expire"}
+STATUSES = {"refuse": 403, "fail": 500, "throttle": 429, "webhook": 500, "quota": 403}
+MESSAGES = {"webhook": 'Internal error occurred: failed calling webhook "old"', "quota": 'pods "a" is forbidden: exceeded quota: cpu'}
+PATCHES = {"schedulingGates": "gate", "activeDeadlineSeconds": "expire", "labels": "mark"}
 
 
 def stamp(later: float = 0) -> str:
@@ -31,11 +32,13 @@ def set_state(pod: Json, phase: str, **state: Json) -> None:
 class Namespace:
     # What its Pods do: succeed, fail, work (until stopped), unscheduled, unmounted, crashside or rejected.
     act: str = "succeed"
-    # For a kind of request: hang, lose (the reply), or a key of STATUSES.
+    # For a kind of request: hang, lose (the reply), or a key of STATUSES; a Pod with `resources` fits the quota.
+    # A creation can be late (stored after a 504), and a watch can be mute (no events) or gone (410).
     faults: dict[str, str] = field(default_factory=dict)
     # The fields of `spec` and `metadata` that a webhook drops.
     drops: tuple[str, ...] = ()
     is_silent: bool = False
+    retry_after: int = RETRY_AFTER
     pods: dict[str, Json] = field(default_factory=dict)
     latest: dict[str, Json] = field(default_factory=dict)
     changes: list[Json] = field(default_factory=list)
@@ -44,6 +47,13 @@ class Namespace:
 
     def times(self, kind: str) -> list[float]:
         return [at for at, found in self.requests if found == kind]
+
+    def create(self, space: str, sent: Json) -> None:
+        name = sent["metadata"]["name"]
+        for part in "spec", "metadata":
+            sent[part] = {key: value for key, value in sent[part].items() if key not in self.drops}
+        sent["metadata"] |= {"uid": name, "namespace": space}
+        self.publish(self.pods.setdefault(name, sent | {"status": {"phase": "Pending"}}))
 
     def publish(self, pod: Json) -> None:
         """Gives a changed Pod its next version, and completes its deletion when nothing holds it."""
@@ -133,14 +143,20 @@ class Request(recorded.Request):
             kind = {"POST": "create", "DELETE": "delete"}.get(self.command, reading)
         fault = self.namespace.faults.get(kind)
         self.namespace.requests.append((time.monotonic(), kind))
-        if fault == "hang":
+        if fault == "quota" and "resources" in sent["spec"]["containers"][0]:
+            fault = None
+        if fault == "late":
+            self.answer("Gateway Timeout", 504)
+            seconds = int(self.query.get("timeout", "34s").removesuffix("s"))
+            threading.Thread(target=self.create_late, args=(space, sent, seconds - 1), daemon=True).start()
+        elif fault == "hang":
             self.wait(lambda: kind not in self.namespace.faults, 70)
             self.close_connection = True
         elif fault in STATUSES:
             self.begin(STATUSES[fault])
-            self.write(json.dumps({"kind": "Status", "message": f"no {kind} today"}), "")
+            self.write(json.dumps({"kind": "Status", "message": MESSAGES.get(fault, f"no {kind} today")}), "")
         elif kind == "watch":
-            self.watch()
+            self.watch(fault)
         elif kind == "log" and name in self.namespace.pods:
             self.log(self.namespace.pods[name])
         else:
@@ -150,6 +166,11 @@ class Request(recorded.Request):
             self.answer(*(("Gateway Timeout", 504) if fault == "lose" else (text, status)))
 
     do_POST = do_PATCH = do_DELETE = do_GET
+
+    def create_late(self, space: str, sent: Json, seconds: int) -> None:
+        self.server.closed.wait(seconds)
+        with self.server.lock:
+            self.server.namespaces[space].create(space, sent)
 
     def perform(self, kind: str, space: str, name: str, sent: Any) -> tuple[int, Json]:
         namespace, pods = self.namespace, self.namespace.pods
@@ -162,31 +183,34 @@ class Request(recorded.Request):
         if kind == "create":
             if (name := sent["metadata"]["name"]) in pods:
                 return 409, {"reason": "AlreadyExists"}
-            for part in "spec", "metadata":
-                sent[part] = {key: value for key, value in sent[part].items() if key not in namespace.drops}
-            sent["metadata"] |= {"uid": name, "namespace": space}
-            pods[name] = sent | {"status": {"phase": "Pending"}}
+            namespace.create(space, sent)
         if not (pod := pods.get(name)):
             return 404, {"details": {"kind": "pods"}}
         if kind == "delete":
             grace = int("nodeName" in pod["spec"])
             pod["metadata"] = {"deletionTimestamp": stamp(grace), "deletionGracePeriodSeconds": grace} | pod["metadata"]
         for step in sent if self.command == "PATCH" else []:
-            part, key = step["path"].split("/")[1:3]
-            if step["op"] != "test":
+            part, key, *member = step["path"].split("/")[1:]
+            if step["op"] == "add" and member:
+                pod[part][key][member[0].replace("~1", "/")] = step["value"]
+            elif step["op"] != "test":
                 pod[part][key] = step.get("value", [])
         namespace.publish(pod)
         return 200, pod
 
-    def watch(self) -> None:
+    def watch(self, fault: str | None) -> None:
         changes, seen = self.namespace.changes, int(self.query["resourceVersion"])
         end = time.monotonic() + int(self.query["timeoutSeconds"])
         self.begin(200)
-        while self.wait(lambda: len(changes) > seen, end - time.monotonic()):
+        while self.wait(lambda: len(changes) > seen and fault != "mute", end - time.monotonic()):
+            if fault == "gone":
+                return self.write(json.dumps({"type": "ERROR", "object": {"kind": "Status", "code": 410}}) + "\n", "")
             if "labels" in changes[seen]["object"]["metadata"]:
                 line = json.dumps(changes[seen]) + "\n"
                 self.write(line[:50], line[50:])
             seen += 1
+        if fault != "mute":
+            self.write(json.dumps({"type": "BOOKMARK", "object": {"metadata": {"resourceVersion": str(seen)}}}) + "\n")
         self.write("")
 
     def log(self, pod: Json) -> None:
@@ -209,7 +233,7 @@ class Request(recorded.Request):
         self.send_response_only(status)
         self.send_header("Transfer-Encoding", "chunked")
         if status == 429:
-            self.send_header("Retry-After", str(RETRY_AFTER))
+            self.send_header("Retry-After", str(self.namespace.retry_after))
         self.end_headers()
 
     def write(self, *chunks: str) -> None:

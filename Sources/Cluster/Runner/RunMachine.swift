@@ -53,6 +53,8 @@ package struct RunMachine: Equatable, Sendable {
     private var ending: Ending?
     /// Whether the run's Pod may have started, as ``PodMachine`` reports before each event.
     package var mayPodHaveStarted = false
+    /// Why the Pod's log was not read; the run's reason says so, which makes a cleanup keep it.
+    var podLogError: String?
     /// Whether the run finished without a Pod that another node could take over, because the Pod
     /// was never allowed to start, was evicted or has vanished.
     package private(set) var hasNoPod = false
@@ -331,7 +333,11 @@ package struct RunMachine: Equatable, Sendable {
         let (state, reason) = verdict
         let isLostInApp = state == .lost && rules.isRemote
         let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
+        let unread = podLogError.map {
+            Reasons.endings.podLogUnread(status?.description ?? "an error", $0)
+        }
         let notes: [Reason?] = [
+            unread == reason ? nil : unread,
             remoteUnconfirmedEnd?.note,
             isLostInApp && stop != nil && hasHandlerStopped
                 ? Reasons.endings.handlerStopped() : nil,

@@ -77,11 +77,10 @@ extension RunManager {
         }
     }
 
-    /// Calls `begin` if the Pod of `order` may start now, and returns whether it did.
-    private func ifOwned(_ order: RunOrder, _ begin: @Sendable () -> Void) -> Bool {
+    /// Calls `begin` if the Pod of `order` may start now, and returns whether it agreed.
+    private func ifOwned(_ order: RunOrder, _ begin: @Sendable () -> Bool) -> Bool {
         guard isTrusted(order), !isStopping, runs[order.grant.run] != nil else { return false }
-        begin()
-        return true
+        return begin()
     }
 
     /// Creates the callback URL for asynchronous work, if the node's address is known.

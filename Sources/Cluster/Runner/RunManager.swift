@@ -251,7 +251,7 @@ package actor RunManager: EventLoopActor {
     /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
     /// and their logs closed; later orders are given back.
     ///
-    /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus half a minute.
+    /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus about a minute.
     /// Logs that are still open then are left to the next runner process.
     package func stopAll(grace: Duration) async {
         let end = SystemClock.monotonic + grace
@@ -259,12 +259,18 @@ package actor RunManager: EventLoopActor {
         await poll(until: end) { waiting.isEmpty }
         isStopping = true
         while !waiting.isEmpty { startNext() }
-        // Only the response to its creation shows whether another Pod may replace a Pod.
-        await poll(until: SystemClock.monotonic + .seconds(5)) {
-            !runs.values.contains { ($0.task as? PodRun)?.isCreating == true }
-        }
         let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
-        for run in active { handle(.shutdown(grace: remaining), for: run) }
+        func isSettled(_ run: RunID) -> Bool {
+            (runs[run]?.task as? PodRun)?.prepareToLeave() ?? true
+        }
+        let unsettled = Set(active.filter { !isSettled($0) })
+        for run in active where !unsettled.contains(run) {
+            handle(.shutdown(grace: remaining), for: run)
+        }
+        await poll(until: end + PodCreation.lifetime + .seconds(5)) {
+            unsettled.allSatisfy(isSettled)
+        }
+        for run in unsettled { handle(.shutdown(grace: .zero), for: run) }
         await withCheckedContinuation { continuation in
             stopWaiters.append(continuation)
             releaseStopWaiters()
@@ -316,7 +322,10 @@ package actor RunManager: EventLoopActor {
         if let entry = runs[run], case .pod = entry.order.spec.task, let pod = entry.task as? PodRun
         {
             // The node repeats this request every second.
-            if event == .handOver, pod.isCreating { return }
+            if event == .handOver, !pod.prepareToLeave() { return }
+            // A kill does not change how the work has ended; it only shortens the wait for the log.
+            if case .kill = event, pod.hasEnded { return pod.kill() }
+            entry.machine.podLogError = pod.logError
             entry.machine.mayPodHaveStarted = pod.mayHaveStarted
         }
         // No `await` may appear here: an event handled between two actions would reorder them.

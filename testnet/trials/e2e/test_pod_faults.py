@@ -6,7 +6,7 @@ The cases run at the same time in one cluster, each with its own job and namespa
 import threading
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor, wait
+from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
@@ -24,6 +24,8 @@ PATIENCE_SECONDS = 240
 class Case:
     # The cluster's client is not made for threads.
     lock = threading.Lock()
+    drains: threading.Barrier
+    is_drained = threading.Event()
 
     def __init__(self, name: str, cluster: Cluster, kubernetes: Kubernetes) -> None:
         self.name, self.cluster, self.kubernetes = name, cluster, kubernetes
@@ -61,6 +63,15 @@ class Case:
         with self.lock:
             self.cluster.ask("POST", f"runs/{run}:kill", {})
 
+    def drain(self) -> None:
+        """Waits until all cases of DRAINED are ready, and drains their node."""
+        if self.drains.wait(PATIENCE_SECONDS) == 0:
+            self.rota("node", "undrain", NODES[1])
+            self.rota("node", "undrain", NODES[2])
+            self.rota("node", "drain", NODES[0], "--yes")
+            self.is_drained.set()
+        self.until(lambda: self.runs()[0]["finished"], "the run leaves its node")
+
     def change(self, **parts: Json) -> None:
         with self.kubernetes.lock:
             (pod,) = self.space.pods.values()
@@ -93,6 +104,16 @@ class Case:
 
     def logs(self, words: str) -> None:
         self.until(lambda: words in self.rota("run", "logs", self.runs()[0]["id"]), f"its log says: {words}")
+
+    def is_quiet(self) -> None:
+        # Lists slow down for half a minute after the last change.
+        begin = time.monotonic() + 30
+        self.until(lambda: time.monotonic() > begin + 60, "a minute is measured")
+        requests = [kind for at, kind in self.space.requests if begin <= at < begin + 60]
+        assert len(requests) < 60, requests
+
+    def is_kept(self) -> None:
+        self.until(lambda: "rota/kept-until" in str(self.space.changes), "its Pod is kept")
 
     def is_removed(self) -> None:
         self.until(lambda: not self.space.pods, "its Pod is removed")
@@ -137,7 +158,7 @@ def unread_log(fault: str, case: Case) -> None:
     case.start("succeed", retries=RETRY)
     case.is_listed("log cannot be read")
     case.ends("failed", reason="its log and results could not be read")
-    case.until(lambda: "rota/kept-until" in str(case.space.changes[-1]), "its Pod is kept")
+    case.is_kept()
     assert case.space.pods and len(case.runs()) == case.space.starts == 1
 
 
@@ -152,13 +173,76 @@ def late_log(case: Case) -> None:
 def dropped_gate(case: Case) -> None:
     case.space.drops = ("schedulingGates",)
     case.start("work")
-    node = case.runs()[0]["node"]
-    case.rota("node", "drain", node, "--yes")
-    case.until(lambda: len(case.runs()) > 1, "another node has the run")
-    case.rota("node", "undrain", node)
+    case.drain()
     case.space.act = "succeed"
     case.succeeds_once()
     case.logs("without Rota's scheduling gate")
+
+
+def drained_creation(fault: str, case: Case) -> None:
+    case.space.drops, case.space.faults = ("schedulingGates",), {"create": fault}
+    case.start("succeed")
+    case.until(lambda: case.space.times("create"), "the creation fails")
+    case.drain()
+    case.space.faults.clear()
+    case.until(lambda: case.runs()[-1]["state"] in ("succeeded", "lost", "failed"), "it ends")
+    case.is_removed()
+    assert case.runs()[-1]["state"] == "succeeded" and case.space.starts == 1, case.runs()
+    assert fault != "late" or len(case.space.times("create")) == 1
+
+
+def killed_creation(case: Case) -> None:
+    case.space.drops, case.space.faults = ("schedulingGates",), {"create": "late"}
+    case.start("unmounted")
+    case.until(lambda: case.space.times("create"), "the creation fails")
+    case.kill()
+    case.ends("killed")
+    assert case.space.changes, "the kill was confirmed while the Pod could still be created"
+
+
+def replaced_unread(case: Case) -> None:
+    case.space.faults["log"] = "fail"
+    case.start("succeed", overlap="replace")
+    case.is_listed("no log today")
+    case.space.act = "work"
+    case.rota("job", "run", case.name)
+    case.ends("failed", reason="exit 0, but its log")
+    case.is_kept()
+    case.until(lambda: case.space.starts == 2, "the next run starts")
+
+
+def dropped_labels(case: Case) -> None:
+    case.space.drops = ("labels",)
+    case.start("fail", {"keep_failed": "1h"})
+    case.ends("failed")
+    case.is_kept()
+
+
+def broken_watch(fault: str, case: Case) -> None:
+    case.space.faults["watch"] = fault
+    case.start("unscheduled", {"start_within": "1h"})
+    # The node that cleans up has a watch too, which may predate the fault.
+    case.until(lambda: case.space.times("gate") and len(case.space.times("watch")) > 1, "the Pod is watched")
+    case.space.act = "succeed"
+    case.succeeds_once()
+
+
+def throttled_log(case: Case) -> None:
+    case.space.faults["log"], case.space.retry_after = "throttle", 300
+    case.start("work")
+    case.kill()
+    case.ends("killed", reason="could not be read")
+    case.is_kept()
+
+
+def full_quota(case: Case) -> None:
+    case.space.faults["create"] = "quota"
+    case.start("succeed", {"start_within": "1h"}, shards=100)
+    case.until(lambda: case.space.times("create"), "the quota refuses")
+    case.is_quiet()
+    case.name += "-small"
+    case.start("succeed", {"namespace": "full-quota", "spec": {"containers": [{"name": "main", "resources": {"limits": {"cpu": "1m"}}}]}})
+    case.succeeds_once()
 
 
 def dropped_marks(case: Case) -> None:
@@ -248,16 +332,20 @@ def hundred(act: str, faults: dict[str, str], case: Case) -> None:
     case.space.faults = faults
     case.start(act, {"start_within": "1h"}, shards=100)
     case.until(lambda: len(case.space.times("gate")) >= 100, "all Pods wait")
-    # Lists slow down for half a minute after the last change.
-    begin = time.monotonic() + 30
-    case.until(lambda: time.monotonic() > begin + 60, "a minute is measured")
-    requests = [kind for at, kind in case.space.requests if begin <= at < begin + 60]
-    assert len(case.space.pods) == 100 and len(requests) < 60, requests
+    case.is_quiet()
+    assert len(case.space.pods) == 100
 
 
-STORIES = [dropped_gate, dropped_marks, late_log, dead_machine, second_kill, refused_kill, crashed_sidecar, termination_message]
-STORIES += [missing_volume, rejected, preempted, throttled]
+STORIES = [dropped_labels, dropped_marks, late_log, dead_machine, second_kill, refused_kill, crashed_sidecar, termination_message]
+STORIES += [missing_volume, rejected, preempted, throttled, throttled_log, killed_creation, replaced_unread, full_quota]
+DRAINED: dict[str, Callable[[Case], None]] = {
+    "dropped-gate": dropped_gate,
+    **{f"drained-{fault}": partial(drained_creation, fault) for fault in ("late", "fail", "webhook")},
+}
+Case.drains = threading.Barrier(len(DRAINED))
 CASES: dict[str, Callable[[Case], None]] = {
+    **DRAINED,
+    **{f"{fault}-watch": partial(broken_watch, fault) for fault in ("mute", "gone")},
     **{story.__name__.replace("_", "-"): story for story in STORIES},
     **{f"{fault}-log": partial(unread_log, fault) for fault in ("refuse", "hang")},
     **{f"{fault}-{kind}": partial(failing_request, kind, fault) for kind in REQUESTS for fault in ("refuse", "hang")},
@@ -275,13 +363,14 @@ def outcomes() -> Iterator[dict[str, Future[None]]]:
             for node in NODES:
                 cluster.restart(node, "--host-rule", rule, "--slots", 300)
             eventually(lambda: "its runner is responding (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
+            # The cases of DRAINED begin on the first node, and all others begin after its drain.
+            for node in NODES[1:]:
+                cluster.rota("node", "drain", node, "--yes")
             with ThreadPoolExecutor(len(CASES)) as threads:
                 futures = {}
                 for name, play in CASES.items():
+                    assert name in DRAINED or Case.is_drained.wait(PATIENCE_SECONDS), futures
                     futures[name] = threads.submit(play, Case(name, cluster, kubernetes))
-                    # Its drain would move the Pods of the other cases.
-                    if play is dropped_gate:
-                        wait([futures[name]])
                 yield futures
 
 

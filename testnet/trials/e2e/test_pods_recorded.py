@@ -52,4 +52,5 @@ def test_a_pod_passes_from_node_to_node() -> None:
         (cluster.folder / "cluster.key").write_text((cluster.folder / "m1/keys").read_text())
         assert eventually(lambda: "the current key" not in cluster.rota("doctor", codes=(0, 1))), "until it is saved"
         (cluster.folder / "k.token").write_text("outdated")
+        assert "prod/default is reachable" not in cluster.rota("doctor", codes=(0, 1)), "the doctor asks Kubernetes anew"
         assert eventually(lambda: "prod" not in cluster.rota("node", "list", "-o", "wide")), "nodes with a wrong token take no Pods"

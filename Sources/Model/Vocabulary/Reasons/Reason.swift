@@ -29,8 +29,8 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
-    /// The code of the reason without the notes that were added to it.
-    package var mainCode: String { (splittingNote?.reason ?? self).code }
+    /// The codes of the reason and of the notes that were added to it.
+    package var codes: [String] { splittingNote.map { $0.reason.codes + $0.note.codes } ?? [code] }
 
     /// The main reason and the notes after it; `nil` if there are no notes.
     private var splittingNote: (reason: Self, note: Self)? {

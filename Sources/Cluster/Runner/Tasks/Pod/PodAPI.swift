@@ -18,6 +18,13 @@ enum PodResponse: Equatable, Sendable {
     /// The request may have taken effect, or may do so later.
     case unanswered(String)
 
+    /// Kubernetes gives these failures no code of their own. Admission precedes any change.
+    fileprivate static let quotaFailure = "exceeded quota"
+    private static let admissionFailures = [
+        "Internal error occurred: failed calling webhook", "admission webhook ",
+        "Internal error occurred: admission plugin", "Internal error occurred: resource quota",
+    ]
+
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
     init(status: Int, body: Value) {
         let message = (body["message"]?.string ?? "HTTP \(status)").sanitized.truncated(to: 600)
@@ -28,7 +35,9 @@ enum PodResponse: Equatable, Sendable {
                 .done(body)
             case 404 where isOfPod: .missing
             case 409 where body["reason"] == "AlreadyExists": .exists
-            case 403 where message.contains("exceeded quota"): .deferred(message)
+            case 403 where message.contains(Self.quotaFailure): .deferred(message)
+            case 500... where Self.admissionFailures.contains(where: { message.hasPrefix($0) }):
+                .deferred(message)
             case 401, 409, 429: .deferred(message)
             case 400, 403, 404, 413, 422: .refused(message)
             default: .unanswered(message)
@@ -54,6 +63,8 @@ package final class PodAPI: Sendable {
     package struct Failure: Error, CustomStringConvertible {
         package let message: String
         package var description: String { message }
+
+        package init(message: String) { self.message = message }
     }
 
     private static let ownPods = "?labelSelector=" + PodLabel.run
@@ -63,13 +74,14 @@ package final class PodAPI: Sendable {
     private static let responseBytes = 64 << 20
     /// The time limit of requests whose responses only explain something.
     private static let shortTimeout = Duration.seconds(5)
+    /// How long a quota's refusal also answers for other Pods of the same size.
+    private static let quotaHold = Duration.seconds(8)
 
     let cluster: KubernetesCluster
     private let namespace: String
     private let http: any HTTPSending
-    /// The time before which Kubernetes has asked for no requests, and its reason.
-    private let hold = Mutex<(until: MonotonicInstant, why: String)?>(nil)
-    /// When ``probe()`` last succeeded.
+    private let holds = Mutex(PodHolds())
+    /// When ``probe(maxAge:)`` last succeeded.
     private let probedAt = Mutex<MonotonicInstant?>(nil)
 
     package init(_ cluster: KubernetesCluster, namespace: String, through http: any HTTPSending) {
@@ -78,10 +90,12 @@ package final class PodAPI: Sendable {
         self.namespace = namespace
     }
 
-    /// Checks that Pods can be listed; a success is remembered for 15 seconds.
-    package func probe() async throws(Failure) {
+    var areLogsHeld: Bool { holdReason(for: .logs) != nil }
+
+    /// Checks that Pods can be listed, unless that has succeeded within `maxAge`.
+    package func probe(maxAge: Duration = .zero) async throws(Failure) {
         let now = SystemClock.monotonic
-        if let last = probedAt.withLock(\.self), now < last + .seconds(15) { return }
+        if let last = probedAt.withLock(\.self), now < last + maxAge { return }
         _ = try await send("GET", Self.ownPods + "&limit=1").document()
         probedAt.withLock { $0 = now }
     }
@@ -110,7 +124,11 @@ package final class PodAPI: Sendable {
         let transfer = Task { () -> Failure? in
             defer { sender.finish() }
             do throws(Failure) {
-                try await stream(Self.ownPods + query, within: .seconds(seconds + 5)) {
+                try await stream(
+                    Self.ownPods + query,
+                    as: .pods(method: "GET"),
+                    within: .seconds(seconds + 5)
+                ) {
                     sender.yield($0)
                 }
             } catch { return error }
@@ -139,7 +157,7 @@ package final class PodAPI: Sendable {
     func warnings(of uid: String? = nil) async throws(Failure) -> [Value] {
         let selector = "type=Warning,involvedObject." + (uid.map { "uid=" + $0 } ?? "kind=Pod")
         let query = "?fieldSelector=" + TaskTemplate.escapedForURL(selector)
-        return try await send("GET", query, of: "events", within: Self.shortTimeout).document()
+        return try await send("GET", query, isOfEvents: true, within: Self.shortTimeout).document()
             .items("items")
     }
 
@@ -168,7 +186,8 @@ package final class PodAPI: Sendable {
 
     func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodResponse {
         switch call {
-        case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
+        case .create: return await create(plan)
+        case .mark(let pod): return await patch(plan.name, pod.uid, plan.marks(for: pod))
         case .read: return await send("GET", "/" + plan.name)
         case .openGate(let uid, let index):
             let gate: Value = ["name": .string(PodLabel.gate)]
@@ -195,7 +214,7 @@ package final class PodAPI: Sendable {
         if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
         // A connection may die silently.
         let path = "/\(pod)/log" + query
-        try await stream(path, within: .seconds(600), through: valve, receive: receive)
+        try await stream(path, as: .logs, within: .seconds(600), through: valve, receive: receive)
     }
 
     /// Reads the end of a container's log; after a restart, that of the process that ended.
@@ -208,11 +227,29 @@ package final class PodAPI: Sendable {
             "/\(pod)/log?tailLines=20&limitBytes=16384&previous=\(isRestarted)&container="
             + TaskTemplate.escapedForURL(container.name)
         let text = Mutex<[UInt8]>([])
-        try await stream(path, within: Self.shortTimeout) { bytes in
+        try await stream(path, as: .logs, within: Self.shortTimeout) { bytes in
             text.withLock { $0 += bytes.prefix(16_384 - $0.count) }
         }
         return text.withLock(\.self).split(separator: 0x0A)
             .map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    private func create(_ plan: PodPlan) async -> PodResponse {
+        let kind = PodHolds.Kind.quota(demand: plan.demand)
+        if let why = holdReason(for: kind) { return .deferred(why) }
+        let seconds = PodCreation.serverTimeout.components.seconds
+        let response = await send(
+            "POST",
+            "?fieldValidation=Strict&timeout=\(seconds)s",
+            plan.manifest
+        )
+        guard case .deferred(let message) = response,
+            let found = message.firstRange(of: PodResponse.quotaFailure)
+        else { return response }
+        // The text before this names the Pod, which other runs must not quote.
+        let why = String(message[found.lowerBound...])
+        holds.withLock { $0.hold(kind, for: Self.quotaHold, why: why, at: SystemClock.monotonic) }
+        return .deferred(why)
     }
 
     private func finalizerRemoval(from pod: PodState) -> [Value] {
@@ -244,20 +281,21 @@ package final class PodAPI: Sendable {
         _ method: String,
         _ path: String,
         _ body: Value? = nil,
-        of kind: String = "pods",
+        isOfEvents: Bool = false,
         within timeout: Duration = .seconds(30)
     ) async -> PodResponse {
+        let kind: PodHolds.Kind = isOfEvents ? .events : .pods(method: method)
+        if let why = holdReason(for: kind) { return .deferred(why) }
         var call: HTTPCall
         do {
-            try checkHold()
-            call = try await request(method, kind + path)
+            call = try await request(method, (isOfEvents ? "events" : "pods") + path)
         } catch { return .deferred(error.message) }
         let type = method == "PATCH" ? "json-patch+json" : "json"
         call.headers.append(("Content-Type", "application/" + type))
         call.body = body.map { JSON.bytes($0) } ?? []
         call.timeout = timeout
         call.maximumResponse = Self.responseBytes
-        do { return await classify(try await http.send(call)) } catch {
+        do { return await classify(try await http.send(call), of: kind) } catch {
             return error.kind.isBeforeSending ? .deferred("\(error)") : .unanswered("\(error)")
         }
     }
@@ -265,11 +303,12 @@ package final class PodAPI: Sendable {
     /// Passes on the body of a successful response, and throws the message of any other.
     private func stream(
         _ path: String,
+        as kind: PodHolds.Kind,
         within timeout: Duration,
         through valve: TransferFlowControl? = nil,
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) {
-        try checkHold()
+        if let why = holdReason(for: kind) { throw Failure(message: why) }
         var call = try await request("GET", "pods" + path)
         call.timeout = timeout
         call.maximumResponse = .max
@@ -291,28 +330,29 @@ package final class PodAPI: Sendable {
         } catch { throw Failure(message: "\(error)") }
         let ended = response.withLock(\.self)
         guard ended.status != 200 else { return }
-        _ = try await classify(ended).document()
+        _ = try await classify(ended, of: kind).document()
         throw Failure(message: "HTTP \(ended.status)")
     }
 
-    /// Classifies `response`, and obeys its `Retry-After` for up to five minutes.
-    private func classify(_ response: HTTPClientResponse) async -> PodResponse {
+    /// Classifies `response`, and obeys its `Retry-After` for requests of the same kind.
+    private func classify(
+        _ response: HTTPClientResponse,
+        of kind: PodHolds.Kind
+    ) async -> PodResponse {
         if response.status == 401 { await cluster.recordRejection() }
         if response.status >= 429, let header = response.header("retry-after"),
             let wait = Duration(retryAfter: header, at: SystemClock.wall)
         {
-            let until = SystemClock.monotonic + min(max(.zero, wait), .seconds(300))
             let why = "Kubernetes has asked Rota to wait (HTTP \(response.status))"
-            hold.withLock { $0 = (max(until, $0?.until ?? until), why) }
+            holds.withLock { $0.hold(kind, for: wait, why: why, at: SystemClock.monotonic) }
         }
         let document = ifValid { try JSON.parse(response.body, limit: Self.responseBytes) }
         return PodResponse(status: response.status, body: document ?? .null)
     }
 
-    /// Fails instead of waiting, so that deadlines are kept and no start is sent late.
-    private func checkHold() throws(Failure) {
-        guard let hold = hold.withLock(\.self), SystemClock.monotonic < hold.until else { return }
-        throw Failure(message: hold.why)
+    /// A held request fails instead of waiting, so deadlines are kept and no start is sent late.
+    private func holdReason(for kind: PodHolds.Kind) -> String? {
+        holds.withLock { $0.reason(for: kind, at: SystemClock.monotonic) }
     }
 
     private func request(_ method: String, _ path: String) async throws(Failure) -> HTTPCall {

@@ -19,6 +19,7 @@ struct PodDocument: Equatable, Sendable {
         var namespace: String { value.text("namespace") }
         var uid: String { value.text("uid") }
         var version: UInt64? { UInt64(value.text("resourceVersion")) }
+        var labels: Value { value["labels"] ?? [:] }
         var annotations: Value { value["annotations"] ?? [:] }
         var finalizers: [String] { value.items("finalizers").map { $0.string ?? "" } }
         var createdAt: Instant? { value["creationTimestamp"]?.instant }

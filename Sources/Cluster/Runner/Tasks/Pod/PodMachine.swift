@@ -10,6 +10,8 @@ internal import Vocabulary
 struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
         case create, read
+        /// Restores the labels and annotations that a webhook has dropped.
+        case mark(PodState)
         /// Removes the scheduling gate.
         case openGate(uid: String, index: Int)
         /// Makes the Pod's deadline expire, which stops it but keeps its log.
@@ -21,23 +23,30 @@ struct PodMachine: Sendable {
         ///
         /// That includes the creation, because a webhook may drop the gate.
         var canStartWork: Bool { if case .openGate = self { true } else { self == .create } }
+
+        var isStop: Bool {
+            switch self {
+            case .expire, .delete: true
+            case .create, .read, .mark, .openGate: false
+            }
+        }
     }
 
     enum Action: Equatable, Sendable {
-        /// Reports what the run is waiting for; an empty string clears it.
-        case wait(String)
-        /// Reports the machine that should have stopped the Pod by now; an empty string clears it.
-        case stuck(on: String)
-        /// Reports why a necessary request keeps failing; an empty string clears it.
-        case blocked(by: String)
+        /// Reports what the run is waiting for; `nil` clears it.
+        case wait(String?)
+        /// Reports the machine that should have stopped the Pod by now; `nil` clears it.
+        case stuck(on: String?)
+        /// Reports why a necessary request keeps failing; `nil` clears it.
+        case blocked(by: String?)
         /// Starts copying this container's log; emitted once.
         case follow(String, image: String)
         /// Replaces the current request for the log, which has stalled.
         case rereadLog
-        /// Writes the states and last lines of the Pod's containers to the log; emitted once.
+        /// Writes the states and last lines of the Pod's containers to the log.
         case recordEvidence(PodState)
-        /// Removes a Pod that no cleanup would find.
-        case remove(PodState)
+        /// Removes the finalizer of a Pod that no cleanup will find, as it accepts no labels.
+        case release(PodState)
         case end(RunMachine.Ending)
         /// Waits for this long, or until there is news of the Pod.
         case pause(Duration)
@@ -49,7 +58,8 @@ struct PodMachine: Sendable {
     /// How the copying of the log has gone since the last check.
     enum LogProgress: Equatable, Sendable {
         case complete, advancing
-        case stalled(String)
+        /// `isHeld` says that Kubernetes has asked Rota to wait.
+        case stalled(String, isHeld: Bool = false)
     }
 
     private static let lateLogNote =
@@ -62,59 +72,51 @@ struct PodMachine: Sendable {
     private static let copyLifetime = Duration.seconds(100)
     /// How often a kubelet looks for logs to rotate.
     private static let rotationInterval = Duration.seconds(10)
-    /// How long after the grace a kubelet may take to report an end.
-    private static let kubeletTimeout = Duration.seconds(10)
-    /// How long the rest of the log may stall after an ordinary exit, and after any other end.
-    private static let logTimeout = Duration.seconds(120)
-    private static let shortLogTimeout = Duration.seconds(5)
+    /// How long a request to leave holds back starts, and waits for the read that ends a doubt.
+    private static let leaveInterval = Duration.seconds(5)
+    private static let markLimit = 5
 
     private let task: PodTask
-    /// The deadline with which this run requested the Pod.
-    private let timeout: Duration?
     /// Whether the Pod was taken over from an earlier run.
     private let isAdopted: Bool
-    private var mayCreate: Bool
-    /// Whether a Pod may exist that this node has not seen yet.
-    private var isCreationInDoubt = false
+    private var creation: PodCreation
+    private var kubelet: KubeletDeadline
+    private var logWait: PodLogWait?
     private var mayBeUngated: Bool
-    /// The call that can start the work and awaits its response.
-    private var startingCall: Call?
+    /// The call that awaits its response.
+    private var pending: (call: Call, since: MonotonicInstant)?
+    /// The time before which no work is started, because the node wants to leave.
+    private var startsHeldUntil: MonotonicInstant
+    private var markTries = 0
     /// The Pod as it was last seen.
     private var pod: PodState?
     /// Whether a request has failed since the Pod was last seen.
     private var isPodOutdated = false
-    /// Whether a deadline has passed according to a copy, which Kubernetes must confirm.
+    /// Whether a deadline has passed according to a state that Kubernetes must confirm.
     private var needsConfirmation = false
     private var waitingSince: MonotonicInstant
     /// The text last reported with ``Action/wait(_:)``.
-    private var wait = ""
+    private var wait: String?
     /// The reason for which the Pod was waiting when its start timed out.
     private var startTimeoutReason: String?
     private var hadFinalizer = false
     private var isFollowed = false
     private var isGraceSent = false
     private var failedStops = 0
+    /// Whether a request to stop the Pod may have taken effect.
+    private var mayBeStopped = false
     private var seenAt: MonotonicInstant
+    /// When Kubernetes last gave news of the Pod; reading a copy again is not news.
+    private var heardAt: MonotonicInstant
     /// Since when a necessary request has been failing, even if others work.
     private var failingSince: MonotonicInstant?
     private var isBlocked = false
     private var retries: PodBackoff
     /// The pauses between reads while the namespace's watch does not have the Pod.
     private var polls: PodBackoff
-    /// When this node first saw that the kubelet had admitted the Pod.
-    ///
-    /// The Pod's own start time uses the kubelet's clock. If that lags, a healthy Pod would be cut
-    /// short.
-    private var admittedAt: MonotonicInstant?
-    /// When the Pod was first seen deleted or past its deadline; reset if its grace period changes.
-    private var endingSince: MonotonicInstant?
-    private var seenGrace: Duration?
     /// The deadline that the kubelet failed to enforce.
     private var missedDeadline: Duration?
     private var isStuck = false
-    /// How the Pod has ended, while the rest of its log is awaited.
-    private var pendingEnding: RunMachine.Ending?
-    private var logRereads = 0
     /// Whether the run has been asked to stop; the Pod may still be running.
     var isKilled = false
     /// The grace period that a kill requested.
@@ -128,26 +130,38 @@ struct PodMachine: Sendable {
         at now: MonotonicInstant
     ) {
         self.task = task
-        self.timeout = timeout
+        kubelet = KubeletDeadline(timeout: timeout)
         self.isAdopted = isAdopted
-        mayCreate = !isAdopted
+        creation = PodCreation(isAdopted: isAdopted, at: now)
         mayBeUngated = isAdopted
         waitingSince = now
         seenAt = now
+        heardAt = now
+        startsHeldUntil = now
         retries = PodBackoff(upTo: .seconds(16), seed: seed)
         polls = PodBackoff(upTo: .seconds(8), seed: ~seed)
     }
 
     /// Whether the work may have started or may yet start; if not, another Pod can replace it.
-    var mayHaveStarted: Bool { mayBeUngated || isCreationInDoubt || startingCall != nil }
-    var isCreating: Bool { startingCall == .create }
+    var mayHaveStarted: Bool {
+        mayBeUngated || creation.isInDoubt || pending?.call.canStartWork == true
+    }
     /// Whether the Pod has ended, so that ``handle(log:at:)`` takes the place of calls.
-    var awaitsLog: Bool { pendingEnding != nil }
+    var awaitsLog: Bool { logWait != nil }
+    /// Why the Pod has the only complete copy of its log, if it has.
+    var logError: String? { pod?.isDeleted == false ? logWait?.error : nil }
+
+    /// Whether to restore what a cleanup reads from the Pod; a kill comes first.
+    private var needsMarks: Bool {
+        guard let pod, markTries < Self.markLimit, !isKilled || pod.hasEnded else { return false }
+        return !pod.hasLabels || pod.keepFailed < task.keepFailed ?? .zero
+    }
 
     /// The next request to send.
     var call: Call {
-        guard let pod else { return mayCreate && !isCreationInDoubt && !isKilled ? .create : .read }
+        guard let pod else { return creation.isDue && !isKilled ? .create : .read }
         if isPodOutdated || needsConfirmation { return .read }
+        if needsMarks { return .mark(pod) }
         guard isKilled || startTimeoutReason != nil || isStuck else {
             return pod.gate.map { .openGate(uid: pod.uid, index: $0) } ?? .read
         }
@@ -161,8 +175,26 @@ struct PodMachine: Sendable {
         return prefersExpiry == failedStops.isMultiple(of: 2) ? .expire(uid: pod.uid) : deletion
     }
 
-    /// Records that `request`, which can start the work, is about to be sent.
-    mutating func begin(_ request: Call) { startingCall = request }
+    /// Records that `request` is about to be sent, or returns `false` if it must wait.
+    mutating func begin(_ request: Call, at now: MonotonicInstant) -> Bool {
+        guard !request.canStartWork || startsHeldUntil <= now else { return false }
+        pending = (request, now)
+        return true
+    }
+
+    /// Holds back starts for a moment, and returns whether the node can leave the run now.
+    ///
+    /// The caller repeats this while a creation is unsettled: only this run can find out that its
+    /// work never began, whereas the next one would have to call it lost.
+    mutating func prepareToLeave(at now: MonotonicInstant) -> Bool {
+        startsHeldUntil = now + Self.leaveInterval
+        if mayBeUngated { return true }
+        if let end = creation.doubtEnd { return end + Self.leaveInterval <= now }
+        return pending?.call != .create && !needsMarks
+    }
+
+    /// Records that the watch's copy of the Pod was current at `time`.
+    mutating func recordContact(at time: MonotonicInstant) { heardAt = max(heardAt, time) }
 
     /// Handles the watch's copy of the Pod in place of a request; returns `nil` if the request is
     /// needed after all.
@@ -179,29 +211,38 @@ struct PodMachine: Sendable {
         to request: Call,
         at now: MonotonicInstant
     ) -> [Action] {
-        startingCall = nil
+        let sentAt = pending.take()?.since ?? now
+        if case .mark = request { markTries += 1 }
         needsConfirmation = false
         isPodOutdated = true
         switch (request, response) {
         case (_, .done(let document)):
             if case .delete(_, grace: _?) = request { isGraceSent = true }
+            if request.isStop { mayBeStopped = true }
+            heardAt = now
             let found = PodState(document)
             let actions = observe(found, isCopy: false, at: now)
             guard request != .read, call == request, found.ending == nil else { return actions }
             return actions + fail(request, "Kubernetes has not stored the change", at: now)
         case (.create, .exists):
-            mayCreate = false
-            isCreationInDoubt = true
+            creation.recordConflict(at: now)
             return []
         case (.create, .refused(let why)): return end(.failed(Reasons.endings.podRefused(why)))
-        case (.read, .missing) where mayCreate:
-            isCreationInDoubt = false
-            return isKilled || isOverdue(at: now) ? end(notStartedEnding(wait)) : []
+        case (.read, .missing) where pod == nil:
+            heardAt = now
+            creation.recordAbsence(askedAt: sentAt)
+            if creation.isInDoubt {
+                return reportWait(wait ?? "Kubernetes may still be creating its Pod")
+                    + [.pause(creation.limit(polls.next(), at: now))]
+            }
+            guard creation.isAllowed else { return end(.vanished) }
+            return isKilled || isOverdue(at: now) ? end(notStartedEnding(wait ?? "Pending")) : []
         case (_, .missing): return end(.vanished)
         case (_, .exists): return fail(request, "Kubernetes reports a conflict", at: now)
         case (_, .refused(let why)), (_, .deferred(let why)): return fail(request, why, at: now)
         case (_, .unanswered(let why)):
-            if request == .create { isCreationInDoubt = true }
+            if request == .create { creation.recordNoResponse(at: now) }
+            if request.isStop { mayBeStopped = true }
             if case .openGate = request { mayBeUngated = true }
             return fail(request, why, at: now)
         }
@@ -209,45 +250,44 @@ struct PodMachine: Sendable {
 
     /// Waits for the rest of the log of a Pod that has ended, since the log has the run's results.
     mutating func handle(log progress: LogProgress, at now: MonotonicInstant) -> [Action] {
-        guard let ending = pendingEnding else { return [] }
-        guard case .stalled(let error) = progress else {
-            logRereads = 0
+        guard let ending = logWait?.ending else { return [] }
+        guard case .stalled(let error, let isHeld) = progress else {
+            logWait = PodLogWait(after: ending, at: now)
             return progress == .complete ? end(ending) : recover() + [.pause(.seconds(1))]
         }
         let why = "the Pod's log cannot be read: " + error
         failingSince = failingSince ?? now
-        let stalledFor = failingFor(at: now)
         let status: ExitStatus? = if case .exit(let status) = ending { status } else { nil }
         // A kill should be confirmed soon, and a kubelet removes the log of a deleted Pod.
-        let isPatient = status != nil && !isKilled && pod?.isDeleted == false
-        if stalledFor >= (isPatient ? Self.logTimeout : Self.shortLogTimeout) {
+        let isPatient = !isKilled && pod?.isDeleted == false
+        let decision = logWait?.stall(isHeld: isHeld, isPatient: isPatient, at: now)
+        if decision == .giveUp {
+            logWait?.error = error
             return [.note("the end of the Pod's log may be missing: " + error)]
                 + end(status.map { .unread($0, error) } ?? ending)
         }
-        var actions = stalledFor < Self.shortLogTimeout ? [] : reportWait(why)
-        if stalledFor >= Self.reportDelay * (logRereads + 1) {
-            logRereads += 1
-            actions.append(.rereadLog)
-        }
+        var actions = failingFor(at: now) < PodLogWait.shortTimeout ? [] : reportWait(why)
+        if decision == .reread { actions.append(.rereadLog) }
         return actions + reportIfBlocked(by: why, at: now) + [.pause(.seconds(1))]
     }
 
     private mutating func fail(_ request: Call, _ why: String, at now: MonotonicInstant) -> [Action]
     {
-        if request != .read, !request.canStartWork { failedStops += 1 }
+        if request.isStop { failedStops += 1 }
         if !mayHaveStarted, isKilled || isOverdue(at: now) { return end(notStartedEnding(why)) }
         failingSince = failingSince ?? now
         // Hand a kill over only once, or nodes that share an account would pass it around forever.
         let killFailingFor = isKilled && !isAdopted ? failingFor(at: now) : .zero
         // Only this run may create the Pod, so it keeps trying for as long as the job allows.
-        if mayHaveStarted, !mayCreate || isOverdue(at: now),
-            max(seenAt.duration(to: now), killFailingFor) >= Self.silenceLimit
+        if mayHaveStarted, !creation.isAllowed || isOverdue(at: now),
+            failingFor(at: now) >= Self.reportDelay,
+            max(heardAt.duration(to: now), killFailingFor) >= Self.silenceLimit
         {
             return [.leave(why)]
         }
         // A wait for room in a quota is ordinary, and `start_within` ends it.
-        let report = mayCreate && !isCreationInDoubt ? [] : reportIfBlocked(by: why, at: now)
-        return reportWait(why) + report + [.pause(retries.next())]
+        let report = creation.isDue ? [] : reportIfBlocked(by: why, at: now)
+        return reportWait(why) + report + [.pause(creation.limit(retries.next(), at: now))]
     }
 
     private mutating func observe(
@@ -262,8 +302,7 @@ struct PodMachine: Sendable {
         if pod != found { polls.reset() }
         pod = found
         isPodOutdated = false
-        mayCreate = false
-        isCreationInDoubt = false
+        creation.recordPod()
         mayBeUngated = mayBeUngated || found.gate == nil
         if let container = found.logContainer, !exchange(&isFollowed, with: true) {
             if seenAt.duration(to: now) >= Self.rotationInterval {
@@ -272,14 +311,27 @@ struct PodMachine: Sendable {
             actions.append(.follow(container, image: found.image))
         }
         seenAt = now
+        if found.hasStarted || found.isPreparing {
+            waitingSince = now
+            if !mayBeStopped { startTimeoutReason = nil }
+        }
+        if needsMarks { return actions }
         if let ending = ending(of: found) {
             guard isFollowed, ending != .vanished else { return actions + end(ending) }
-            pendingEnding = ending
+            logWait = PodLogWait(after: ending, at: now)
             return actions + recover()
         }
-        if found.hasStarted || found.isPreparing { waitingSince = now }
+        return actions + checkDeadlines(of: found, isCopy: isCopy, at: now)
+    }
+
+    private mutating func checkDeadlines(
+        of found: PodState,
+        isCopy: Bool,
+        at now: MonotonicInstant
+    ) -> [Action] {
+        var actions: [Action] = []
         let isStartLate = isOverdue(at: now) && startTimeoutReason == nil && !isKilled
-        let isEndLate = isKubeletLate(with: found, at: now)
+        let isEndLate = !isStuck && kubelet.isMissed(by: found, at: now)
         if isStartLate || isEndLate, isCopy, failingFor(at: now) < Self.copyLifetime {
             needsConfirmation = true
             return actions
@@ -287,19 +339,21 @@ struct PodMachine: Sendable {
         if isEndLate {
             isStuck = true
             let isStopped = found.isDeleted || isKilled || startTimeoutReason != nil
-            if !isStopped { missedDeadline = found.deadline ?? timeout }
+            if !isStopped { missedDeadline = found.deadline ?? kubelet.timeout }
             actions.append(.stuck(on: found.machine))
         }
         // A node's cleanup removes the finalizer once a second kill has closed the run.
         hadFinalizer = hadFinalizer || found.finalizer != nil
         let isSwept = isKilled && found.isDeleted && hadFinalizer && found.finalizer == nil
         if isStuck, found.isForced || isSwept { return actions + end(.vanished) }
-        if call == .read { actions += recover() }
+        if call == .read, heardAt >= failingSince ?? heardAt { actions += recover() }
         if failingSince == nil, found.gate == nil { actions += reportWait(waitText(of: found)) }
         if isStartLate {
-            startTimeoutReason = wait.isEmpty ? found.wait : wait
+            startTimeoutReason = wait ?? found.wait
             // Stopping the Pod changes the states of its containers, and may remove their logs.
-            actions.append(.recordEvidence(found))
+            // Collecting them takes time, in which the Pod may start.
+            needsConfirmation = true
+            return actions + [.recordEvidence(found)]
         }
         return actions + (call == .read ? [.pause(isCopy ? .seconds(1) : polls.next())] : [])
     }
@@ -308,8 +362,11 @@ struct PodMachine: Sendable {
     private func ending(of pod: PodState) -> RunMachine.Ending? {
         guard let ending = pod.ending else { return nil }
         if let startTimeoutReason {
-            if case .overdue = ending { return notStartedEnding(startTimeoutReason) }
             if !pod.hasStarted { return notStartedEnding(startTimeoutReason) }
+            if case .overdue(let exit?, _) = ending {
+                let why = "it started while it was being stopped for exceeding start_within"
+                return .limited(exit, Reasons.endings.podFailed(why))
+            }
         }
         guard let missedDeadline else { return ending }
         if case .limited(let exit, _) = ending { return .overdue(exit, missedDeadline) }
@@ -317,21 +374,10 @@ struct PodMachine: Sendable {
         return ending
     }
 
-    /// Tracks the Pod's deadline and grace, and returns whether its kubelet has just missed them.
-    private mutating func isKubeletLate(with pod: PodState, at now: MonotonicInstant) -> Bool {
-        guard !isStuck, !pod.machine.isEmpty else { return false }
-        if pod.isAdmitted { admittedAt = admittedAt ?? now }
-        let activeFor = (admittedAt ?? now).duration(to: now)
-        let isLate = (pod.deadline ?? timeout).map { activeFor >= $0 } == true
-        if exchange(&seenGrace, with: pod.grace) != pod.grace { endingSince = nil }
-        if pod.isDeleted || isLate { endingSince = endingSince ?? now }
-        return (endingSince ?? now).duration(to: now) >= pod.grace + Self.kubeletTimeout
-    }
-
-    private func waitText(of pod: PodState) -> String {
+    private func waitText(of pod: PodState) -> String? {
         guard isStuck else {
             guard pod.hasStarted || pod.isPreparing else { return pod.wait }
-            return isKilled ? "the kill is not confirmed until the container has exited" : ""
+            return isKilled ? "the kill is not confirmed until the container has exited" : nil
         }
         let cause =
             if missedDeadline != nil {
@@ -349,13 +395,13 @@ struct PodMachine: Sendable {
     }
 
     private mutating func end(_ ending: RunMachine.Ending) -> [Action] {
-        var actions = reportWait("") + recover() + (isStuck ? [.stuck(on: "")] : [])
+        var actions = reportWait(nil) + recover() + (isStuck ? [.stuck(on: nil)] : [])
         let codes = (task.successCodes.isEmpty ? [0] : task.successCodes) + task.skipCodes
         let isSuccess = codes.contains { ending == .exit(.code(Int32(clamping: $0))) }
         if let pod, !isSuccess, !isKilled, startTimeoutReason == nil {
             actions.append(.recordEvidence(pod))
         }
-        if let pod, !pod.hasLabels { actions.append(.remove(pod)) }
+        if let pod, !pod.hasLabels { actions.append(.release(pod)) }
         return actions + [.end(ending)]
     }
 
@@ -372,7 +418,7 @@ struct PodMachine: Sendable {
         .failed(Reasons.endings.podNotStarted(task.startWithin, why))
     }
 
-    private mutating func reportWait(_ text: String) -> [Action] {
+    private mutating func reportWait(_ text: String?) -> [Action] {
         exchange(&wait, with: text) == text ? [] : [.wait(text)]
     }
 
@@ -385,6 +431,6 @@ struct PodMachine: Sendable {
     private mutating func recover() -> [Action] {
         failingSince = nil
         retries.reset()
-        return exchange(&isBlocked, with: false) ? [.blocked(by: "")] : []
+        return exchange(&isBlocked, with: false) ? [.blocked(by: nil)] : []
     }
 }

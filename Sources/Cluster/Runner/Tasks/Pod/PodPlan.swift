@@ -30,9 +30,12 @@ struct PodPlan: Sendable {
     let task: PodTask
     /// The manifest; `nil` if an earlier run created the Pod, which must not be created again.
     let manifest: Value?
+    /// The labels by which a cleanup finds the Pod and its run.
+    private let ownLabels: [String: String]
 
     init(_ task: PodTask, for order: RunOrder) {
         self.task = task
+        ownLabels = [PodLabel.run: order.grant.run.text, PodLabel.job: order.grant.key.job.text]
         if let adopted = order.adoptedPod {
             name = adopted
             manifest = nil
@@ -40,9 +43,7 @@ struct PodPlan: Sendable {
         }
         name = PodReference(site: task.site, job: order.name.name, run: order.grant.run).name
         let container = task.container ?? task.containerNames.first ?? ""
-        var labels = task.labels
-        labels[PodLabel.run] = order.grant.run.text
-        labels[PodLabel.job] = order.grant.key.job.text
+        let labels = task.labels.merging(ownLabels) { $1 }
         var annotations = task.annotations
         annotations[PodLabel.container] = container
         annotations[PodLabel.terms] = Self.terms(of: task)
@@ -55,6 +56,38 @@ struct PodPlan: Sendable {
         ]
         let spec = Self.spec(of: task, container: container, for: order)
         manifest = ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
+    }
+
+    /// What decides whether the Pod fits a quota; labels and annotations can bring sidecars.
+    var demand: Value {
+        let spec = manifest?["spec"] ?? .null
+        let sizes = ["initContainers", "containers"].map { list in
+            Value.array(spec.items(list).map { $0["resources"] ?? .null })
+        }
+        let fields = ["resources", "priorityClassName", "runtimeClassName", "affinity"].map {
+            spec[$0] ?? .null
+        }
+        let marks = [task.labels, task.annotations].map { Value.object($0.mapValues(Value.string)) }
+        let hasDeadline = spec.count("activeDeadlineSeconds") != nil
+        return .array(sizes + fields + marks + [.bool(hasDeadline)])
+    }
+
+    /// The JSON Patch steps that give `pod` Rota's labels and annotations, and keep all others.
+    func marks(for pod: PodState) -> [Value] {
+        func steps(_ field: String, _ present: Value, _ wanted: [String: Value]) -> [Value] {
+            let path = "/metadata/" + field
+            if present == [:] {
+                return [["op": "add", "path": .string(path), "value": .object(wanted)]]
+            }
+            return wanted.map { name, value in
+                let key = name.split(separator: "/").joined(separator: "~1")
+                return ["op": "add", "path": .string("\(path)/\(key)"), "value": value]
+            }
+        }
+        let names = [PodLabel.container, PodLabel.terms, PodLabel.keepFailed]
+        let sent = manifest?["metadata"]?["annotations"]?.object ?? [:]
+        return steps("annotations", pod.annotations, sent.filter { names.contains($0.key) })
+            + steps("labels", pod.labels, ownLabels.mapValues(Value.string))
     }
 
     /// Encodes the task's start timeout and exit codes for ``PodLabel/terms``.

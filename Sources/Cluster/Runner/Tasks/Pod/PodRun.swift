@@ -9,10 +9,10 @@ internal import Vocabulary
 
 /// A Pod that this runner watches; releasing it does nothing to the Pod.
 final class PodRun: ProcesslessTask {
-    /// Calls its argument and returns `true` if this node certainly still owns the run.
+    /// Returns the result of its argument, or `false` unless this node certainly owns the run.
     ///
     /// The run cannot be handed over between the check and the call.
-    typealias OwnershipCheck = @Sendable (@Sendable () -> Void) async -> Bool
+    typealias OwnershipCheck = @Sendable (@Sendable () -> Bool) async -> Bool
 
     private struct State {
         var machine: PodMachine
@@ -23,7 +23,7 @@ final class PodRun: ProcesslessTask {
         /// The current pause, which news cancels.
         var pause: Task<Void, Never>?
         var hasNews = false
-        /// Whether the log has just ended, which suggests that the watch's copy is outdated.
+        /// Whether the log has just ended or failed, so that the watch's copy may be outdated.
         var hasLogEnded = false
         var isLogComplete = false
         var isOutputPaused = false
@@ -32,10 +32,10 @@ final class PodRun: ProcesslessTask {
         var checkedBytes = 0
         var logError = "Kubernetes has not responded"
 
-        mutating func checkLog() -> PodMachine.LogProgress {
+        mutating func checkLog(isHeld: Bool) -> PodMachine.LogProgress {
             if isLogComplete { return .complete }
             let hasAdvanced = exchange(&checkedBytes, with: copiedBytes) != copiedBytes
-            return hasAdvanced || isOutputPaused ? .advancing : .stalled(logError)
+            return hasAdvanced || isOutputPaused ? .advancing : .stalled(logError, isHeld: isHeld)
         }
     }
 
@@ -71,9 +71,17 @@ final class PodRun: ProcesslessTask {
     }
 
     var mayHaveStarted: Bool { state.withLock(\.machine.mayHaveStarted) }
-    var isCreating: Bool { state.withLock(\.machine.isCreating) }
+    var hasEnded: Bool { state.withLock(\.machine.awaitsLog) }
+    var logError: String? { state.withLock(\.machine.logError) }
 
-    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+    /// See ``PodMachine/prepareToLeave(at:)``.
+    func prepareToLeave() -> Bool {
+        state.withLock { $0.machine.prepareToLeave(at: SystemClock.monotonic) }
+    }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) { kill() }
+
+    func kill() {
         // The signal is repeated every second, which must not cut the back-off short.
         if !state.withLock({ exchange(&$0.machine.isKilled, with: true) }) { wake() }
     }
@@ -104,9 +112,9 @@ final class PodRun: ProcesslessTask {
         while !Task.isCancelled {
             for action in await step() where !Task.isCancelled {
                 switch action {
-                case .wait(let words): emit(.result(PodTask.waitResult, words))
-                case .stuck(let machine): emit(.result(PodTask.stuckResult, machine))
-                case .blocked(let why): emit(.result(PodTask.blockedResult, why))
+                case .wait(let words): emit(.result(PodTask.waitResult, words ?? ""))
+                case .stuck(let machine): emit(.result(PodTask.stuckResult, machine ?? ""))
+                case .blocked(let why): emit(.result(PodTask.blockedResult, why ?? ""))
                 case .follow(let container, let image):
                     emit(.result(ContainerTask.imageResult, image))
                     let copying = Task { await copyLog(of: container) }
@@ -114,9 +122,13 @@ final class PodRun: ProcesslessTask {
                 case .rereadLog: state.withLock(\.reading)?.cancel()
                 case .recordEvidence(let pod):
                     for line in await watch.api.evidence(of: pod) { emit(.note(line)) }
-                case .remove(let pod):
-                    do throws(PodAPI.Failure) { try await watch.api.remove(pod) } catch {
-                        emit(.note("remove the Pod and its finalizer yourself: \(error.message)"))
+                case .release(let pod):
+                    let command = "kubectl delete pod \(pod.name) -n \(pod.namespace)"
+                    emit(.note("Rota cannot label the Pod, so remove it yourself: " + command))
+                    do throws(PodAPI.Failure) {
+                        try await watch.api.keep(pod, until: SystemClock.wall)
+                    } catch {
+                        emit(.note("remove the Pod's finalizer too: \(error.message)"))
                     }
                 case .note(let text): emit(.note(text))
                 case .leave(let why): return emit(.ended(.unreachable(why)))
@@ -135,9 +147,10 @@ final class PodRun: ProcesslessTask {
     private func step() async -> [PodMachine.Action] {
         state.withLock { $0.hasNews = false }
         let copy = watch.pod(named: plan.name).map { PodState(watch.addingWarning(to: $0)) }
+        recordContact()
         let actions = state.withLock { state -> [PodMachine.Action]? in
             if state.machine.awaitsLog {
-                let progress = state.checkLog()
+                let progress = state.checkLog(isHeld: watch.api.areLogsHeld)
                 return state.machine.handle(log: progress, at: SystemClock.monotonic)
             }
             guard !exchange(&state.hasLogEnded, with: false) || copy?.ending != nil, let copy
@@ -146,12 +159,20 @@ final class PodRun: ProcesslessTask {
         }
         if let actions { return actions }
         let call = state.withLock(\.machine.call)
-        if call.canStartWork, await !ifOwned({ state.withLock { $0.machine.begin(call) } }) {
-            return [.pause(.milliseconds(100))]
+        let begin: @Sendable () -> Bool = { [self] in
+            state.withLock { $0.machine.begin(call, at: SystemClock.monotonic) }
         }
+        let maySend = call.canStartWork ? await ifOwned(begin) : begin()
+        guard maySend else { return [.pause(.milliseconds(100))] }
         var response = await watch.api.send(call, about: plan)
+        recordContact()
         if case .done(let pod) = response { response = .done(watch.addingWarning(to: pod)) }
         return state.withLock { $0.machine.handle(response, to: call, at: SystemClock.monotonic) }
+    }
+
+    private func recordContact() {
+        guard let time = watch.lastContact(about: plan.name) else { return }
+        state.withLock { $0.machine.recordContact(at: time) }
     }
 
     private func wake() {
@@ -193,6 +214,7 @@ final class PodRun: ProcesslessTask {
                 || start + .seconds(300) < SystemClock.monotonic
             if hasWorked || failure == nil { backoff.reset() }
             if let failure {
+                if !watch.api.areLogsHeld { state.withLock { $0.hasLogEnded = true } }
                 let former = state.withLock { exchange(&$0.logError, with: failure) }
                 if former != failure, !hasWorked, !isLast {
                     emit(.note("the Pod's log cannot be read now: \(failure)"))

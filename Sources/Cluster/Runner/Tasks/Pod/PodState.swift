@@ -64,12 +64,13 @@ package struct PodState: Equatable, Sendable {
 
     /// Whether a cleanup can find the Pod and its run.
     var hasLabels: Bool { !pod.metadata.label(PodLabel.run).isEmpty }
+    var labels: Value { pod.metadata.labels }
     var annotations: Value { pod.metadata.annotations }
     /// A number that grows with each change; `nil` if the server's versions cannot be compared.
     var version: UInt64? { pod.metadata.version }
     var containers: [PodDocument.Container] { pod.status.initContainers + pod.status.containers }
     var namespace: String { pod.metadata.namespace }
-    var uid: String { pod.metadata.uid }
+    package var uid: String { pod.metadata.uid }
     /// Whether deletion has been requested; the Pod may still be running.
     package var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
@@ -158,9 +159,16 @@ package struct PodState: Equatable, Sendable {
         }
         let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
         // A kubelet that stops a Pod itself records that only after the containers have ended.
+        let latestRecord = end.time + grace + KubeletDeadline.reportTimeout
+        // After a reboot that record is late, but the exit code still shows the signal.
+        let isEvictedLater =
+            end.exitCode < 128 && pod.status.evictedAt.map { $0 > latestRecord } == true
+        let isOutlived = containers.contains { other in
+            other.isRunning || other.end.map { $0.time > end.time + grace } == true
+        }
         let isStoppedByKubelet =
             ![.unsaid, .deadlineExceeded].contains(pod.status.statusReason.code)
-            && !containers.contains { $0.isRunning || $0.end?.time ?? .epoch > end.time + grace }
+            && !isEvictedLater && !isOutlived
         // Kubernetes may announce an eviction and then not carry it out.
         let isCut = (isDeleted || pod.status.hasFailed) && cuts.contains { $0 <= end.time }
         if let disruption, isStoppedByKubelet || isCut {

@@ -34,6 +34,8 @@ package final class PodWatch: Sendable {
     private struct State {
         /// The Pods by name; empty while they cannot be listed.
         var pods: [String: Value] = [:]
+        /// When the last list, change or bookmark arrived.
+        var heardAt: MonotonicInstant?
         var failure: PodAPI.Failure?
         /// When the copy was last read; `nil` while no task keeps it current.
         var usedAt: MonotonicInstant?
@@ -69,6 +71,11 @@ package final class PodWatch: Sendable {
     func pod(named name: String) -> Value? {
         use()
         return state.withLock { $0.pods[name] }
+    }
+
+    /// When the copy of the Pod `name` was last known to be current.
+    func lastContact(about name: String) -> MonotonicInstant? {
+        state.withLock { $0.pods[name] == nil ? nil : $0.heardAt }
     }
 
     /// Calls `wake` whenever the Pod `name` changes.
@@ -161,6 +168,7 @@ package final class PodWatch: Sendable {
             let pods = Dictionary(list.items.map { (PodState($0).name, $0) }) { $1 }
             let (former, observers) = state.withLock { state in
                 state.failure = nil
+                state.heardAt = SystemClock.monotonic
                 return (exchange(&state.pods, with: pods), state.observers)
             }
             for (name, observer) in observers where former[name] != pods[name] { observer.wake() }
@@ -175,12 +183,15 @@ package final class PodWatch: Sendable {
     }
 
     /// Applies changes until the watch ends, and returns its last version, or `nil` if Kubernetes
-    /// no longer has the changes since `start`.
+    /// no longer has the changes since `start` or has not even sent a bookmark.
     private func follow(from start: String) async throws(PodAPI.Failure) -> String? {
         var version: String? = start
+        var isSilent = true
         try await api.watch(from: start) { type, object in
             guard version != nil else { return }
             version = type == "ERROR" ? nil : object.text(at: "metadata.resourceVersion")
+            isSilent = false
+            if version != nil { state.withLock { $0.heardAt = SystemClock.monotonic } }
             guard ["ADDED", "MODIFIED", "DELETED"].contains(type) else { return }
             let name = PodState(object).name
             let observer = state.withLock { state in
@@ -189,6 +200,6 @@ package final class PodWatch: Sendable {
             }
             observer?.wake()
         }
-        return version
+        return isSilent ? nil : version
     }
 }

@@ -1,0 +1,28 @@
+// The requests that Kubernetes would refuse for now.
+
+internal import Vocabulary
+
+/// The times before which each kind of request is not sent to a namespace.
+struct PodHolds: Sendable {
+    /// Kinds are held separately, so that a busy log or a full quota delays no kill.
+    enum Kind: Hashable, Sendable {
+        case pods(method: String)
+        case logs, events
+        /// The creations with this ``PodPlan/demand``; a smaller Pod may still fit the quota.
+        case quota(demand: Value)
+    }
+
+    private var holds: [Kind: (until: MonotonicInstant, why: String)] = [:]
+
+    /// Holds `kind` for `length`, but for at most five minutes.
+    mutating func hold(_ kind: Kind, for length: Duration, why: String, at now: MonotonicInstant) {
+        let until = now + min(max(.zero, length), .seconds(300))
+        holds = holds.filter { now < $1.until }
+        holds[kind] = (max(until, holds[kind]?.until ?? until), why)
+    }
+
+    /// Why `kind` is held, if it is.
+    func reason(for kind: Kind, at now: MonotonicInstant) -> String? {
+        holds[kind].flatMap { now < $0.until ? $0.why : nil }
+    }
+}
