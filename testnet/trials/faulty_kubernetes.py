@@ -202,10 +202,12 @@ class Request(recorded.Request):
         changes, seen = self.namespace.changes, int(self.query["resourceVersion"])
         end = time.monotonic() + int(self.query["timeoutSeconds"])
         self.begin(200)
-        while self.wait(lambda: len(changes) > seen and fault != "mute", end - time.monotonic()):
-            if fault == "gone":
+        while self.wait(lambda: len(changes) > seen, end - time.monotonic()):
+            # These faults spare unscheduled Pods, so that Rota has a copy that becomes outdated.
+            is_missed = fault is not None and "nodeName" in changes[seen]["object"]["spec"]
+            if is_missed and fault == "gone":
                 return self.write(json.dumps({"type": "ERROR", "object": {"kind": "Status", "code": 410}}) + "\n", "")
-            if "labels" in changes[seen]["object"]["metadata"]:
+            if "labels" in changes[seen]["object"]["metadata"] and not is_missed:
                 line = json.dumps(changes[seen]) + "\n"
                 self.write(line[:50], line[50:])
             seen += 1
