@@ -83,8 +83,9 @@ extension NodeContext {
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }
             .map { CheckResult.fail(.settings, reasons.noUser(path, $0), fix: "useradd \($0)") }
+        let fix = rule.advice?.asReason ?? reasons.editFile(path)
         return missing + checkContainers(under: rule) + checkKubernetesCredentials(under: rule)
-            + rule.gaps.map { .warn(.settings, $0.reason(in: path), fix: reasons.editFile(path)) }
+            + rule.gaps.map { .warn(.settings, $0.reason(in: path), fix: fix) }
     }
 
     /// Reports when the tokens and certificates for Kubernetes expire, and fails shortly before.

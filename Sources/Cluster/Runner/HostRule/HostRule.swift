@@ -11,7 +11,7 @@ package struct HostRule: Equatable, Sendable {
     /// The rule's file, for messages; `nil` if there is none and this is the default rule.
     package var origin: String?
     /// The owner's custom text for refusals, which replaces the suggested fix.
-    var advice: String?
+    package internal(set) var advice: String?
     /// The users that tasks may run as; `nil` allows only the node's task user.
     package var users: [String]?
     /// The allowed programs, or folders of programs ending in `/`; `nil` allows any.

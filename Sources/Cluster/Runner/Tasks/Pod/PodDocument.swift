@@ -143,7 +143,8 @@ struct PodDocument: Equatable, Sendable {
             let reason = value.text("reason")
             code = Code(rawValue: reason)
             text = [reason, value.text("message")].filter { !$0.isEmpty }
-                .joined(separator: ": ").sanitized.truncated(to: limit)
+                .joined(separator: ": ").split(whereSeparator: \.isNewline).joined(separator: " ")
+                .sanitized.truncated(to: limit)
         }
     }
 }
