@@ -16,7 +16,9 @@ grace: 20
 
 # The beginning of all names, instead of the release's name.
 fullnameOverride: ""
-# For every object that Helm creates, and for their Pods.
+# Otherwise, names begin with RELEASE-nameOverride, unless the release's name contains it.
+nameOverride: ""
+# For every object that Helm creates, and for their Pods. The set-up Job also puts the labels on what it creates.
 commonLabels: {}
 commonAnnotations: {}
 
@@ -51,11 +53,12 @@ networkPolicy:
 
 # The values from here to `volumeMounts` apply to all of the chart's Pods. You can also set each under master, node, setUp or test.
 # There, a map is merged into the shared one, a list is appended to it, and null removes an entry.
+# A variable, volume or container replaces the shared one of the same name, and a mount replaces that of the same mountPath.
 image:
   registry: localhost
   repository: "" # rota-node for nodes, otherwise rota-master; one that begins with a host name replaces the registry too
   tag: "" # the chart's version
-  digest: ""
+  digest: "" # without a repository, that of rota-master; then set node.image.digest too
   pullPolicy: ""
   pullSecrets: [] # as in [{name: registry}]
 serviceAccount: # the test uses that of the masters
@@ -68,7 +71,7 @@ resources:
 podSecurityContext: {runAsNonRoot: true, runAsUser: 8470, fsGroup: 8470, seccompProfile: {type: RuntimeDefault}}
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 podLabels: {}
-podAnnotations: {}
+podAnnotations: {} # the shared ones are only for masters and nodes
 nodeSelector: {}
 tolerations: []
 affinity: {}
@@ -79,7 +82,7 @@ envFrom: []
 extraContainers: [] # sidecars, such as a database proxy; they start before Rota and stop after it
 initContainers: [] # these run after the sidecars have started
 volumes: [] # a volume may bring the database's authority, a kubeconfig, or /etc/odbc.ini
-volumeMounts: []
+volumeMounts: [] # the test gets neither the shared volumes nor their mounts
 
 master:
   replicas: 2

@@ -2,7 +2,8 @@
 
 {{/* Takes the context. */}}
 {{- define "rota.name" -}}
-{{ .Values.fullnameOverride | default .Release.Name }}
+{{- $suffix := .Values.nameOverride | default "" -}}
+{{ .Values.fullnameOverride | default (contains $suffix .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $suffix)) }}
 {{- end }}
 
 {{/* Takes the context. The address of the masters' Service, which Kubernetes fills in. */}}
@@ -44,7 +45,24 @@ saveKeys: {resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 100m, m
 {{- $hasDefaults := and (hasKey $given "saveKeys") (hasKey $given "storeSecretKey") (hasKey $given "rbac") }}
 {{- $values := $hasDefaults | ternary dict (include "rota.newDefaults" . | fromYaml) }}
 {{- include "rota.merge" (list $values $given) }}
-{{- include "rota.merge" (list $values (index $given (last . | replace "set-up" "setUp"))) }}
+{{- /* These values reach the same Pods as in 0.3.0. An annotation may inject a sidecar, and a volume may be tied to one machine. */}}
+{{- range index (dict "set-up" (list "podAnnotations") "test" (list "podAnnotations" "volumes" "volumeMounts")) (last .) }}
+  {{- $_ := unset $values . }}
+{{- end }}
+{{- $own := index $given (last . | replace "set-up" "setUp") | default dict }}
+{{- range $key, $id := dict "env" "name" "volumes" "name" "volumeMounts" "mountPath" "extraContainers" "name" "initContainers" "name" }}
+  {{- if and (get $values $key) (get $own $key) }}
+    {{- /* A replacement keeps the position, because a variable can refer only to earlier ones. */}}
+    {{- $entries := list }}
+    {{- range $entry := get $values $key }}
+      {{- range get $own $key }}{{ if eq (get . $id) (get $entry $id) }}{{ $entry = . }}{{ end }}{{ end }}
+      {{- $entries = append $entries $entry }}
+    {{- end }}
+    {{- $_ := set $values $key (concat $entries (get $own $key) | uniq) }}
+    {{- $own = omit $own $key }}
+  {{- end }}
+{{- end }}
+{{- include "rota.merge" (list $values $own) }}
 {{- toJson $values }}
 {{- end }}
 

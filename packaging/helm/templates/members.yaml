@@ -91,6 +91,10 @@ volumes:
   {{- end }}
 {{- end }}
 
+{{- if and .Values.image.digest (not .Values.image.repository) (not (.Values.node.image).digest) }}
+{{- fail "image.digest cannot match both rota-master and rota-node. Also set node.image.digest, or name one image in image.repository." }}
+{{- end }}
+
 {{- range $role, $port := dict "master" 8470 "node" 8471 }}
 {{- $metadata := include "rota.metadata" (list $ $role) }}
 {{- $selector := include "rota.selector" (list $ $role) }}

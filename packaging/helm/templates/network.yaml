@@ -3,10 +3,12 @@
 {{- $selector := include "rota.selector" (list $ $role) }}
 {{- $service := (index $.Values $role).service | default dict }}
 {{- $serviceName := eq $role "master" | ternary $name (printf "%s-node" $name) }}
+{{- /* Argo CD rewrites app.kubernetes.io/instance on a Service, so the ServiceMonitor selects by another label. */}}
+{{- $serviceLabel := dict "rota/service" $serviceName }}
 ---
 apiVersion: v1
 kind: Service
-metadata: {{ include "rota.metadata" (list $ $role $service (dict "name" $serviceName)) }}
+metadata: {{ include "rota.metadata" (list $ $role $service (dict "name" $serviceName "labels" $serviceLabel)) }}
 spec:
   type: {{ $service.type | default (eq $role "master" | ternary $.Values.serviceType "ClusterIP") }}
   selector: {{ $selector }}
@@ -21,7 +23,7 @@ kind: ServiceMonitor
 metadata: {{ include "rota.metadata" (list $ $role $monitor) }}
 spec:
   jobLabel: app.kubernetes.io/name
-  selector: {matchLabels: {{ $selector }}}
+  selector: {matchLabels: {{ toJson $serviceLabel }}}
   endpoints:
     - port: https
       scheme: https

@@ -36,6 +36,9 @@ kind: ServiceAccount
 metadata: {{ include "rota.metadata" (list $ $role $values.serviceAccount (dict "name" $account) $hook) }}
 {{- end }}
 {{- if $values.rbac.create }}
+{{- if and (ne $role "node") (eq $account (include "rota.account" (list $ "node"))) }}
+{{- fail (printf "Nodes could read the authority's key with %s, the ServiceAccount of the %s Pods. Set another node.serviceAccount.name." $account $role) }}
+{{- end }}
 {{- range eq $role "node" | ternary (uniq $forPods) (list $hook) }}
 {{- $metadata := include "rota.metadata" (list $ $role .) }}
 ---

@@ -8,6 +8,9 @@ annotations:
 {{- define "rota.setUp" }}
 {{- $top := first . }}
 {{- $values := include "rota.values" . | fromJson }}
+{{- /* Only commonLabels: Argo CD would prune a Secret that has the label of the instance. */}}
+{{- $labels := (include "rota.metadata" . | fromJson).labels }}
+{{- range include "rota.selector" . | fromJson | keys }}{{ $labels = omit $labels . }}{{ end }}
 serviceAccountName: {{ include "rota.account" . }}
 automountServiceAccountToken: true
 # A Pod with an injected sidecar never fails, so the Job would not replace it.
@@ -15,6 +18,7 @@ restartPolicy: OnFailure
 containers:
   - name: set-up
     args: [bash, -c, {{ print ($top.Files.Get "api") ($top.Files.Get "set-up") | toJson }}, set-up, {{ include "rota.name" $top }}]
+    env: [{name: COMMON_LABELS, value: {{ toJson $labels | quote }}}]
     volumeMounts:
       - {name: store, mountPath: /etc/rota}
       - {name: scratch, mountPath: /tmp}
@@ -32,6 +36,7 @@ spec:
   completionMode: Indexed
   completions: 1
   parallelism: 1
-  # At this limit, after about a day, Kubernetes deletes the Pod with its log.
+  # Argo CD waits until the Job ends. At either limit, Kubernetes deletes the Pod with its log; the deadline comes first.
+  activeDeadlineSeconds: 900
   backoffLimit: 300
   template: {{- include "rota.pod" (list . "set-up" "rota.setUp") | nindent 4 }}

@@ -26,6 +26,7 @@ PODS = {
 }
 MASTER, NODE, SET_UP, TEST = PODS.values()
 MAIN = "spec.containers.0"
+NOT_SHARED = {"setUp": ["podAnnotations"], "test": ["podAnnotations", "volumes", "volumeMounts"]}
 SAME = object()
 MAP, LIST = {"a": "b"}, [{"name": "own"}]
 
@@ -62,6 +63,8 @@ OTHER_VALUES: list[tuple[str, Any, str, Any]] = [
     ("hostRule", ["database a", "cluster b kubeconfig /b"], RULE, {"host.rule": ["database a", "cluster b kubeconfig /b"]}),
     ("grace", 5, f"{NODE}.{MAIN}.args", ["--grace=5s"]),
     ("fullnameOverride", "a-b", f"StatefulSet/a-b-master.spec.template.{MAIN}.args", ["--tls-name=$(A_B_SERVICE_HOST)"]),
+    ("nameOverride", "cron", "Service/r-cron", {}),
+    ("commonLabels", {"a": 1}, f"{SET_UP}.{MAIN}.env", [{"name": "COMMON_LABELS", "value": '{"a":"1"}'}]),
     ("commonLabels", MAP, f"{NODE}.metadata.labels", SAME),
     ("commonAnnotations", MAP, "Job/r-set-up.metadata.annotations", MAP | {"helm.sh/hook": "pre-install,pre-upgrade"}),
     ("rbac.create", False, "Role/r-master", None),
@@ -100,6 +103,7 @@ OTHER_VALUES: list[tuple[str, Any, str, Any]] = [
 ]
 
 
+@functools.cache
 def helm(*words: str | Path, given: str = "") -> subprocess.CompletedProcess[str]:
     return subprocess.run([conda_tools.find("helm", "kubernetes-helm"), "-n", "rota", *words], input=given, text=True, capture_output=True)
 
@@ -136,12 +140,24 @@ def test_a_value_reaches_the_pods_that_it_is_set_for(prefix: str) -> None:
     for role, pod in PODS.items():
         for name, value, place, wanted in POD_VALUES:
             has_arrived = contains(at(chart, f"{pod}.{place}"), value if wanted is SAME else wanted)
-            assert has_arrived == (prefix in ("", f"{role}.")), f"{name} of {role}"
+            assert has_arrived == (prefix == f"{role}." if prefix else name not in NOT_SHARED.get(role, [])), f"{name} of {role}"
 
 
-@pytest.mark.parametrize("name, value, place, wanted", OTHER_VALUES, ids=[row[0] for row in OTHER_VALUES])
-def test_another_value_arrives(name: str, value: Any, place: str, wanted: Any) -> None:
-    assert contains(at(render(ENABLED | {name: value}), place), value if wanted is SAME else wanted)
+def test_the_other_values_arrive() -> None:
+    # Values that add to a list or a map do not affect one another, so they share one call of Helm.
+    together = {name: value for name, value, _, _ in OTHER_VALUES if isinstance(value, (list, dict)) and not name.startswith("common")}
+    for name, value, place, wanted in OTHER_VALUES:
+        chart = render(ENABLED | (together if name in together else {}) | {name: value})
+        assert contains(at(chart, place), value if wanted is SAME else wanted), f"{name} at {place}"
+
+
+def test_argo_cd_neither_waits_for_a_day_nor_hides_the_services() -> None:
+    chart = render(ENABLED)
+    assert at(chart, "Job/r-set-up.spec.activeDeadlineSeconds") == 900
+    labels = {name: at(chart, f"Service/{name}.metadata.labels") | {"app.kubernetes.io/instance": "app"} for name in ("r", "r-node")}
+    for role, service in ("master", "r"), ("node", "r-node"):
+        selector = at(chart, f"ServiceMonitor/r-{role}.spec.selector.matchLabels")
+        assert [name for name in labels if contains(labels[name], selector)] == [service]
 
 
 def test_the_tables_have_every_value_of_the_schema() -> None:
@@ -164,15 +180,23 @@ def test_no_pod_needs_the_folder_that_only_the_user_of_the_image_may_enter() -> 
     assert all(contains(at(chart, f"{pod}.{MAIN}.volumeMounts"), [{"mountPath": "/etc/rota"}]) for pod in PODS.values())
 
 
-def test_the_list_of_a_role_follows_the_shared_one() -> None:
-    assert at(render({"env": LIST, "node.env": [MAP]}), f"{NODE}.{MAIN}.env") == [*LIST, MAP]
+def test_the_entries_of_a_role_replace_or_follow_the_shared_ones() -> None:
+    lists = [(MAIN, "env", "name"), ("spec", "volumes", "name"), (MAIN, "volumeMounts", "mountPath")]
+    shared = {name: [{key: "a", "old": 1}, {key: "b"}] for _, name, key in lists}
+    chart = render(shared | {f"node.{name}": [{key: "c"}, {key: "a"}] for _, name, key in lists})
+    for place, name, key in lists:
+        assert at(chart, f"{NODE}.{place}.{name}")[-3:] == [{key: each} for each in "abc"]
+        assert at(chart, f"{SET_UP}.{place}.{name}")[-2:] == shared[name]
 
 
 @pytest.mark.parametrize("setting, complaint", [
     ("node.afinity.a=b", "afinity"),
     ("ingress.enabled=true", "ingress.hosts"),
     ("serviceMonitor.enabled=true", "serviceMonitor.tokenSecret"),
-    ("serviceAccount.name=own", "created twice"),
+    ("serviceAccount.name=own,rbac.create=false", "created twice"),
+    ("serviceAccount.name=own,serviceAccount.create=false", "of the master Pods"),
+    ("node.serviceAccount.name=own,setUp.serviceAccount.name=own,serviceAccount.create=false", "of the set-up Pods"),
+    ("image.digest=sha256:0", "node.image.digest"),
     (r"podLabels.app\.kubernetes\.io/name=own", "Use another label"),
 ])
 def test_a_mistake_is_refused(setting: str, complaint: str) -> None:
@@ -191,31 +215,81 @@ def test_the_values_of_0_3_0_keep_their_effect(tmp_path: Path) -> None:
         if not name.endswith(("-set-up", "-test")):
             assert contains(new[name], before), name
             assert at(new[name], "spec.selector") == at(before, "spec.selector"), f"the selector of {name} must never change"
+    for pod in PODS.values():
+        for place in "metadata.annotations.a", "spec.imagePullSecrets", "spec.nodeSelector", "spec.tolerations":
+            assert at(new, f"{pod}.{place}") == at(old, f"{pod}.{place}"), f"{pod}.{place}"
+        for place in f"{pod}.spec.volumes", f"{pod}.{MAIN}.volumeMounts":
+            assert contains(at(new, place), LIST) == contains(at(old, place), LIST), place
     # With --reuse-values, Helm takes the defaults of the installed chart.
     reused = copytree(CHART, tmp_path / "rota")
     (reused / "values.yaml").write_text(helm("show", "values", OLD_CHART).stdout)
     assert render(values, reused) == new
 
 
-@pytest.mark.parametrize("stored, is_replaced", [
-    ("FIRST-KEY", True),
-    ("cluster a\nversion 9", True),
-    ("cluster a\nversion 10", False),
-    ("cluster a\nversion 11", False),
-    ("cluster b\nversion 1", False),
+def run_script(name: str, stand_ins: str, folder: Path, *words: str) -> str:
+    """Runs one of the chart's scripts with some commands replaced, and returns what it logs as errors."""
+    script = "\n".join([(CHART / "api").read_text(), 'cd "$TMPDIR"', stand_ins, (CHART / name).read_text()])
+    variables = {"PATH": "/usr/bin", "TMPDIR": str(folder), "KUBERNETES_SERVICE_HOST": "unused", "COMMON_LABELS": json.dumps(MAP)}
+    done = subprocess.run(["bash", "-c", script, name, *words], env=variables, text=True, capture_output=True, timeout=60)
+    assert done.returncode == 0, done.stderr
+    return done.stderr
+
+
+def test_the_set_up_labels_what_it_creates(tmp_path: Path) -> None:
+    stand_ins = """rota-master() { mkdir -p keys; }
+        request() { : >answer; status=404; [ "$1" = POST ] && echo "$3" >>created; }"""
+    run_script("set-up", stand_ins, tmp_path, "r")
+    assert [json.loads(line)["metadata"]["labels"] for line in (tmp_path / "created").read_text().splitlines()] == [MAP] * 3
+
+
+RING, OLDER = "cluster a\nversion 10\nkey 2 SECOND 0", "cluster a\nversion 9\nkey 1 FIRST 0"
+
+
+def secret(keys: str) -> dict[str, Any]:
+    return {"metadata": {"resourceVersion": "7"}, "data": {"cluster.key": base64.b64encode(f"{keys}\n".encode()).decode()}}
+
+
+@pytest.mark.parametrize("ending", ["kill $$", "((second < 65)) || exit 0"], ids=["when stopped", "within a minute"])
+@pytest.mark.parametrize("at_start, file_from, later, is_replaced", [
+    ("FIRST", 1, "FIRST", True),
+    ("FIRST", 1, "FOREIGN", False),
+    ("FOREIGN", 0, "FOREIGN", False),
+    ("FIRST", None, OLDER, False),
+    (OLDER, 1, "FIRST", True),
+    (RING, 0, OLDER, True),
+    (RING, None, OLDER, True),
+    (RING, None, "SECOND", True),
+    (RING, None, "FOREIGN", False),
+    (RING, None, "", True),
+    (RING, 0, RING, False),
+    (RING, 0, "cluster a\nversion 11", False),
+    (RING, 0, "cluster b\nversion 1", False),
 ])
-def test_the_sidecar_saves_only_newer_keys_even_while_it_is_stopped(stored: str, is_replaced: bool, tmp_path: Path) -> None:
-    keys = b"cluster a\nversion 10\n"
-    (tmp_path / "keys").write_bytes(keys)
-
-    def secret(content: bytes) -> dict[str, Any]:
-        return {"metadata": {"resourceVersion": "7"}, "data": {"cluster.key": base64.b64encode(content).decode()}}
-
-    (tmp_path / "answer").write_text(json.dumps(secret(stored.encode())))
+def test_the_sidecar_replaces_only_older_keys_of_its_cluster(
+    at_start: str, file_from: int | None, later: str, is_replaced: bool, ending: str, tmp_path: Path
+) -> None:
+    """The Secret changes after one simulated second. The master's file has RING from the second `file_from` on."""
+    (tmp_path / f"keys-{file_from}").write_text(RING)
+    for second, keys in enumerate([at_start, later]):
+        (tmp_path / f"secret-{second}").write_text(json.dumps(secret(keys)))
     # The first two patches fail.
-    stand_in = """cd "$TMPDIR"; tries=0; sleep() { :; }
-        request() { kill $$; [ "$1" = GET ] || { ((++tries > 2)) && echo "$3" >patch; }; }\n"""
-    script = (CHART / "api").read_text() + stand_in + (CHART / "save-keys").read_text()
-    variables = {"PATH": "/usr/bin", "TMPDIR": str(tmp_path), "KUBERNETES_SERVICE_HOST": "unused"}
-    subprocess.run(["bash", "-c", script, "save-keys", "r-keys", "keys"], env=variables, check=True, timeout=60)
-    assert [json.loads(path.read_text()) for path in tmp_path.glob("patch")] == [secret(keys)] * is_replaced
+    stand_ins = """second=0 tries=0
+        change() { for name in keys secret; do [ ! -e $name-$second ] || mv $name-$second $name; done; }
+        request() {
+            case "$1 $2" in
+                GET*) cp secret answer ;;
+                *dryRun=All) ;;
+                *) ((++tries > 2)) && echo "$3" | tee -a patch >secret ;;
+            esac
+        }
+        change
+        sleep() { ((++second)); change; """ + ending + "; }"
+    run_script("save-keys", stand_ins, tmp_path, "r-keys", "keys")
+    assert [json.loads(path.read_text()) for path in tmp_path.glob("patch")] == [secret(RING)] * is_replaced
+
+
+@pytest.mark.parametrize("allowed, warnings", [("*", 0), ("GET", 1), ("NOTHING", 0)])
+def test_the_sidecar_reports_a_refused_trial_and_stops_if_nothing_is_unsaved(allowed: str, warnings: int, tmp_path: Path) -> None:
+    (tmp_path / "answer").write_text(json.dumps(secret(RING)))
+    stand_ins = f"sleep() {{ kill $$; }}; request() {{ [[ $1 == {allowed} ]]; }}"
+    assert run_script("save-keys", stand_ins, tmp_path, "r-keys", "keys").count("Allow the masters to patch it") == warnings
