@@ -31,25 +31,17 @@ jobs:
           name: dist
           path: dist
 
-  publish:
+  draft:
     needs: [ci, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write
-      packages: write
     steps:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
           name: dist
           path: dist
-      - name: Push the images and the chart to this repository's registry
-        env:
-          TOKEN: ${{ github.token }}
-        run: |
-          skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-          packaging/push "${GITHUB_REF_NAME#v}"
       - name: Create a draft of the release, with its section of the changelog
         env:
           GH_TOKEN: ${{ github.token }}

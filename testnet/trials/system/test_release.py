@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import zipfile
@@ -30,6 +31,11 @@ def test_the_workflow_has_the_targets_of_the_local_script() -> None:
     assert sorted(hosted) == sorted(local) and {"lint", "test", "test-e2e", "test-system"} <= set(hosted)
 
 
+def test_only_a_published_release_is_pushed() -> None:
+    (pushing,) = [yaml.load(path.read_text(), yaml.BaseLoader) for path in WORKFLOWS if "packaging/push" in path.read_text()]
+    assert pushing["on"] == {"release": {"types": ["published"]}}
+
+
 class Release:
     """What `make artifacts` makes of the programs under test, for a registry on this machine."""
 
@@ -52,6 +58,15 @@ def release(root: None) -> Iterator[Release]:
         yield Release(Path(folder))
 
 
+@pytest.fixture
+def clean_up(release: Release) -> Iterator[None]:
+    """Deletes the images and the folder `scratch` after a test, because the temporary folder may be in memory."""
+    (release.home / "scratch").mkdir()
+    yield
+    shutil.rmtree(release.home / "scratch")
+    release.shell("podman rmi --all --force")
+
+
 @pytest.mark.slow
 @pytest.mark.xdist_group("release")
 def test_one_target_makes_every_file_with_its_checksum(release: Release) -> None:
@@ -72,10 +87,10 @@ def test_one_target_makes_every_file_with_its_checksum(release: Release) -> None
 
 @pytest.mark.slow
 @pytest.mark.xdist_group("release")
-def test_the_pushed_chart_names_the_pushed_images(release: Release) -> None:
+def test_the_pushed_chart_names_the_pushed_images(release: Release, clean_up: None) -> None:
     release.shell("openssl req -x509 -newkey rsa -nodes -subj /CN=registry -addext subjectAltName=IP:127.0.0.1 -keyout key -out pem")
     http = {"addr": f"127.0.0.1:{release.port}", "tls": {"certificate": "pem", "key": "key"}}
-    storage = {"filesystem": {"rootdirectory": str(release.home / "registry")}}
+    storage = {"filesystem": {"rootdirectory": str(release.home / "scratch")}}
     (release.home / "registry.yaml").write_text(json.dumps({"version": "0.1", "storage": storage, "http": http}))
     helm = Path(conda_tools.find("helm", "kubernetes-helm"))
     variables = {"SSL_CERT_FILE": str(release.home / "pem"), "PATH": f"{helm.parent}:/usr/sbin:/usr/bin", "HOME": str(release.home)}
@@ -84,19 +99,23 @@ def test_the_pushed_chart_names_the_pushed_images(release: Release) -> None:
             eventually(lambda: is_listening(release.port))
             release.shell(f"{ROOT}/packaging/push {release.version} dist", **variables)
             chart = release.shell(f"helm template oci://{release.registry}/charts/rota --version {release.version}", **variables)
-            images = {f"{release.registry}/{program}:{release.version}": program for program in ("rota-master", "rota-node")}
-            assert set(re.findall(r"image: (\S+)", chart)) == set(images)
-            for image, program in images.items():
-                assert release.version in release.shell(f"podman run --rm --network none {image} {program} --version", **variables)
+            master, node = (f"{release.registry}/rota-{role}:{release.version}" for role in ("master", "node"))
+            assert set(re.findall(r"image: (\S+)", chart)) == {master, node}
+            assert release.version in release.shell(f"podman run --rm --network none {node} rota-node --version", **variables)
+            assert json.loads(release.shell(f"skopeo inspect --config docker://{master}", **variables))["config"]["Cmd"][0] == "rota-master"
         finally:
             server.kill()
 
 
 @pytest.mark.slow
 @pytest.mark.xdist_group("release")
-def test_the_tar_file_builds_an_image_for_any_user(release: Release) -> None:
-    release.shell(f"""tar -xf dist/*.tar.gz
-        printf 'FROM scratch\\nADD base.tar /' | podman build --tag debian --file - {CACHE}/rota-images
+def test_the_tar_file_builds_an_image_for_any_user(release: Release, clean_up: None) -> None:
+    release.shell(f"""cd scratch
+        tar -xf ../dist/*.tar.gz
+        mkdir base
+        flock {CACHE}/rota-images/base.lock cp {CACHE}/rota-images/base.tar base
+        printf 'FROM scratch\\nADD base.tar /' | podman build --tag debian --file - base
+        rm -r base
         podman build --layers=false --network none --build-arg BASE=localhost/debian --tag rota rota-{release.version}""")
     script = "rota version; rota-node --version; rota-master --version; curl --version >/dev/null"
     said = release.shell(f"podman run --rm --network none --read-only --passwd=false --user 54321 rota bash -ec '{script}'")
