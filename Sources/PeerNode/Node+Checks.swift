@@ -93,7 +93,10 @@ extension NodeContext {
         let clusters = Dictionary(rule.podSites.map { ($0.cluster, $1) }) { $1 }
         return clusters.sorted { $0.key < $1.key }.compactMap { name, cluster in
             guard let lifetime = cluster.credentialLifetime else { return nil }
-            let expiry = reasons.kubernetesCredentialExpires(name, lifetime.end)
+            let expiry =
+                lifetime.end <= SystemClock.wall
+                ? reasons.kubernetesCredentialExpired(name, lifetime.end)
+                : reasons.kubernetesCredentialExpires(name, lifetime.end)
             return lifetime.needsRenewal(at: SystemClock.wall)
                 ? .fail(.settings, expiry, fix: reasons.renewKubernetesCredential())
                 : .ok(.settings, expiry.text)

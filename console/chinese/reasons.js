@@ -114,6 +114,7 @@ export default {
   'check-rule-broken': '此处所有运行都会失败：{error}',
   'check-edit-file': '编辑 {path}',
   'check-kubernetes-credential-expires': 'Kubernetes 集群 {cluster} 的令牌或证书有效期至 {time}',
+  'check-kubernetes-credential-expired': 'Kubernetes 集群 {cluster} 的令牌或证书已于 {time} 过期',
   'check-renew-kubernetes-credential': '请在主机规则的 cluster 行所指的文件中更新它，无需重启',
   'check-no-user': '{path}：用户 {user} 不存在',
   'check-runner-silent': '其 runner 没有响应',

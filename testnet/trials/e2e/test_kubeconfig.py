@@ -75,6 +75,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
         "issuer": plugin("true", clientCertificateData=certificate, clientKeyData=key),
     }
     failing = {"broken": plugin("echo please sign in >&2; exit 1"), "empty": plugin("true"), "other": {"token": "good", "as": "admin"}}
+    failing["keyless"] = {"client-certificate": "k.pem"}
     users = working | failing
     config = {
         "clusters": [{"name": "k", "cluster": {"server": server, "certificate-authority": "k.pem"}}],
@@ -92,6 +93,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
         return json.loads(cluster.rota("doctor", "-o", "json", codes=range(9)))["items"]
 
     errors = ["has failed: please sign in", "printed no ExecCredential", "sets as for the user other", 'has no context "typo"']
+    errors.append("needs both a client-certificate and a client-key")
     for text in [f"{name}/shop is reachable" for name in working] + errors:
         eventually(lambda: any(text in finding["detail"] for finding in findings()), what=text)
     expiries = [finding for finding in findings() if "for the Kubernetes cluster" in finding["detail"]]

@@ -110,6 +110,7 @@ class Case:
         begin = time.monotonic() + 30
         self.until(lambda: time.monotonic() > begin + 60, "a minute is measured")
         requests = [kind for at, kind in self.space.requests if begin <= at < begin + 60]
+        print(f"{self.name}: {len(requests)} requests in a minute")
         assert len(requests) < 60, requests
 
     def is_kept(self) -> None:
@@ -314,6 +315,7 @@ def preempted(case: Case) -> None:
     condition = {"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler", "lastTransitionTime": stamp()}
     case.change(status={"conditions": [condition]}, metadata={"deletionTimestamp": stamp(1), "deletionGracePeriodSeconds": 1})
     case.ends("lost", reason="PreemptionByScheduler")
+    case.logs("Kubernetes has ended the Pod: PreemptionByScheduler")
     case.is_removed()
     assert case.space.starts == 1
 

@@ -134,7 +134,11 @@ package final class CheckReasons: Catalogue {
     package let editFile = Sentence<String>("check-edit-file", "edit {path}")
     package let kubernetesCredentialExpires = Sentence<String, Instant>(
         "check-kubernetes-credential-expires",
-        "the token or certificate for the Kubernetes cluster {cluster} is valid until {time}"
+        "the token or certificate for the Kubernetes cluster {cluster} expires at {time}"
+    )
+    package let kubernetesCredentialExpired = Sentence<String, Instant>(
+        "check-kubernetes-credential-expired",
+        "the token or certificate for the Kubernetes cluster {cluster} expired at {time}"
     )
     package let renewKubernetesCredential = PlainSentence(
         "check-renew-kubernetes-credential",

@@ -17,7 +17,9 @@ extension PodAPI {
             return found.sorted { $0.0 < $1.0 }.flatMap(\.1)
         }
         let warnings = (await events ?? []).map { PodDocument.StatusReason($0).text }
+        let cause = pod.disruption.map { ["Kubernetes has ended the Pod: " + $0] } ?? []
         return containers + warnings.filter { !$0.isEmpty }.suffix(5).map { "warning: " + $0 }
+            + cause
     }
 
     private func evidence(of container: PodDocument.Container, in pod: PodState) async -> [String] {

@@ -181,7 +181,10 @@ package final class PodAPI: Sendable {
         let annotations = pod.annotations.with([PodLabel.keptUntil: .of(end)])
         let mark: Value = ["op": "add", "path": "/metadata/annotations", "value": annotations]
         let steps = [mark] + (pod.isFinished ? [] : [Self.expiry]) + finalizerRemoval(from: pod)
-        _ = try await patch(pod.name, pod.uid, steps).document()
+        do { _ = try await patch(pod.name, pod.uid, steps).document() } catch {
+            // Another node may have kept it meanwhile, or only the response may have been lost.
+            guard try await self.pod(named: pod.name).keptUntil != nil else { throw error }
+        }
     }
 
     func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodResponse {

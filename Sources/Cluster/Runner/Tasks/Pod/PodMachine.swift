@@ -390,7 +390,7 @@ struct PodMachine: Sendable {
         return """
             its Pod \(cause), but the machine \(pod.machine) has not reported that it stopped. If \
             that machine is gone, abandon the run: kubectl delete pod \(pod.name) -n \
-            \(pod.namespace) --force
+            \(pod.namespace) --force, or kill the run twice, 30 seconds apart
             """
     }
 

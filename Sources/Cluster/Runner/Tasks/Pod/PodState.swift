@@ -201,7 +201,7 @@ package struct PodState: Equatable, Sendable {
     }
 
     /// Why something other than Rota ended the Pod.
-    private var disruption: String? {
+    var disruption: String? {
         let causes = [pod.status.statusReason.text, pod.status.eviction?.text ?? ""]
         return causes.first { !$0.isEmpty } ?? (isDeleted ? "it was deleted" : nil)
     }

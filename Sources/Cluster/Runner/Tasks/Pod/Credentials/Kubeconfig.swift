@@ -48,6 +48,9 @@ struct Kubeconfig {
         access.identity.authorityText = try pem("certificate-authority", of: cluster)
         access.identity.certificateText = try pem("client-certificate", of: user)
         access.identity.keyText = try pem("client-key", of: user)
+        guard (access.identity.certificateText == nil) == (access.identity.keyText == nil) else {
+            throw error("needs both a client-certificate and a client-key, or neither")
+        }
         access.token = text("token", of: user)
         if let file = text("tokenFile", of: user) { try access.readToken(from: absolute(file)) }
         if let exec = user["exec"], let command = text("command", of: exec) {

@@ -22,6 +22,11 @@ package enum KubernetesCluster: Hashable, Sendable {
         )
     }
 
+    /// The kubeconfig, if the cluster's address and credentials come from one.
+    package var kubeconfigPath: String? {
+        if case .kubeconfig(let path, _) = self { path } else { nil }
+    }
+
     /// Returns an authenticated request for `path`, which has no leading slash.
     func request(_ method: String, _ path: String) async throws(CredentialError) -> HTTPCall {
         var access = try readAccess()
