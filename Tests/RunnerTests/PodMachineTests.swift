@@ -346,7 +346,7 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
         for _ in 1...3 { run.hear(.done(deleted(pod)), after: 60) }
         #expect(run.waits.last?.contains("\(words), but the machine machine") == true)
-        #expect(run.waits.last?.hasSuffix(" -n shop --force") == true)
+        #expect(run.waits.last?.contains(" -n shop --force, or kill the run twice") == true)
         #expect(run.ending == nil)
         run.hear(.done(deleted(pod, grace: 0)))
         #expect(run.ending == .vanished)

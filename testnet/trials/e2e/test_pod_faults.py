@@ -294,6 +294,19 @@ def crashed_sidecar(case: Case) -> None:
     assert "rota/kept-until" in str(case.space.changes[-1])
 
 
+def kept_twice(case: Case) -> None:
+    """A change that seems to fail, as when another node was first, does not cost a Pod whose sidecar still runs."""
+    case.space.faults["finalizer"] = "lose"
+    case.start("work", {"keep_failed": "1h"})
+    case.space.is_silent = True
+    ended = {"name": "main", "state": {"terminated": {"exitCode": 1, "finishedAt": stamp()}}}
+    case.change(status={"phase": "Unknown", "containerStatuses": [ended]})
+    case.is_kept()
+    kept = case.space.times("finalizer")[0]
+    case.until(lambda: any(at > kept for at in case.space.times("read") + case.space.times("delete")), "the cleanup reacts")
+    assert not case.space.times("delete")
+
+
 def termination_message(case: Case) -> None:
     case.start("fail", node_loss="retry(1)")
     case.ends("failed")
@@ -339,7 +352,7 @@ def hundred(act: str, faults: dict[str, str], case: Case) -> None:
 
 
 STORIES = [dropped_labels, dropped_marks, late_log, dead_machine, second_kill, refused_kill, crashed_sidecar, termination_message]
-STORIES += [missing_volume, rejected, preempted, throttled, throttled_log, killed_creation, replaced_unread, full_quota]
+STORIES += [missing_volume, rejected, preempted, throttled, throttled_log, killed_creation, replaced_unread, full_quota, kept_twice]
 DRAINED: dict[str, Callable[[Case], None]] = {
     "dropped-gate": dropped_gate,
     **{f"drained-{fault}": partial(drained_creation, fault) for fault in ("late", "fail", "webhook")},
