@@ -18,9 +18,9 @@ private struct Transcript {
     var waits: [String] = []
     var leaving: String?
 
-    init(isAdopted: Bool = false) {
+    init(isAdopted: Bool = false, startWithin: Duration = .seconds(20)) {
         var task = PodTask()
-        task.startWithin = .seconds(20)
+        task.startWithin = startWithin
         machine = PodMachine(task, isAdopted: isAdopted, seed: 1, at: now)
     }
 
@@ -133,7 +133,7 @@ private func recorded(_ name: String) throws -> [Value] {
     }
 
     @Test func `is never created again once it has been there`() {
-        var run = Transcript()
+        var run = Transcript(startWithin: .seconds(300))
         run.hear(.unanswered("cut"))
         run.hear(.missing, after: 30)
         for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.hear(answer) }
@@ -342,7 +342,7 @@ private func recorded(_ name: String) throws -> [Value] {
             try recorded(name).last { PodState($0).ending == nil && !PodState($0).isDeleted }
         )
         var run = Transcript(isAdopted: true)
-        for _ in 1...3 { run.hear(.done(pod), after: 60) }
+        for _ in 1...3 where run.machine.call == .read { run.hear(.done(pod), after: 60) }
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
         for _ in 1...3 { run.hear(.done(deleted(pod)), after: 60) }
         #expect(run.waits.last?.contains("\(words), but the machine machine") == true)

@@ -269,7 +269,7 @@ export default {
     '何时拉取镜像：节点上没有时、每次运行前，或从不。',
   'Whether an init program is process 1. Turn it off if the image brings its own.': '是否由 init 程序充当 1 号进程。镜像自带时请关闭。',
   'The user id that the task runs under in the container, and that owns its mounts.': '任务在容器内使用的用户 ID，挂载的文件也归它所有。',
-  'The size of `/dev/shm`. By default, 64 MB.': '`/dev/shm` 的大小，默认为 64 MB。',
+  'The size of /dev/shm. By default, 64 MB.': '/dev/shm 的大小，默认为 64 MB。',
   "The user name for the image's registry.": '镜像仓库的用户名。',
   "A reference to the secret with the password for the image's registry.": '对保存镜像仓库密码的密钥的引用。',
   'How long a pull may take.': '拉取镜像的最长时间。',
