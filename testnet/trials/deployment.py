@@ -4,6 +4,7 @@ import contextlib
 import os
 import subprocess
 import sys
+import threading
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime
@@ -35,6 +36,8 @@ class Deployment:
         self.cluster, self.folder = cluster, cluster.folder
         self.nodes = [cluster.url_of(path.name) for path in sorted(cluster.folder.glob("n[0-9]"))]
         self.processes: list[Process] = []
+        self.known_events: list[Event] = []
+        self.journal_offset, self.journal_lock = 0, threading.Lock()
         self.apps: dict[str, tuple[list[str], dict[str, str]]] = {}
 
     def balancer(self) -> str:
@@ -74,8 +77,13 @@ class Deployment:
         (self.folder / "send-timers").unlink()
 
     def events(self, *kinds: str) -> list[Event]:
-        rows = [line.replace("@", " ").split() for line in (self.folder / "journal").read_text().split("\n")[:-1]]
-        return [Event(kind, job, subject, int(pid), float(time)) for kind, job, subject, pid, time in rows if kind in kinds or not kinds]
+        with self.journal_lock, open(self.folder / "journal", "rb") as journal:
+            journal.seek(self.journal_offset)
+            for line in journal.read().split(b"\n")[:-1]:
+                self.journal_offset += len(line) + 1
+                kind, job, subject, pid, time = line.decode().replace("@", " ").split()
+                self.known_events.append(Event(kind, job, subject, int(pid), float(time)))
+            return [event for event in self.known_events if event.kind in kinds or not kinds]
 
     def histories(self) -> dict[tuple[str, str], list[str]]:
         """What the handlers of each timer and scheduled time have done, in order."""
