@@ -18,7 +18,7 @@ enum PodResponse: Equatable, Sendable {
     /// The request may have taken effect, or may do so later.
     case unanswered(String)
 
-    /// Kubernetes gives these failures no code of their own. Admission precedes any change.
+    /// The texts of admission failures, which precede any change and have no code of their own.
     fileprivate static let quotaFailure = "exceeded quota"
     private static let admissionFailures = [
         "Internal error occurred: failed calling webhook", "admission webhook ",

@@ -4,7 +4,7 @@ internal import HTTPClient
 internal import Platform
 internal import Vocabulary
 
-/// A `cluster` line of the host rule. Its files are read for each request, so they can be renewed.
+/// A `cluster` line of the host rule, whose files are read again for each request.
 package enum KubernetesCluster: Hashable, Sendable {
     case token(address: String, authorityFile: String, tokenFile: String)
     /// A `context` of `nil` means the file's current context.
