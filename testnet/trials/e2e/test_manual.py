@@ -160,6 +160,9 @@ def test_manifests() -> None:
                 file = cluster.folder / "block.yaml"
                 file.write_text(text)
                 tenant = re.search(r"kind: tenant\nname: (\w+)", text)
+                for secret in re.findall(r'"secret:(\w+)"', text):
+                    if f"rota secret set {secret}" in page.text:
+                        cluster.rota("--tenant", f"page{number}", "secret", "set", secret, text="an example value")
                 try:
                     cluster.rota("--tenant", tenant[1] if tenant else f"page{number}", "apply", "--yes", "-f", file)
                 except AssertionError as refusal:
