@@ -93,21 +93,44 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
+    func `without retries goes to an older build only on request`(
+        _ backEnd: BackEnd,
+        isReleased: Bool
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        func claim(on build: Int) async throws -> Int {
+            try await timers.claim {
+                $0.builds = workers([build], newest: build)
+                $0.deadline = .seconds(60)
+            }.grants.count
+        }
+        try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
+        timers.bench.advance(to: 46)
+        #expect(try await claim(on: 1) == 0)
+        #expect(try await timers.timer().failure?.label == "waits for build 2")
+        #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
+        timers.bench.advance(to: 55)
+        if isReleased { try await timers.change(.move(.after(.zero))) }
+        #expect(try await claim(on: isReleased ? 1 : 2) == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
     func `survives a final failure only if an older build cannot read it`(
         _ backEnd: BackEnd,
         isUnreadable: Bool
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerBench(backEnd, ["retries": 3])
         func failAttempt(on build: Int) async throws -> TimerState {
             let claimed = try await timers.claim { $0.builds = workers([build], newest: build) }
             let grant = try #require(claimed.grants.first)
-            let reason = isUnreadable ? Reasons.endings.payloadUnreadable("no") : .relaying("no")
+            let cause = isUnreadable ? Reasons.endings.payloadUnreadable() : .relaying("no")
+            let reason = cause.adding(note: .relaying("a secret"))
             var end = Completion(
                 run: grant.run,
                 fence: grant.fence,
                 state: .failed,
                 exit: nil,
-                ending: RunEnding(reason),
+                ending: RunEnding(reason).masked { $0.replacing("secret", with: "***") },
                 retryDelay: .zero
             )
             end.isFinal = true

@@ -6,7 +6,7 @@ import time
 from datetime import timedelta
 from decimal import Decimal
 
-from rota_worker import Cancelled, Failed, Jobs, Run, Skip, Timers, Worker
+from rota_worker import Cancelled, Failed, Jobs, Run, Skip, Timers, UnreadablePayload, Worker
 
 build = int(os.environ.get("BUILD", 0))
 worker = Worker("shop", build=build)
@@ -29,6 +29,8 @@ def wait(run: Run, is_deaf: bool) -> None:
 
 @worker.on("end")
 def end(run: Run) -> None:
+    if isinstance(run.payload, dict):
+        raise UnreadablePayload("expected a text")
     note("began", run)
     errors = {
         "skip": Skip("nothing to do"),

@@ -417,7 +417,7 @@ package actor RunManager: EventLoopActor {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
         let whole = reported.adding(note: logs[run]?.loss.map(Reason.relaying))
-        let ending = whole.replacingText(with: logs[run]?.masked(whole.text) ?? whole.text)
+        let ending = whole.masked { logs[run]?.masked($0) ?? $0 }
         log.debug(
             "run.finished",
             ["run": run.text, "state": state.rawValue, "reason": ending.text]

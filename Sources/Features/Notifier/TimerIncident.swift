@@ -69,7 +69,7 @@ package struct TimerIncident: Equatable, Sendable {
                 timers.oldest[.failed]
             ),
             (expired.map { texts.timersExpired($0) }, timers.oldest[.expired]),
-            (failing == nil ? nil : retried?.retryReason, failing),
+            (failing == nil ? nil : retried?.retryReason(in: timers.name?.name ?? "JOB"), failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
             (late.map { Reasons.overdue.timersLate($0, wait) }, late),
             (full.map { texts.timersFull($0, timers.total) }, nil),
@@ -164,13 +164,13 @@ extension LeaseStore {
 }
 
 extension TimerRecord {
-    /// Describes since when the timer has been retried, and how its last attempt ended.
-    package var retryReason: Reason {
+    /// Describes since when this timer of `job` has been due, and why it has not yet succeeded.
+    package func retryReason(in job: String) -> Reason {
+        let since = firstDueTime ?? plan.due
+        guard !waitsForOwnBuild else {
+            return Reasons.overdue.timersNeedBuild(id.key.text, plan.build, since, job)
+        }
         let last = attempts.last { !$0.state.isOpen }
-        return Reasons.overdue.timerRetried(
-            id.key.text,
-            firstDueTime ?? plan.due,
-            last?.ending.reason
-        )
+        return Reasons.overdue.timerRetried(id.key.text, since, last?.ending.reason)
     }
 }

@@ -132,13 +132,13 @@ package struct WorkerLease: Sendable {
         // The failure may have been caused by the cancellation.
         case .failed where isInherited && hasSentCancellation:
             return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
-        case .failed where item.isPayloadUnreadable:
-            let reason = Reasons.endings.payloadUnreadable(item.why)
-            return End(state: .failed, reason: reason, retry: item.retry)
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
             let isFinal = item.retry ?? .zero < .zero
-            let reason = isFinal ? .relaying(why.text + RunRecord.noRetrySuffix) : why
+            var reason = isFinal ? .relaying(why.text + RunRecord.noRetrySuffix) : why
+            if item.isPayloadUnreadable {
+                reason = Reasons.endings.payloadUnreadable().adding(note: reason)
+            }
             return End(state: .failed, reason: reason, retry: item.retry)
         }
     }

@@ -17,7 +17,7 @@ extension StoreModel {
         let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(
             max(0, claim.limit)
         )
-        let startable = selectStartable(due, for: claim, &call)
+        let startable = selectStartable(due, for: claim, policy: job.policy, &call)
         let candidates = match(startable, with: claim)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
@@ -80,6 +80,7 @@ extension StoreModel {
     private mutating func selectStartable(
         _ due: some Sequence<TimerRecord>,
         for claim: TimerClaim,
+        policy: ClaimPolicy,
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
@@ -93,7 +94,7 @@ extension StoreModel {
             if let deadline = claim.deadline, !timer.hasStarted, wait > deadline {
                 timer.enter(.expired, at: now)
             }
-            if let builds = claim.builds { timer.postpone(ifUnrunnableBy: builds, at: now) }
+            timer.postponeForOwnBuild(claim, policy: policy, at: now)
             if timer.state != .waiting || timer.at > now {
                 save(timer, &call)
             } else if hashes.insert(timer.id.keyHash).inserted {

@@ -63,6 +63,7 @@ extension TimerRecord {
             next = wanted
         } else if pending != nil {
             plan = wanted
+            buildFallback = .allowed
             firstDueTime = nil
             // A timer that is due keeps its place in the queue, however often it is replaced.
             at = max(wanted.due, min(at, now))
@@ -152,7 +153,7 @@ extension TimerRecord {
             firstDueTime = nil
         }
         // Without this, a timer of a build that was withdrawn could only be cancelled.
-        if buildFallback == .exhausted { buildFallback = .used }
+        if buildFallback == .exhausted { buildFallback = .released }
         // A timer that is already due keeps its place in the queue.
         at = max(hasStarted ? time : plan.due, min(at, now))
         return .moved
@@ -199,24 +200,35 @@ extension TimerRecord {
         guard !completion.isFinal,
             let further = lineage.next(after: attempt.state, of: attempt.run, policy: policy)
         else { return enter(.failed, at: now) }
-        // The last retry is kept for the timer's own build.
-        if buildFallback == .used, further.lineage.retries > retries,
-            further.lineage.next(after: attempt.state, of: attempt.run, policy: policy) == nil
-        {
-            buildFallback = .exhausted
-        }
         retries = further.lineage.retries
         losses = further.lineage.losses
         enter(.waiting, at: now + max(.zero, completion.retryDelay))
     }
 
-    /// Postpones a timer whose own build is missing, so that it does not hold up the job's others.
-    mutating func postpone(ifUnrunnableBy builds: AvailableBuilds, at now: Instant) {
-        guard state == .waiting, buildFallback == .exhausted,
-            builds.hasGivenUp(on: plan.build, after: at.duration(to: now), fallback: buildFallback)
+    /// Postpones a due timer whose own build is missing, unless an older build may try it.
+    ///
+    /// The last attempt is always kept for the timer's own build. Postponing the timer takes it off
+    /// the head of the queue, where it would hold up the job's other timers.
+    mutating func postponeForOwnBuild(_ claim: TimerClaim, policy: ClaimPolicy, at now: Instant) {
+        let isLastAttempt = retries >= policy.retries.limit
+        guard state == .waiting, buildFallback != .released,
+            buildFallback == .exhausted || isLastAttempt, let builds = claim.builds,
+            builds.hasGivenUp(
+                on: plan.build,
+                after: at.duration(to: now),
+                deadline: claim.deadline,
+                fallback: buildFallback
+            )
         else { return }
-        // The hash spreads many such timers over five minutes.
-        at = now + .seconds(30 + id.keyHash.rawValue % 270)
+        buildFallback = .exhausted
+        let due = firstDueTime ?? at
+        firstDueTime = due
+        // The delay grows with the wait, and the hash spreads many timers over it.
+        var longest = min(due.duration(to: now) / 2, .seconds(300))
+        if let deadline = claim.deadline, !hasStarted {
+            longest = min(longest, now.duration(to: due + deadline) / 2)
+        }
+        at = now + max(.seconds(1), longest * (50 + id.keyHash.rawValue % 50) / 100)
     }
 
     /// Records the `report` of an attempt that other nodes have closed as lost.

@@ -56,7 +56,13 @@ package struct RunEnding: Hashable, Sendable {
         return Self(reason?.adding(note: note) ?? note, unconfirmedEnd: unconfirmedEnd)
     }
 
-    /// Returns a copy with a masked or shortened message.
+    /// Returns a copy without the secrets that `mask` removes from a text.
+    package func masked(by mask: (String) -> String) -> Self {
+        guard let details else { return Self(legacyText: mask(text)) }
+        return Self(details.reason.masked(by: mask), unconfirmedEnd: details.unconfirmedEnd)
+    }
+
+    /// Returns a copy with another message, such as a shortened one.
     ///
     /// If the message differs, the values are dropped, because they repeat what was removed.
     package func replacingText(with newText: String) -> Self {
@@ -70,8 +76,10 @@ extension RunEnding {
     /// Whether a planned stop of its worker ended the run, which may have done part of its work.
     ///
     /// Other `returned` runs have not begun, or continue in their Pod.
-    package var isInterruption: Bool { reason?.code == Reasons.endings.workerStopped.code }
+    package var isInterruption: Bool { reason?.codes.first == Reasons.endings.workerStopped.code }
 
     /// Whether the worker's build could not read the run's payload, and so has not acted on it.
-    package var isPayloadUnreadable: Bool { reason?.code == Reasons.endings.payloadUnreadable.code }
+    package var isPayloadUnreadable: Bool {
+        reason?.codes.first == Reasons.endings.payloadUnreadable.code
+    }
 }

@@ -162,11 +162,14 @@ def test_a_timer_that_an_older_build_cannot_read_waits_for_its_own() -> None:
         site.add_app("python", site.nodes[0])
         site.start("python", 1)
         # The older build gets the timer after half of the deadline.
-        site.cluster.add({"order": {"timers": {"deadline": "20s"}, "worker": {"app": "python", "handler": "python/order"}}})
+        site.cluster.add({"order": {"timers": {"deadline": "20s"}, "retries": 3, "worker": {"app": "python", "handler": "python/order"}}})
         script = "import rota_worker; rota_worker.Timers('order', app='python', build=2).set('k', 0, {'format': 2})"
         eventually(lambda: subprocess.run([sys.executable, "-c", script], env=site.apps["python"][1]).returncode == 0)
         eventually(lambda: "waits for build 2" in str(site.cluster.ask("GET", "jobs/order/timers/k")))
         assert site.histories()["order", "k"] == ["begin", "abort"]
+        assert 'rota timer start order --reason "waits for build"' in site.cluster.rota("why", "order")
+        site.cluster.rota("timer", "start", "order", "--reason", "waits for build", "--yes")
+        eventually(lambda: site.histories()["order", "k"] == ["begin", "abort"] * 2)
 
 
 def test_one_worker_runs_jobs_that_no_single_node_allows() -> None:

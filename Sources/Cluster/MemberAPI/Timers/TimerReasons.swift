@@ -23,8 +23,8 @@ package final class TimerReasons: Catalogue {
     package let timerNeedsOwnBuild = Sentence<Int>(
         "timer-needs-own-build",
         """
-        an older build could not run the timer, so it waits for build {build}; to let any build \
-        try again, use rota timer start
+        the timer waits for build {build} or a later one; to let an older build run it, use \
+        rota timer start
         """
     )
     package let timerRunning = Sentence<Int, NodeName>(

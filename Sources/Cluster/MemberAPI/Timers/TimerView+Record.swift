@@ -53,7 +53,7 @@ extension TimerRecord {
             past.append(messages.timerAttemptEnded(run.number, run.state.rawValue, why))
         }
         if mayHaveRun, state != .done { past.append(messages.timerInDoubt()) }
-        if state == .waiting, buildFallback == .exhausted {
+        if waitsForOwnBuild {
             past.append(messages.timerNeedsOwnBuild(plan.build))
         }
         let rest: [Reason?] =

@@ -181,7 +181,9 @@ struct WhyRoutes: RouteGroup {
             try await $0.timerFailures(of: record.uid)
         }
         facts.timerRetry = try await master.withStore {
-            try await $0.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
+            try await $0.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason(
+                in: record.key.name
+            )
         }
         facts.timerWait = isDue ? await finder.waitReason(ofTimersOf: record.key, at: nil) : nil
     }

@@ -69,6 +69,14 @@ package final class OverdueReasons: Catalogue {
         "timer-retried",
         "timers are being retried; the oldest, {key}, has been due since {since}[[: {why}]]"
     )
+    package let timersNeedBuild = Sentence<String, Int, Instant, String>(
+        "timers-need-build",
+        """
+        timers are waiting for the build that set them; the oldest, {key}, needs build {build} or \
+        later and has been due since {since}. Deploy that build, or let an older one run them \
+        with rota timer start {job} --reason "waits for build"
+        """
+    )
     package let timersStranded = Sentence<Instant>(
         "timers-stranded",
         """

@@ -140,9 +140,9 @@ package final class EndingReasons: Catalogue {
         "node {node} was drained, so another one asks"
     )
     package let handlerFailed = PlainSentence("handler-failed", "its handler has failed")
-    package let payloadUnreadable = Sentence<String>(
+    package let payloadUnreadable = PlainSentence(
         "payload-unreadable",
-        "the handler cannot read its payload: {error} (no retry)"
+        "the handler cannot read its payload"
     )
     package let handlerStopped = PlainSentence("handler-stopped", "its handler has stopped")
     package let handlerUnconfirmed = PlainSentence(

@@ -32,6 +32,16 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     /// The codes of the reason and of the notes that were added to it.
     package var codes: [String] { splittingNote.map { $0.reason.codes + $0.note.codes } ?? [code] }
 
+    /// Applies `mask` to the reason and each of its notes; only those that change lose their code.
+    func masked(by mask: (String) -> String) -> Self {
+        let maskedText = mask(text)
+        guard maskedText != text else { return self }
+        guard let (first, note) = splittingNote else { return .relaying(maskedText) }
+        let joined = first.masked(by: mask).adding(note: note.masked(by: mask))
+        // The texts differ if a secret extends from one part into the next.
+        return joined.text == maskedText ? joined : .relaying(maskedText)
+    }
+
     /// The main reason and the notes after it; `nil` if there are no notes.
     private var splittingNote: (reason: Self, note: Self)? {
         guard code == Reasons.general.withNote.code,

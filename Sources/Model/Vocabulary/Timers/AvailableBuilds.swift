@@ -2,7 +2,7 @@
 //
 // A timer is a one-off start of a job, with a payload that older code may be unable to read. It
 // therefore waits for a worker (a process of the application) whose build number is at least that
-// of the code that set it. After a time limit, an older build may try it.
+// of the code that set it. After a time limit, an older build may make any attempt but the last.
 
 /// Whether a timer may run on an older build than the one that has set it.
 package enum BuildFallback: String, Sendable {
@@ -10,8 +10,10 @@ package enum BuildFallback: String, Sendable {
     case allowed
     /// The newest attempt was granted to an older build.
     case used
-    /// The timer waits for its own build: an older one cannot read it, or has left only one retry.
+    /// The timer waits for its own build: an older one cannot read it, or one attempt is left.
     case exhausted
+    /// A person has allowed any build to make the next attempt, even if it is the last.
+    case released
 }
 
 /// The builds of an app's workers, as the node that claims the app's timers knows them.
@@ -65,7 +67,7 @@ package struct AvailableBuilds: Equatable, Sendable {
     ) -> Bool {
         guard newestHere < build else { return false }
         // The timer has already waited before an earlier attempt.
-        if newest < build, fallback != .allowed { return true }
+        if fallback == .released || newest < build && fallback != .allowed { return true }
         let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
         return wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
     }

@@ -49,6 +49,9 @@ extension TimerRecord {
             && (mayHaveRun || run?.ending.reason?.code == Reasons.endings.openInBackup.code)
     }
 
+    /// Whether the timer's next attempt is reserved for the build that set it, or a later one.
+    package var waitsForOwnBuild: Bool { state == .waiting && buildFallback == .exhausted }
+
     /// Why the timer has not succeeded; `nil` if it is done, cancelled, or has not yet failed.
     package var failure: TimerFailure? {
         switch state {
@@ -63,6 +66,9 @@ extension TimerRecord {
         let last = attempts.suffix(started).last { !$0.state.isOpen }
         if mayHaveCompleted, last?.finishedAt != at || last?.state == .lost {
             return TimerFailure("may have run before a restore")
+        }
+        if waitsForOwnBuild {
+            return TimerFailure("waits for build \(plan.build)", message: last?.ending.text)
         }
         guard let last else { return nil }
         let message = last.ending.text.isEmpty ? nil : last.ending.text
