@@ -1,4 +1,4 @@
-"""The threads that a handler starts, which must have ended before the next attempt begins."""
+"""The threads that a handler starts, for which a cancelled or failed run waits."""
 
 from __future__ import annotations
 

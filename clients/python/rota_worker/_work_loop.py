@@ -365,8 +365,7 @@ class WorkLoop:
             if not self._wait_for_remaining_work(run, is_returned=end is STOPPED):
                 return
             if end["state"] == "failed" and (threads := ", ".join(running_threads(run))):
-                reason = f"{end['why'][:600]}; another attempt would overlap with threads that the handler has left running ({threads})"
-                end = end_after(Failed(reason, retry=False), is_stopped=False)
+                end = end | {"why": f"{end['why'][:600]}; the handler has left threads running ({threads})"}
         with self._changed:
             run._end = end
             if run._is_disowned:

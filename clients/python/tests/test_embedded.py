@@ -224,12 +224,12 @@ class OnTheCallersLoop(EmbeddedCase):
         def fail(run: Run) -> None:
             threading.Thread(target=self.gate.wait).start()
             run.log("waiting")
-            raise Failed("no")
+            raise Failed("no", retry=2)
 
         def check() -> None:
             end = self.waiting("client").wait_for_end()
-            self.assertEqual((end["state"], end["retry_ms"]), ("failed", -1))
-            self.assertIn("no; another attempt would overlap", end["why"])
+            self.assertEqual((end["state"], end["retry_ms"]), ("failed", 2000))
+            self.assertIn("no; the handler has left threads running", end["why"])
 
         with mock.patch("rota_worker._work_loop.THREAD_WAIT_SECONDS", 0):
             self.serve(check)
