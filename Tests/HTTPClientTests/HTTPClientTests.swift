@@ -60,18 +60,24 @@ import Testing
         server.stop()
     }
 
-    /// The kernel's table of connections to `port` from here, closed ones that it still remembers
-    /// included: the addresses of this side.
-    private func connections(to port: Int) throws -> Set<Substring> {
-        // A file of the kernel's says it is empty; only reading to the end shows what is in it.
-        let file = try FileHandle(forReadingFrom: URL(filePath: "/proc/net/tcp"))
-        var bytes: [UInt8] = []
-        while let piece = try file.read(upToCount: 65_536), !piece.isEmpty { bytes += piece }
-        let table = String(decoding: bytes, as: UTF8.self)
-        let digits = String(port, radix: 16, uppercase: true)
-        let peer = "0100007F:" + String(repeating: "0", count: 4 - digits.count) + digits
-        let rows = table.split(separator: "\n").map { $0.split(separator: " ") }
-        return Set(rows.filter { $0.count > 3 && $0[2] == peer }.map { $0[1] })
+    /// The inodes of this process's own sockets that are connected to `port`.
+    ///
+    /// The kernel's table would also list connections to an earlier server that had the same port.
+    private func connections(to port: Int) throws -> Set<String> {
+        let folder = "/proc/self/fd"
+        let connected = try FileManager.default.contentsOfDirectory(atPath: folder).filter { name in
+            guard let descriptor = Int32(name) else { return false }
+            var peer = sockaddr()
+            var size = socklen_t(MemoryLayout<sockaddr>.size)
+            guard unsafe getpeername(descriptor, &peer, &size) == 0, peer.sa_family == AF_INET
+            else { return false }
+            return unsafe unsafeBitCast(peer, to: sockaddr_in.self).sin_port.bigEndian == port
+        }
+        return Set(
+            try connected.map {
+                try FileManager.default.destinationOfSymbolicLink(atPath: "\(folder)/\($0)")
+            }
+        )
     }
 
     @Test func `gets each chunk at once, not when the next one pushes it`() async throws {
