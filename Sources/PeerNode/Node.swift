@@ -240,12 +240,12 @@ extension NodeContext {
     }
 }
 
-extension ShardProgressReport {
+extension VirtualShardProgressReport {
     fileprivate var gossiped: SettledShard { SettledShard(shard: shard, through: through) }
 }
 
 extension SettledShard {
-    fileprivate var note: ShardProgressReport {
-        ShardProgressReport(shard: shard, through: through)
+    fileprivate var note: VirtualShardProgressReport {
+        VirtualShardProgressReport(shard: shard, through: through)
     }
 }

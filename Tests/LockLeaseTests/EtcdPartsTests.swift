@@ -229,7 +229,7 @@ import Vocabulary
                 using: &random
             )
             _ = try? StoredRun(RunID("r"), bytes)
-            _ = try? PolicyValue(bytes)
+            _ = try? JobHeaderValue(bytes)
             _ = try? CursorValue(bytes)
             _ = try? ChangeBatch(bytes)
             _ = try? RequestOutcomeValue(bytes)

@@ -35,8 +35,8 @@ import Testing
         })
     }
 
-    private func wait(_ world: FakeWorld) async -> ExitCode {
-        await world.rota("job", "run", "etl", "--wait", "--timeout", "10m")
+    private func wait(_ system: FakeWorld) async -> ExitCode {
+        await system.rota("job", "run", "etl", "--wait", "--timeout", "10m")
     }
 
     private func step(_ state: String) -> ClientResponse {
@@ -77,11 +77,11 @@ import Testing
     }
 
     @Test func `a start that was cancelled ends the wait`() async {
-        let world = master([
+        let system = master([
             Self.runs: [empty], Self.starts: [empty], Self.graph: [step("not-run")],
         ])
-        #expect(await wait(world) == .runFailed)
-        #expect(world.errors.contains("its start was cancelled"))
+        #expect(await wait(system) == .runFailed)
+        #expect(system.errors.contains("its start was cancelled"))
     }
 
     @Test func `so does the deletion of its job`() async {
@@ -89,10 +89,10 @@ import Testing
     }
 
     @Test func `a job without parts has gone well, also if that is learned late`() async {
-        let world = master([
+        let system = master([
             Self.runs: [empty], Self.starts: [empty], Self.graph: [away, step("succeeded")],
         ])
-        #expect(await wait(world) == .done)
+        #expect(await wait(system) == .done)
     }
 
     @Test func `a start that may still wait is not taken for cancelled`() async {
@@ -111,8 +111,8 @@ import Testing
             Self.graph: [step("not-run")],
         ]
         for doubt in doubts {
-            let world = master(late.merging(doubt) { $1 })
-            #expect(await wait(world) == .done, "\(world.errors)")
+            let system = master(late.merging(doubt) { $1 })
+            #expect(await wait(system) == .done, "\(system.errors)")
         }
     }
 }

@@ -6,7 +6,7 @@ import RotaCLI
 import Testing
 import Vocabulary
 
-/// A backup is too large for the files of a fake world, so these are on the disk.
+/// A backup is too large for the files of a fake system, so these are on the disk.
 @Suite final class `The file of a backup` {
     private static let pages = [
         "GET /v1/cluster/backup": Canned.json(

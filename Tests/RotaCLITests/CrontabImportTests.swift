@@ -61,7 +61,7 @@ import Vocabulary
 
     private let master = Master()
 
-    private func world(_ crontab: String) -> FakeWorld {
+    private func system(_ crontab: String) -> FakeWorld {
         let master = master
         return FakeWorld(
             input: crontab,
@@ -70,23 +70,23 @@ import Vocabulary
     }
 
     @Test func `a deleted line leaves the jobs of the others alone`() async throws {
-        #expect(await world(Self.reports).rota("job", "import", "crontab") == .done)
+        #expect(await system(Self.reports).rota("job", "import", "crontab") == .done)
         let all = [
             "opt-report-north": "/opt/report.sh north", "opt-report-south": "/opt/report.sh south",
             "opt-report-east": "/opt/report.sh east",
         ]
         #expect(master.commands == all)
         let fewer = Self.reports.split(separator: "\n").dropFirst().joined(separator: "\n")
-        let second = world(fewer)
+        let second = system(fewer)
         // Nothing is overwritten, so that nothing is asked.
         #expect(await second.rota("job", "import", "crontab") == .done)
         #expect(master.commands == all)
         #expect(second.errors.contains("No longer in the crontab: job/opt-report-north"))
         #expect(second.output.contains("0 jobs imported, 2 unchanged"))
-        let last = world("0 3 * * * /opt/report.sh east\n")
+        let last = system("0 3 * * * /opt/report.sh east\n")
         #expect(await last.rota("job", "import", "crontab", "--prune") == .refused)
         #expect(master.commands == all)
-        let pruning = world("0 3 * * * /opt/report.sh east\n")
+        let pruning = system("0 3 * * * /opt/report.sh east\n")
         #expect(await pruning.rota("job", "import", "crontab", "--prune", "--yes") == .done)
         #expect(master.commands == ["opt-report-east": "/opt/report.sh east"])
     }
@@ -101,7 +101,7 @@ import Vocabulary
             jobs["mine"] = ["schedule": "0 3 * * *", "shell": "/opt/report.sh east"]
         }
         let crontab = "0 2 * * * games /opt/report.sh south\n0 3 * * * games /opt/report.sh east\n"
-        let fake = world(crontab)
+        let fake = system(crontab)
         await fake.rota("job", "import", "crontab", "--user-field", "--yes")
         #expect(
             master.commands == [
@@ -113,7 +113,7 @@ import Vocabulary
 
     @Test func `importing never overwrites a job without a yes`() async throws {
         master.jobs.withLock { $0["opt-sync"] = ["shell": "/opt/sync.sh"] }
-        let fake = world("*/5 * * * * /opt/sync.sh\n")
+        let fake = system("*/5 * * * * /opt/sync.sh\n")
         #expect(await fake.rota("job", "import", "crontab") == .refused)
         #expect(fake.calls.allSatisfy { $0.method == "GET" || $0.url.contains("dry_run") })
         fake.state.withLock { $0.input = Array("*/5 * * * * /opt/sync.sh\n".utf8) }
@@ -147,7 +147,7 @@ import Vocabulary
             let fake = FakeWorld(input: "0 4 * * * id -un\n")
             fake.state.withLock { $0.caller = caller }
             let words = ["job", "import", "crontab", "--plan", "-o", "jsonl"] + more
-            _ = await RotaProgram.run(words, in: fake.world)
+            _ = await RotaProgram.run(words, in: fake.system)
             let job = try? JSON.parse(Array(fake.output.utf8))
             let shell = job?["spec"]?["shell"]
             return [shell?["user"]?.string, shell?["environment"]?["LOGNAME"]?.string]
@@ -159,7 +159,7 @@ import Vocabulary
     }
 
     @Test func `policies and places of the import are those of its jobs`() async throws {
-        let fake = world("0 4 * * * /opt/a\n")
+        let fake = system("0 4 * * * /opt/a\n")
         await fake.rota(
             line: "job import crontab --plan -o jsonl --prefix web1/ --on-node web1 --on-tag a=b "
                 + "--overlap allow --misfire skip"
@@ -172,7 +172,7 @@ import Vocabulary
     }
 
     @Test func `quiet means that only refusals are told`() async {
-        let fake = world("0 4 * * * /opt/a\n@reboot /opt/b\n")
+        let fake = system("0 4 * * * /opt/a\n@reboot /opt/b\n")
         #expect(await fake.rota("job", "import", "crontab", "-q") == .failed)
         #expect(fake.output.isEmpty)
         #expect(fake.errors.split(separator: "\n").count == 1 && fake.errors.contains("line 2"))

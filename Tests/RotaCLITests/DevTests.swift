@@ -49,10 +49,10 @@ import Vocabulary
 @Suite struct `The context of a cluster to try` {
     private let url = "http://127.0.0.1:8480"
 
-    private func world(_ fake: FakeWorld, isRunning: Bool = true) -> CommandEnvironment {
-        var world = fake.world
-        world.devCluster = { [url] in isRunning ? ClusterContext(urls: [url], token: "dev") : nil }
-        return world
+    private func system(_ fake: FakeWorld, isRunning: Bool = true) -> CommandEnvironment {
+        var system = fake.system
+        system.devCluster = { [url] in isRunning ? ClusterContext(urls: [url], token: "dev") : nil }
+        return system
     }
 
     private func fake(_ environment: [String: String] = [:]) -> FakeWorld {
@@ -68,7 +68,7 @@ import Vocabulary
         fake.state.withLock { $0.output = "" }
         _ = await RotaProgram.run(
             ["context", "show"] + words,
-            in: world(fake, isRunning: isRunning)
+            in: system(fake, isRunning: isRunning)
         )
         return fake.state.withLock(\.output).contains(url)
     }
@@ -90,12 +90,12 @@ import Vocabulary
         let fake = fake()
         _ = await RotaProgram.run(
             ["context", "add", "prod", "--url", "https://m1:8470"],
-            in: world(fake)
+            in: system(fake)
         )
         #expect(await !goesThere([], fake))
         #expect(await goesThere(["--context", "rota-dev"], fake))
         #expect(
-            await RotaProgram.run(["context", "use", "rota-dev"], in: world(fake)) == .conflict
+            await RotaProgram.run(["context", "use", "rota-dev"], in: system(fake)) == .conflict
         )
         #expect(await !goesThere(["--context", "rota-dev"], fake, isRunning: false))
     }

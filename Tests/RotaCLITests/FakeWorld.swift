@@ -4,7 +4,7 @@ import RotaCLI
 import Synchronization
 import Vocabulary
 
-/// A world in memory: scripted masters, captured output, a clock that waiting moves.
+/// A system in memory: scripted masters, captured output, a clock that waiting moves.
 final class FakeWorld: Sendable {
     struct State {
         var transcript = ""
@@ -63,7 +63,7 @@ final class FakeWorld: Sendable {
         }
     }
 
-    var world: CommandEnvironment {
+    var system: CommandEnvironment {
         CommandEnvironment(
             environment: environment,
             terminal: self,
@@ -87,7 +87,7 @@ final class FakeWorld: Sendable {
 
     private func run(_ words: [String], shown: String) async -> ExitCode {
         state.withLock { $0.transcript += "$ rota \(shown)\n" }
-        let code = await RotaProgram.run(words, in: world)
+        let code = await RotaProgram.run(words, in: system)
         state.withLock { $0.transcript += "= exit \(code.rawValue)\n\n" }
         return code
     }

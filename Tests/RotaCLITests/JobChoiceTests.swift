@@ -6,7 +6,7 @@ import Testing
 @Suite struct JobChoiceTests {
     private static let jobs = ["web1/a", "web1/b/c", "web10/a", "job/odd", "etl"]
 
-    private func world() -> FakeWorld {
+    private func system() -> FakeWorld {
         var routes = [
             "GET /v1/jobs?": Canned.json(Canned.list(Self.jobs.map { Canned.job($0) })),
             "POST /v1/jobs/": Canned.json("{}"), "DELETE /v1/jobs/": Canned.json("{}"),
@@ -36,11 +36,11 @@ import Testing
         words: [String],
         expected: [String]
     ) async {
-        let fake = world()
-        #expect(await RotaProgram.run(["job", "rm", "--yes"] + words, in: fake.world) == .done)
+        let fake = system()
+        #expect(await RotaProgram.run(["job", "rm", "--yes"] + words, in: fake.system) == .done)
         #expect(changed(fake) == expected)
-        let pausing = world()
-        #expect(await RotaProgram.run(["job", "pause"] + words, in: pausing.world) == .done)
+        let pausing = system()
+        #expect(await RotaProgram.run(["job", "pause"] + words, in: pausing.system) == .done)
         #expect(changed(pausing) == expected.map { "\($0):pause" })
     }
 
@@ -68,13 +68,13 @@ import Testing
     }
 
     @Test func `are not even deleted on trial before a yes`() async {
-        let fake = world()
+        let fake = system()
         #expect(await fake.rota("job", "rm", "web1/*") == .refused)
         #expect(fake.calls.allSatisfy { $0.method == "GET" })
     }
 
     @Test func `a pattern that fits nothing, and no name at all, are faults`() async {
-        let fake = world()
+        let fake = system()
         #expect(await fake.rota("job", "rm", "web2/*", "--yes") == .notFound)
         #expect(await fake.rota("job", "rm", "--yes") == .usage)
         #expect(await fake.rota("job", "resume", "--label", "none") == .notFound)

@@ -39,14 +39,14 @@ import Vocabulary
 
     private let master = Master()
 
-    private func world() -> FakeWorld {
+    private func system() -> FakeWorld {
         let master = master
         return FakeWorld(answer: { call throws(APITransportError) in master.answer(call) })
     }
 
-    /// A world in which the edit `from` to `to` failed and is kept.
+    /// A system in which the edit `from` to `to` failed and is kept.
     private func kept(_ from: String, _ to: String) async -> FakeWorld {
-        let fake = world()
+        let fake = system()
         fake.state.withLock { $0.edit = { $0.replacing(from, with: to) } }
         master.refuseEdits(true)
         #expect(await fake.rota("job", "edit", "etl") == .conflict)
@@ -150,7 +150,7 @@ import Vocabulary
         theirs: String,
         conflicts: Int
     ) async {
-        let fake = world()
+        let fake = system()
         fake.state.withLock { $0.edit = { _ in "{\"spec\":\(mine)}" } }
         master.refuseEdits(true)
         #expect(await fake.rota("job", "edit", "etl") == .conflict)
@@ -168,7 +168,7 @@ import Vocabulary
     }
 
     @Test func `a text that could not be read takes over others' changes once it can`() async {
-        let fake = world()
+        let fake = system()
         fake.state.withLock { $0.edit = { _ in "spec: [" } }
         #expect(await fake.rota("job", "edit", "etl") == .failed)
         #expect(fake.errors.contains("--from-saved"))
@@ -192,9 +192,9 @@ import Vocabulary
         for way in ways {
             let words = ["job", "edit"] + way
             let before = fake.state.withLock { $0.files.count }
-            #expect(await RotaProgram.run(words + ["--from-saved"], in: fake.world) == .notFound)
+            #expect(await RotaProgram.run(words + ["--from-saved"], in: fake.system) == .notFound)
             fake.state.withLock { $0.edit = { $0.replacing("ops", with: "li") } }
-            #expect(await RotaProgram.run(words, in: fake.world) == .conflict, "\(way)")
+            #expect(await RotaProgram.run(words, in: fake.system) == .conflict, "\(way)")
             #expect(fake.state.withLock { $0.files.count } == before + 2, "\(way)")
         }
     }

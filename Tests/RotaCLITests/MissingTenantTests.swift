@@ -4,7 +4,7 @@ import Testing
 @Suite struct `A command in a tenant that is not there` {
     private let note = "note: there is no tenant shpo: did you mean shop?\n"
 
-    private func world(status: Int = 200, near: String? = "shop") -> FakeWorld {
+    private func system(status: Int = 200, near: String? = "shop") -> FakeWorld {
         FakeWorld(answer: { call in
             var headers = [(name: "rota-no-tenant", value: "shpo")]
             if let near { headers.append((name: "rota-near-tenant", value: near)) }
@@ -21,21 +21,21 @@ import Testing
         "status", "status -o json", "export", "job list", "run list", "next", "channel list",
     ])
     func `says so once, and keeps its exit code`(line: String) async {
-        let fake = world()
+        let fake = system()
         #expect(await fake.rota(line: line + " --tenant shpo") == .done)
         #expect(fake.errors.hasSuffix(note) && fake.errors.ranges(of: note).count == 1)
         #expect(!fake.output.contains("did you mean"))
     }
 
     @Test func `does not say that all is well`() async {
-        let fake = world(near: nil)
+        let fake = system(near: nil)
         await fake.rota(line: "status --tenant shpo")
         #expect(fake.output.hasSuffix(" · no such tenant\n"))
         #expect(fake.errors == "note: there is no tenant shpo; see rota tenant list\n")
     }
 
     @Test func `gives it as the reason why nothing is found`() async {
-        let fake = world(status: 404)
+        let fake = system(status: 404)
         #expect(await fake.rota(line: "job show pay --tenant shpo") == .notFound)
         #expect(fake.errors.hasPrefix(note))
     }

@@ -3,7 +3,7 @@ import RotaCLI
 import Testing
 
 @Suite struct `A command that would make a tenant` {
-    private func world(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeWorld {
+    private func system(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeWorld {
         FakeWorld(
             terminals: terminals,
             input: input,
@@ -23,7 +23,7 @@ import Testing
 
     @Test(arguments: [("y\n", ExitCode.done, 2), ("\n", .refused, 1)])
     func `asks first on a terminal`(input: String, code: ExitCode, calls: Int) async {
-        let fake = world(terminals: [.input, .errors], typing: input)
+        let fake = system(terminals: [.input, .errors], typing: input)
         #expect(await fake.rota(line: "user add ada --tenant shpo") == code)
         #expect(fake.errors.hasPrefix("There is no tenant shpo. Create it? [y/N] "))
         #expect(fake.errors.contains("Created the new tenant shpo.") == (code == .done))
@@ -32,7 +32,7 @@ import Testing
 
     @Test(arguments: ["tenant set shpo", "user add ada --tenant shpo"])
     func `says what tenants share, and how to separate them`(line: String) async {
-        let fake = world(terminals: [])
+        let fake = system(terminals: [])
         #expect(await fake.rota(line: line) == .done)
         #expect(fake.errors.contains("host rule: tenant shpo user USER\n"))
         #expect(fake.errors.contains("rota tenant set shpo running=NUMBER\n"))
@@ -43,7 +43,7 @@ import Testing
             ("user add ada --tenant shpo", [.errors]), ("tenant set shpo", [.input, .errors]),
         ]
         for (line, terminals) in cases {
-            let fake = world(terminals: terminals)
+            let fake = system(terminals: terminals)
             #expect(await fake.rota(line: line) == .done)
             #expect(
                 fake.errors.hasPrefix("Created the new tenant shpo.\n") && fake.calls.count == 1

@@ -79,7 +79,7 @@ import Vocabulary
             terminals: isTerminal ? [.output] : [],
             environment: environment
         )
-        _ = await RotaProgram.run(["job", "list"] + options, in: fake.world)
+        _ = await RotaProgram.run(["job", "list"] + options, in: fake.system)
         #expect(fake.output.contains("\u{1B}[") == isColoured)
     }
 

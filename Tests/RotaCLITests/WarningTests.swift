@@ -8,7 +8,7 @@ import Testing
             + #""warnings":["mind the quote"]}]}"#
     )
 
-    private func world() -> FakeWorld {
+    private func system() -> FakeWorld {
         FakeWorld(
             files: ["pay.yaml": "{name: pay, spec: {shell: date}}"],
             answer: Canned.routes([
@@ -23,13 +23,13 @@ import Testing
         "job add pay --shell date -o json", "apply -f pay.yaml", "diff -f pay.yaml",
     ])
     func `is told once by each edit`(line: String) async {
-        let fake = world()
+        let fake = system()
         await fake.rota(line: line)
         #expect(fake.errors == "! job/pay: mind the quote\n")
     }
 
     @Test func `stands on the job's page`() async {
-        let fake = world()
+        let fake = system()
         await fake.rota("job", "show", "pay")
         #expect(fake.output.contains("warning  mind the quote\n"))
     }

@@ -86,7 +86,7 @@ import Vocabulary
         let line = alone.at(3, .members([Candidate(name: ranked[1])]))
         #expect(line.hasPrefix("claim c1: job -400"), "\(line)")
         var next = second()
-        let note = ShardProgressReport(shard: VirtualShard(of: uid), through: time(1))
+        let note = VirtualShardProgressReport(shard: VirtualShard(of: uid), through: time(1))
         #expect(next.at(3, .passed([note], by: ranked[0])).hasPrefix("claim c1: job -400"))
     }
 

@@ -67,7 +67,7 @@ import Vocabulary
         let first = (0..<3).first { Fleet.name($0) == ranked[0] } ?? 0
         fleet.stall(first, for: 400)
         fleet.run(until: 800_010)
-        let lie = ShardProgressReport(shard: shard, through: Fleet.instant(800_000))
+        let lie = VirtualShardProgressReport(shard: shard, through: Fleet.instant(800_000))
         for other in 0..<3 where other != first { fleet.handle(.settled([lie]), on: other) }
         fleet.crash(first, in: 0, for: 1_000_000)
         fleet.run(until: 806_000)

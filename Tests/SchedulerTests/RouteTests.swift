@@ -65,7 +65,7 @@ import Vocabulary
 
     @Test func `believes notes about a job with a zone, unless other nodes may run it`() {
         let zoned = Transcript.entry { $0.spec.timeZone = "Etc/UTC" }
-        let note = ShardProgressReport(shard: shard, through: time(10))
+        let note = VirtualShardProgressReport(shard: shard, through: time(10))
         for isSplit in [false, true] {
             var second = node(1, zoned) {
                 for name in names { $0[name]?.zoneData = "2026a" }
@@ -101,7 +101,7 @@ import Vocabulary
         var full = Transcript.node(rank, of: 2, slots: 0)
         _ = full.at(1, .put(jobs.map { Transcript.entry($0) }))
         _ = full.at(10, .deadlineReached)
-        let note = ShardProgressReport(
+        let note = VirtualShardProgressReport(
             shard: VirtualShard(of: UID(jobs[1 - rank])),
             through: time(10)
         )
@@ -117,7 +117,7 @@ import Vocabulary
     }
 
     @Test func `goes at once when the first has passed, and waits less when another has`() {
-        let note = ShardProgressReport(shard: shard, through: time(10))
+        let note = VirtualShardProgressReport(shard: shard, through: time(10))
         var second = node(1, entry())
         _ = second.at(10, .deadlineReached)
         let claim = second.at(10.02, .passed([note], by: ranked[0]))
@@ -136,9 +136,9 @@ import Vocabulary
     @Test func `takes no notice of who passes after it, or passed an earlier instant`() {
         var second = node(1, entry())
         let wake = second.at(10, .deadlineReached)
-        let old = ShardProgressReport(shard: shard, through: time(9))
+        let old = VirtualShardProgressReport(shard: shard, through: time(9))
         #expect(second.at(10.01, .passed([old], by: ranked[0])) == wake)
-        let note = ShardProgressReport(shard: shard, through: time(10))
+        let note = VirtualShardProgressReport(shard: shard, through: time(10))
         #expect(second.at(10.02, .passed([note], by: ranked[2])) == wake)
         #expect(second.at(10.03, .passed([note], by: NodeName("stranger"))) == wake)
     }

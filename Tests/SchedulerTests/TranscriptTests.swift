@@ -59,7 +59,7 @@ import Vocabulary
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
-        let note = ShardProgressReport(shard: shard, through: time(10))
+        let note = VirtualShardProgressReport(shard: shard, through: time(10))
         _ = node.at(10.05, .settled([note]))
         #expect(node.at(10.32, .deadlineReached) == "wake 20")
     }
@@ -69,14 +69,14 @@ import Vocabulary
         let pinned = entry { $0.spec.selector.nodes = ["node-0", "node-1"].map { NodeName($0) } }
         _ = node.at(1, .put([pinned]))
         _ = node.at(10, .deadlineReached)
-        _ = node.at(10.05, .settled([ShardProgressReport(shard: shard, through: time(10))]))
+        _ = node.at(10.05, .settled([VirtualShardProgressReport(shard: shard, through: time(10))]))
         #expect(node.at(10.32, .deadlineReached) == "read job; wake 11.320")
     }
 
     @Test func `a note from the future settles no more than a second ahead`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry()]))
-        _ = node.at(2, .settled([ShardProgressReport(shard: shard, through: time(1_000))]))
+        _ = node.at(2, .settled([VirtualShardProgressReport(shard: shard, through: time(1_000))]))
         _ = node.at(10, .deadlineReached)
         #expect(node.at(10.32, .deadlineReached) == "read job; wake 11.320")
     }

@@ -7,8 +7,8 @@ package enum RotaMain {
     /// Runs the command line of this process and ends the process with its exit code.
     package static func run() async -> Never {
         Terminal.exitOnInterrupt()
-        let world = CommandEnvironment.thisMachine(transport: HTTPTransport())
-        let code = await RotaProgram.run(Array(CommandLine.arguments.dropFirst()), in: world)
+        let system = CommandEnvironment.thisMachine(transport: HTTPTransport())
+        let code = await RotaProgram.run(Array(CommandLine.arguments.dropFirst()), in: system)
         Terminal.exit(code.rawValue)
     }
 }

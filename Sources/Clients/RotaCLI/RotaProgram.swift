@@ -12,54 +12,57 @@ package enum RotaProgram {
     ///
     /// - Parameters:
     ///   - words: The command line without the program's own name.
-    ///   - world: The environment used for input, output and requests.
+    ///   - system: The environment used for input, output and requests.
     /// - Returns: One of ``ExitCode``.
-    package static func run(_ words: [String], in world: CommandEnvironment) async -> ExitCode {
+    package static func run(_ words: [String], in system: CommandEnvironment) async -> ExitCode {
         guard words != [CommandTable.manualCommand] else {
             let topics = HelpTopic.allCases.map { (title: $0.rawValue, text: $0.text) }
-            world.print(RotaTable.table.manualPage(section: 1, topics: topics))
+            system.print(RotaTable.table.manualPage(section: 1, topics: topics))
             return .done
         }
         let request: Request
         do throws(UsageError) {
             request = try RotaTable.table.parse(words)
         } catch {
-            world.printError("\(error)\n")
+            system.printError("\(error)\n")
             return .usage
         }
         switch request {
-        case .help(let path): world.print(RotaTable.table.help(for: path))
-        case .version: world.print("rota \(rotaVersion)\n")
-        case .run(let invocation): return await run(invocation, in: world)
+        case .help(let path): system.print(RotaTable.table.help(for: path))
+        case .version: system.print("rota \(rotaVersion)\n")
+        case .run(let invocation): return await run(invocation, in: system)
         }
         return .done
     }
 
     private static func run(
         _ invocation: Invocation,
-        in world: CommandEnvironment
+        in system: CommandEnvironment
     ) async -> ExitCode {
         switch invocation.path.joined(separator: " ") {
-        case "version": world.print("rota \(rotaVersion)\n")
-        case "help": return help(invocation.arguments("WORD"), in: world)
+        case "version": system.print("rota \(rotaVersion)\n")
+        case "help": return help(invocation.arguments("WORD"), in: system)
         case "completion":
             let shell = invocation.argument("SHELL").flatMap(Shell.init(rawValue:)) ?? .bash
-            world.print(RotaTable.table.completionScript(shell))
+            system.print(RotaTable.table.completionScript(shell))
         case "schema":
-            world.terminal.write(JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8, to: .output)
-        case "__complete": await CompletionResponder.print(invocation.arguments("WORD"), in: world)
-        default: return await runInSession(invocation, in: world)
+            system.terminal.write(
+                JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8,
+                to: .output
+            )
+        case "__complete": await CompletionResponder.print(invocation.arguments("WORD"), in: system)
+        default: return await runInSession(invocation, in: system)
         }
         return .done
     }
 
     private static func runInSession(
         _ invocation: Invocation,
-        in world: CommandEnvironment
+        in system: CommandEnvironment
     ) async -> ExitCode {
         let path = invocation.path.joined(separator: " ")
         let color = invocation.text(GlobalOption.color)
-        let styler = Styler(option: color, world: world, stream: .errors)
+        let styler = Styler(option: color, system: system, stream: .errors)
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
         do throws(Failure) {
             guard let verb = RotaTable.verbs.first(where: { $0.command.path == invocation.path })
@@ -67,7 +70,7 @@ package enum RotaProgram {
                 throw Failure("rota \(path) is not implemented")
             }
             if let conflict = verb.command.optionConflict(in: invocation) { throw .usage(conflict) }
-            let session = try Session(invocation, world: world)
+            let session = try Session(invocation, system: system)
             // A missing tenant explains both an empty list and a failure, so report it either way.
             defer { session.api.missingTenantNote.map(session.printNote) }
             do throws(Failure) {
@@ -84,10 +87,10 @@ package enum RotaProgram {
                 error.isUsage
                 ? usage(error, of: "rota \(path)")
                 : error.text(styler: styler, verbosity: verbosity)
-            let width = world.terminal.isTerminal(.errors) ? world.terminal.width : nil
+            let width = system.terminal.isTerminal(.errors) ? system.terminal.width : nil
             let text =
                 error.document(in: OutputFormat(invocation)) ?? words.wrapped(to: width, indent: 2)
-            world.printError(text)
+            system.printError(text)
             return error.code
         }
     }
@@ -112,9 +115,9 @@ package enum RotaProgram {
         return "\(error)\n"
     }
 
-    private static func help(_ words: [String], in world: CommandEnvironment) -> ExitCode {
+    private static func help(_ words: [String], in system: CommandEnvironment) -> ExitCode {
         if words.count == 1, let topic = HelpTopic(rawValue: words[0]) {
-            world.print(topic.text)
+            system.print(topic.text)
             return .done
         }
         let table = RotaTable.table
@@ -126,10 +129,10 @@ package enum RotaProgram {
             let known = table.subcommands(after: []).map(\.word) + topics
             let near = words[0].nearest(among: known).map { ". Did you mean \"\($0)\"?" } ?? ""
             let typed = words.joined(separator: " ").quoted
-            world.printError("rota help: there is no command or topic \(typed)\(near)\n")
+            system.printError("rota help: there is no command or topic \(typed)\(near)\n")
             return .usage
         }
-        world.print(table.help(for: words))
+        system.print(table.help(for: words))
         return .done
     }
 }

@@ -13,7 +13,11 @@ struct PassedShards: Sendable {
     private var announced: [VirtualShard: Instant] = [:]
 
     /// Records the passes announced by `node`, capping their times at `limit`.
-    mutating func record(_ notes: [ShardProgressReport], by node: NodeName, upTo limit: Instant) {
+    mutating func record(
+        _ notes: [VirtualShardProgressReport],
+        by node: NodeName,
+        upTo limit: Instant
+    ) {
         for note in notes {
             let through = min(note.through, limit)
             var known = passedShards[note.shard] ?? []
@@ -44,12 +48,12 @@ struct PassedShards: Sendable {
     }
 
     /// Returns this node's unannounced passes in shard order, and marks them as announced.
-    mutating func takeUnannounced() -> [ShardProgressReport] {
+    mutating func takeUnannounced() -> [VirtualShardProgressReport] {
         guard !ownPasses.isEmpty else { return [] }
         let unannounced = ownPasses.filter { $0.value > announced[$0.key] ?? .startOfTime }
         ownPasses = [:]
         for (shard, through) in unannounced { announced[shard] = through }
         return unannounced.sorted { $0.key < $1.key }
-            .map { ShardProgressReport(shard: $0.key, through: $0.value) }
+            .map { VirtualShardProgressReport(shard: $0.key, through: $0.value) }
     }
 }

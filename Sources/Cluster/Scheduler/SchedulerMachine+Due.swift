@@ -227,7 +227,11 @@ extension SchedulerMachine {
     }
 
     /// Records that `node` has no free slot, and moves this node's turns forward accordingly.
-    mutating func recordPasses(_ notes: [ShardProgressReport], by node: NodeName, at now: Moment) {
+    mutating func recordPasses(
+        _ notes: [VirtualShardProgressReport],
+        by node: NodeName,
+        at now: Moment
+    ) {
         passedShards.record(notes, by: node, upTo: now.wall + settings.noteLead)
         let shards = Set(notes.map(\.shard))
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
@@ -329,7 +333,7 @@ extension SchedulerMachine {
         if let first = fires.first(jobs), first.at <= now.wall { return [] }
         let notes = settledShards.takeSettled()
             .filter { ranking.rank(Ranking.everybody, $0.shard, .plain) == 0 }
-            .map { ShardProgressReport(shard: $0.shard, through: min($0.through, now.wall)) }
+            .map { VirtualShardProgressReport(shard: $0.shard, through: min($0.through, now.wall)) }
         // A peer that is unaware of this node's tenants would apply the note to all tenants.
         return notes.isEmpty || !ranking.servesAll ? [] : [.settle(notes)]
     }

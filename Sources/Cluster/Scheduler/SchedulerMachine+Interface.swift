@@ -104,7 +104,7 @@ package struct CalendarEntry: Equatable, Sendable {
 }
 
 /// A report that a job group's runs up to `through` are claimed, skipped or left to other nodes.
-package struct ShardProgressReport: Hashable, Sendable {
+package struct VirtualShardProgressReport: Hashable, Sendable {
     package let shard: VirtualShard
     package let through: Instant
 
@@ -151,9 +151,9 @@ package enum SchedulerEvent: Equatable, Sendable {
     /// The caller must report this only once, before the claim reaches the store.
     case withdrawn(RequestID, [UID])
     /// Another node reports that all due runs of these job groups are claimed or skipped.
-    case settled([ShardProgressReport])
+    case settled([VirtualShardProgressReport])
     /// A node has no slot for the runs that these notes cover, so the next may claim at once.
-    case passed([ShardProgressReport], by: NodeName)
+    case passed([VirtualShardProgressReport], by: NodeName)
     /// The nodes on which jobs last ran, as reported by peers or the store.
     case ran([LastNode])
     /// A wake-up asked for earlier, or a stale one.
@@ -167,9 +167,9 @@ package enum SchedulerAction: Equatable, Sendable {
     case start(Grant)
     case readCursors([UID])
     /// Notify the other nodes that all due runs of these job groups are claimed or skipped.
-    case settle([ShardProgressReport])
+    case settle([VirtualShardProgressReport])
     /// Notify the other nodes that this node has no slot for the runs that these notes cover.
-    case pass([ShardProgressReport])
+    case pass([VirtualShardProgressReport])
     /// Notify the other nodes where jobs with a sticky route have started.
     case ran([LastNode])
     /// Ask to be woken at this wall time, with ``SchedulerEvent/deadlineReached``.

@@ -12,7 +12,7 @@ struct SettledShards: Sendable {
     private var decided: [VirtualShard: Instant] = [:]
 
     /// Records received notes, capping their times at `limit`.
-    mutating func record(_ notes: [ShardProgressReport], upTo limit: Instant) {
+    mutating func record(_ notes: [VirtualShardProgressReport], upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
             reported[note.shard.number] = max(reported[note.shard.number], through)

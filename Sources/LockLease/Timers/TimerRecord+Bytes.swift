@@ -37,17 +37,17 @@ extension TimerRecord: StoreEncodable {
         writer.put(UInt64(epoch))
         let hasBuilds = refusal != nil || plan.build > 0 || next?.build ?? 0 > 0
         let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
-        let hasEndingDetails = hasGrace || attempts.contains { $0.ending.details != nil }
-        let hasTraceContexts =
-            hasEndingDetails || plan.traceContext != nil || next?.traceContext != nil
-        if hasTraceContexts || !earlierRequestTokens.isEmpty {
+        let writesEndingDetails = hasGrace || attempts.contains { $0.ending.details != nil }
+        let writesTraceContexts =
+            writesEndingDetails || plan.traceContext != nil || next?.traceContext != nil
+        if writesTraceContexts || !earlierRequestTokens.isEmpty {
             writer.put(each: earlierRequestTokens) { $0.put($1) }
         }
-        if hasTraceContexts {
+        if writesTraceContexts {
             writer.put(link: plan.traceContext)
             writer.put(link: next?.traceContext)
         }
-        if hasEndingDetails { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
+        if writesEndingDetails { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
         if hasBuilds {
             for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }

@@ -11,26 +11,26 @@ extension RunRecord {
     /// New releases append fields, and older ones stop reading after the last field they support.
     package var details: [UInt8] {
         let hasGrace = values.outageGrace > .zero
-        let hasEndingDetails = ending.details != nil || hasGrace
-        guard !values.isEmpty || hasEndingDetails else { return [] }
+        let writesEndingDetails = ending.details != nil || hasGrace
+        guard !values.isEmpty || writesEndingDetails else { return [] }
         var writer = ByteWriter()
         for texts in [values.inputs, values.startParameters, values.results] {
             writer.put(named: texts) { $0.put($1) }
         }
         writer.put(losses: values.dropped)
         writer.put(values.isMarkedOutcome)
-        guard values.origin != nil || values.pod != nil || hasEndingDetails else {
+        guard values.origin != nil || values.pod != nil || writesEndingDetails else {
             return writer.bytes
         }
         writer.put(values.origin ?? Self.noOrigin)
-        guard values.pod != nil || hasEndingDetails else { return writer.bytes }
+        guard values.pod != nil || writesEndingDetails else { return writer.bytes }
         writer.put(values.pod?.site.description ?? "")
         if let pod = values.pod {
             writer.put(pod.name)
             writer.put(pod.successor) { $0.put($1.text) }
             writer.put(pod.unwatchedSince) { $0.put($1) }
         }
-        guard hasEndingDetails else { return writer.bytes }
+        guard writesEndingDetails else { return writer.bytes }
         writer.put(factsOf: ending)
         if hasGrace { writer.put(values.outageGrace) }
         return writer.bytes

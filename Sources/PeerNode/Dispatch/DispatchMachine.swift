@@ -63,9 +63,9 @@ package struct DispatchMachine: Sendable {
         /// Ask the store where these jobs last ran.
         case readLastNodes([UID])
         /// Notify the other nodes of the time up to which groups of jobs need no more claims.
-        case settle([ShardProgressReport])
+        case settle([VirtualShardProgressReport])
         /// Notify the other nodes that this node has no slot for these due runs.
-        case pass([ShardProgressReport])
+        case pass([VirtualShardProgressReport])
         /// Notify the other nodes of where these jobs have started.
         case placement([LastNode])
         /// The replica of these jobs is behind the store.

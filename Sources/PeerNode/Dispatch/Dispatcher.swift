@@ -13,9 +13,9 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     package enum Update: Sendable {
         case start(RunOrder)
         /// Notify the other nodes of the time up to which groups of jobs need no more claims.
-        case settle([ShardProgressReport])
+        case settle([VirtualShardProgressReport])
         /// Notify the other nodes that this node has no slot for these due runs.
-        case pass([ShardProgressReport])
+        case pass([VirtualShardProgressReport])
         /// Notify the other nodes of where these jobs have started.
         case placement([LastNode])
         /// This node's copy of these jobs is behind the store.

@@ -29,7 +29,7 @@ struct ForeignImport: CommandHandler {
             session.print(report.text(showsAllFields: true))
         } else {
             // Keep stdout to manifests that can be applied, but still report what they omit.
-            session.world.printError(report.text(showsAllFields: false))
+            session.system.printError(report.text(showsAllFields: false))
         }
         var code = ExitCode.done
         if isPlan {
@@ -114,7 +114,7 @@ struct ForeignImport: CommandHandler {
     private func read() throws(Failure) -> ImportKind.Plan {
         let path = given.argument("FILE") ?? "-"
         let shown = path == "-" ? "standard input" : path.sanitized
-        let disk = session.world.files
+        let disk = session.system.files
         let options = try options()
         var files = UnitFiles()
         if path != "-" {
@@ -125,7 +125,7 @@ struct ForeignImport: CommandHandler {
         let isInstance =
             path.hasSuffix(".timer") && path.split(separator: "/").last?.contains("@") == true
         let isInPlace = kind == .systemd && (disk.isFolder(path) || isInstance)
-        let bytes = isInPlace ? nil : try session.world.input(path)
+        let bytes = isInPlace ? nil : try session.system.input(path)
         let plan: ImportKind.Plan
         do {
             let text = try bytes.map { try TextFileDecoder.read($0) }
@@ -165,7 +165,7 @@ struct ForeignImport: CommandHandler {
         options.zone = try session.zones.validated(given.text("tz"))
         if options.zone == nil {
             // systemd timers run on this machine; the other schedulers run on remote servers.
-            let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
+            let own = kind == .systemd ? MachineZone(of: session.system, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
             let zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
             options.zone = zone

@@ -251,7 +251,7 @@ struct ClusterBackup: CommandHandler {
     ) async throws(Failure) -> Response {
         for _ in 1..<Self.attemptLimit {
             if let answer = try await ignoring(.unreachable, in: request) { return answer }
-            await session.world.clock.wait(Self.retryDelay)
+            await session.system.clock.wait(Self.retryDelay)
         }
         do { return try await request() } catch { throw Failure(error) }
     }

@@ -84,7 +84,7 @@ struct CalendarImport: CommandHandler {
     }
 
     private func read(_ file: String) throws(Failure) -> ICalendar {
-        let bytes = try session.world.input(file)
+        let bytes = try session.system.input(file)
         let source = try Failure.wrapping(as: "\(file.sanitized) cannot be read") {
             try ICalendar(parsing: bytes)
         }

@@ -80,7 +80,7 @@ struct ClusterKeys: CommandHandler {
     private func waitForKey(for id: Int) async throws(Failure) -> [String] {
         var lacking: [String] = []
         for attempt in 0..<Self.pollLimit {
-            if attempt > 0 { await session.world.clock.wait(Self.pollInterval) }
+            if attempt > 0 { await session.system.clock.wait(Self.pollInterval) }
             lacking = names(try await all().first { $0.head.id == id }?.lacking ?? [])
             if lacking.isEmpty { break }
         }

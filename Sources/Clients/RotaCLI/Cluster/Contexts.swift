@@ -18,7 +18,7 @@ struct Contexts: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
-        let file = try ContextFile.usable(in: session.world)
+        let file = try ContextFile.usable(in: session.system)
         let columns: [ListColumn<(key: String, value: ClusterContext)>] = [
             ListColumn(.fixed(" ")) { Cell($0.key == file.current ? "*" : " ", .good) },
             ListColumn(.fixed("NAME")) { Cell($0.key, .bold) },
@@ -37,16 +37,16 @@ struct Contexts: CommandHandler {
     }
 
     /// Returns the context names for shell completion, each with its master URLs.
-    static func names(in world: CommandEnvironment) throws(Failure) -> [CompletionWord] {
-        try ContextFile.usable(in: world).contexts.sorted { $0.key < $1.key }
+    static func names(in system: CommandEnvironment) throws(Failure) -> [CompletionWord] {
+        try ContextFile.usable(in: system).contexts.sorted { $0.key < $1.key }
             .map { CompletionWord($0.key, $0.value.shownURLs.joined(separator: ",")) }
     }
 
     func use() async throws(Failure) {
-        var file = try ContextFile.read(in: session.world)
+        var file = try ContextFile.read(in: session.system)
         let name = try existingName(in: file)
         file.current = name
-        try file.write(in: session.world)
+        try file.write(in: session.system)
         session.report("switched to context \(name)", as: "context/\(name)")
     }
 
@@ -55,14 +55,14 @@ struct Contexts: CommandHandler {
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) is not a valid name. Use only a-z 0-9 . _ / -")
         }
-        let invited = try await Invitations.accept(given.text(Self.invitation), in: session.world)
+        let invited = try await Invitations.accept(given.text(Self.invitation), in: session.system)
         guard let urls = given.text(GlobalOption.url) ?? invited?.url else {
             throw .usage(
                 "--url is missing: the URLs of the masters",
                 next: "rota context add \(name) --url https://m1:8470"
             )
         }
-        var file = try ContextFile.read(in: session.world)
+        var file = try ContextFile.read(in: session.system)
         guard file.contexts[name] == nil || given.has(RotaTable.confirmed) else {
             throw Failure(
                 .conflict,
@@ -80,17 +80,17 @@ struct Contexts: CommandHandler {
                 ? session.settings.cluster.authority : invited?.authority
         )
         if file.current == nil { file.current = name }
-        try file.write(in: session.world)
+        try file.write(in: session.system)
         session.report("context \(name) added", as: "context/\(name)")
         if file.current != name { session.printNote("  Use it: rota context use \(name)") }
     }
 
     func remove() async throws(Failure) {
-        var file = try ContextFile.read(in: session.world)
+        var file = try ContextFile.read(in: session.system)
         let name = try existingName(in: file)
         file.contexts[name] = nil
         if file.current == name { file.current = nil }
-        try file.write(in: session.world)
+        try file.write(in: session.system)
         session.report("context \(name) removed", as: "context/\(name)")
     }
 
@@ -101,7 +101,7 @@ struct Contexts: CommandHandler {
         if given.argument("NAME") == nil {
             hasToken = try session.settings.token.get() != nil
         } else {
-            let file = try ContextFile.usable(in: session.world)
+            let file = try ContextFile.usable(in: session.system)
             let known = try existingName(in: file)
             name = known
             context = file.contexts[known] ?? context
@@ -111,7 +111,7 @@ struct Contexts: CommandHandler {
             "context": name ?? "none", "masters": context.shownURLs.joined(separator: ", "),
             "tenant": context.tenant ?? "the token's tenant",
             "sign-in": hasToken ? "by token" : "no token",
-            "file": session.world.folders.contextFile,
+            "file": session.system.folders.contextFile,
         ])
         session.print(redacted(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
     }
@@ -119,7 +119,7 @@ struct Contexts: CommandHandler {
     private func existingName(in file: ContextFile) throws(Failure) -> String {
         let name = given.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
-        guard name == DevContextFile.contextName, session.world.devCluster() != nil else {
+        guard name == DevContextFile.contextName, session.system.devCluster() != nil else {
             throw Noun.context.missing(name)
         }
         throw Failure(

@@ -34,10 +34,10 @@ struct Doctor: CommandHandler {
             var words = ["doctor"]
             if let folder = given.text("config-folder") {
                 let path = "\(folder)/\(role).conf"
-                guard session.world.files.mode(of: path) != nil else { return [] }
+                guard session.system.files.mode(of: path) != nil else { return [] }
                 words += ["--config", path]
             }
-            let output = Wire.value(session.world.output("rota-\(role)", words))
+            let output = Wire.value(session.system.output("rota-\(role)", words))
             return HostFindingsView(lenient: output ?? .null).items
         }
         guard !results.isEmpty else {

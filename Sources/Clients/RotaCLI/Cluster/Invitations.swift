@@ -40,14 +40,14 @@ struct Invitations: CommandHandler {
     /// Returns the URL of the inviting master and its verified certificate authority.
     static func accept(
         _ text: String?,
-        in world: CommandEnvironment
+        in system: CommandEnvironment
     ) async throws(Failure) -> (url: String, authority: String)? {
         guard let text else { return nil }
         do {
             let invitation = try Invitation(text)
             let url = invitation.url + Endpoints.authority().path
             let call = APICall(url: url, timeout: .seconds(15), trust: .anybody)
-            let response = try await world.transport.send(call)
+            let response = try await system.transport.send(call)
             return (invitation.url, try invitation.authority(in: response.body))
         } catch let error as APITransportError {
             throw Failure(

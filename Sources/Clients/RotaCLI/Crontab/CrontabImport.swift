@@ -57,9 +57,9 @@ struct CrontabImport: CommandHandler {
 
     private func read() throws(Failure) -> CrontabFile {
         let path = given.argument("FILE") ?? "-"
-        let world = session.world
-        let host = CrontabHost(isUser: world.users.isUser) { world.files.mode(of: $0) != nil }
-        let bytes = try session.world.input(path)
+        let system = session.system
+        let host = CrontabHost(isUser: system.users.isUser) { system.files.mode(of: $0) != nil }
+        let bytes = try session.system.input(path)
         do throws(TextFileError) {
             let layout: CrontabFile.Layout = given.flag("user-field") ? .system : .user
             return try CrontabFile(reading: bytes, layout: layout, on: host)
@@ -96,7 +96,7 @@ struct CrontabImport: CommandHandler {
             }
             return name
         }
-        let caller = session.world.users.caller
+        let caller = session.system.users.caller
         guard !given.flag("user-field"), caller != "root", ShellTask.isUser(caller) else {
             return nil
         }
@@ -114,7 +114,7 @@ struct CrontabImport: CommandHandler {
             if case .entry(let entry) = line.content { entry.settings.zone == nil } else { false }
         }
         if zone == nil, needsZone {
-            switch MachineZone(of: session.world, session.zones) {
+            switch MachineZone(of: session.system, session.zones) {
             case .named(let name):
                 zone = name
                 session.printNote(
@@ -156,7 +156,7 @@ struct CrontabImport: CommandHandler {
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
     private func printPlan(_ plan: CrontabPlan) {
         guard format.isForPeople, session.settings.verbosity != .quiet else {
-            return session.world.printError(plan.refusals)
+            return session.system.printError(plan.refusals)
         }
         session.print(plan.text(styler: styler) + plan.remarks)
     }

@@ -57,7 +57,7 @@ struct Dev: Sendable {
     private let members: DevMembers
 
     static func run(_ session: Session) async throws(Failure) {
-        let contextFile = try DevContextFile(in: session.world)
+        let contextFile = try DevContextFile(in: session.system)
         defer { withExtendedLifetime(contextFile) {} }
         let signals = StopSignals(withHangUp: true)
         let dev = try Self(session, in: session.invocation.text(data) ?? contextFile.folder)
@@ -87,7 +87,7 @@ struct Dev: Sendable {
         await dev.stop()
     }
 
-    private var cluster: DevCluster { DevCluster(plan: plan, world: session.world) }
+    private var cluster: DevCluster { DevCluster(plan: plan, system: session.system) }
 
     private func start(alertsAt port: Int) async throws(Failure) {
         try cluster.prepare()
@@ -119,7 +119,7 @@ struct Dev: Sendable {
         }
         self.session = session
         self.plan = plan
-        members = DevMembers(plan, in: session.world)
+        members = DevMembers(plan, in: session.system)
     }
 
     private static func isFree(_ port: Int) -> Bool {
@@ -154,7 +154,7 @@ struct Dev: Sendable {
             "url": .string(plan.master.url), "console": .string(link),
             "data": .string(plan.folder), "processes": .object(processes),
         ]
-        let other = session.settings.otherCluster(than: plan.context, in: session.world)
+        let other = session.settings.otherCluster(than: plan.context, in: session.system)
         let option = other == nil ? "" : " --context \(DevContextFile.contextName)"
         var facts = FactSheet([
             "Console": link, "Commands": "rota\(option) status, in another terminal",
@@ -192,7 +192,7 @@ struct Dev: Sendable {
                 "exited; see \(plan.logFile(of: member))"
             }
         printEvent(member.name, "\(end). It starts again in \(DurationText.format(delay)).")
-        await session.world.clock.wait(delay)
+        await session.system.clock.wait(delay)
         guard !Task.isCancelled else { return }
         do throws(Failure) {
             try await members.start([member])

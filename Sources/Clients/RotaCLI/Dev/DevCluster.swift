@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Creates everything a ``DevPlan`` needs except its processes, keeping whatever exists.
 struct DevCluster {
     let plan: DevPlan
-    let world: CommandEnvironment
+    let system: CommandEnvironment
 
     /// Creates the cluster's folder, key, store and admin token.
     func prepare() throws(Failure) {
@@ -26,7 +26,7 @@ struct DevCluster {
     /// Runs `rota-master` with `arguments` and saves its output at `path`, unless the file exists.
     private func createFile(_ path: String, by arguments: [String]) throws(Failure) {
         guard !FileStore.exists(path) else { return }
-        let program = try DevMembers.path(of: plan.master.program, in: world)
+        let program = try DevMembers.path(of: plan.master.program, in: system)
         let line = ([program] + arguments).map(\.shellQuoted).joined(separator: " ")
         let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         guard !printed.isEmpty else {
@@ -40,7 +40,7 @@ struct DevCluster {
     /// That store revision may come from an earlier cluster that had the same master URL.
     func record(alertsAt url: String) throws(Failure) {
         try Failure.wrapping { try FileStore.replace(plan.alertsFile, with: Array(url.utf8)) }
-        RevisionCache(settings: try Settings(reaching: plan.context, in: world), world: world)
+        RevisionCache(settings: try Settings(reaching: plan.context, in: system), system: system)
             .forget(at: plan.master.url)
     }
 
@@ -75,7 +75,7 @@ struct DevCluster {
     /// A client for this cluster that ignores the user's flags, variables and contexts.
     private var api: APIClient {
         get throws(Failure) {
-            APIClient(settings: try Settings(reaching: plan.context, in: world), world: world)
+            APIClient(settings: try Settings(reaching: plan.context, in: system), system: system)
         }
     }
 }

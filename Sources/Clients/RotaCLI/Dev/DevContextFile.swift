@@ -24,8 +24,8 @@ final class DevContextFile: Sendable {
     /// Takes the lock in the first writable candidate folder.
     ///
     /// - Throws: If no folder is writable, or if this user is already running `rota dev`.
-    init(in world: CommandEnvironment) throws(Failure) {
-        let candidateFolders = Self.candidateFolders(in: world)
+    init(in system: CommandEnvironment) throws(Failure) {
+        let candidateFolders = Self.candidateFolders(in: system)
         let usable = candidateFolders.first { folder in
             bestEffort { try FileStore.makePrivateFolder(folder) }
             return ifSuccessful { try FileLock(path: Self.lockFile(in: folder)) } != nil
@@ -59,8 +59,8 @@ final class DevContextFile: Sendable {
     }
 
     /// Returns the context of this user's running `rota dev`, if any.
-    static func context(in world: CommandEnvironment) -> ClusterContext? {
-        let folder = candidateFolders(in: world).first { folder in
+    static func context(in system: CommandEnvironment) -> ClusterContext? {
+        let folder = candidateFolders(in: system).first { folder in
             ifSuccessful { try FileLock.isHeld(path: lockFile(in: folder)) } == true
         }
         guard let folder, let bytes = ifAvailable({ try FileStore.read(contextFile(in: folder)) })
@@ -71,8 +71,8 @@ final class DevContextFile: Sendable {
     }
 
     /// The candidate folders; the program's own folder is the fallback for users without a home.
-    private static func candidateFolders(in world: CommandEnvironment) -> [String] {
-        ([world.folders.state] + [OwnProgram.folder].compactMap(\.self)).map { $0 + "/dev" }
+    private static func candidateFolders(in system: CommandEnvironment) -> [String] {
+        ([system.folders.state] + [OwnProgram.folder].compactMap(\.self)).map { $0 + "/dev" }
     }
 
     private static func lockFile(in folder: String) -> String { "\(folder)/\(lockName)" }

@@ -12,7 +12,7 @@ actor DevMembers {
     /// The unexpected exits of members.
     nonisolated let deaths = Mailbox<(member: DevPlan.Member, exit: ChildExit)>()
     private let plan: DevPlan
-    private let world: CommandEnvironment
+    private let system: CommandEnvironment
     private let loop = EventLoop(name: "rota-dev")
     private var children: [String: ChildProcess] = [:]
     private var stopping: Set<String> = []
@@ -21,16 +21,18 @@ actor DevMembers {
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
 
-    init(_ plan: DevPlan, in world: CommandEnvironment) {
+    init(_ plan: DevPlan, in system: CommandEnvironment) {
         self.plan = plan
-        self.world = world
+        self.system = system
     }
 
     /// Returns the path of one of Rota's daemons.
     ///
     /// - Throws: If the daemon is not installed.
-    static func path(of program: String, in world: CommandEnvironment) throws(Failure) -> String {
-        let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
+    static func path(of program: String, in system: CommandEnvironment) throws(Failure) -> String {
+        let onPath = (system.variable("PATH") ?? "").split(separator: ":").map {
+            "\($0)/\(program)"
+        }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
             throw Failure(
                 "rota dev needs \(program), which is neither in its own folder nor on the PATH",
@@ -53,7 +55,7 @@ actor DevMembers {
                 guard children[member.name] != nil, SystemClock.monotonic < deadline,
                     !Task.isCancelled
                 else { throw failure(of: member) }
-                await world.clock.wait(.milliseconds(20))
+                await system.clock.wait(.milliseconds(20))
             }
         }
     }
@@ -69,24 +71,24 @@ actor DevMembers {
             if SystemClock.monotonic > deadline {
                 for name in names { children[name]?.endTree(.kill) }
             }
-            await world.clock.wait(.milliseconds(20))
+            await system.clock.wait(.milliseconds(20))
         }
     }
 
     private func spawn(_ member: DevPlan.Member) throws(Failure) {
-        let program = try Self.path(of: member.program, in: world)
+        let program = try Self.path(of: member.program, in: system)
         // Log to a file, not a pipe: a runner keeps writing after its node is killed.
         var command = ChildCommand(
             program: "/bin/sh",
             arguments: ["-c", #"exec "$@" >>"$0" 2>&1"#, plan.logFile(of: member), program]
                 + plan.arguments(of: member),
-            environment: world.environment
+            environment: system.environment
         )
         command.diesWithParentThread = true
-        let direct = [world.variable("no_proxy") ?? world.variable("NO_PROXY"), DevPlan.host]
+        let direct = [system.variable("no_proxy") ?? system.variable("NO_PROXY"), DevPlan.host]
         command.environment["no_proxy"] = direct.compactMap(\.self).joined(separator: ",")
         // Runs need a temporary folder for their scripts.
-        if !FileStore.exists(world.variable("TMPDIR") ?? "/tmp") {
+        if !FileStore.exists(system.variable("TMPDIR") ?? "/tmp") {
             command.environment["TMPDIR"] = plan.folder
         }
         do {
@@ -114,7 +116,7 @@ actor DevMembers {
 
     private func isReady(_ member: DevPlan.Member) async -> Bool {
         let call = APICall(url: member.url + "/readyz", timeout: .seconds(2))
-        return await ifSuccessful { try await world.transport.send(call) }?.status == 200
+        return await ifSuccessful { try await system.transport.send(call) }?.status == 200
     }
 
     private func failure(of member: DevPlan.Member) -> Failure {

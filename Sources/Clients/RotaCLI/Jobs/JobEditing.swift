@@ -82,7 +82,7 @@ struct JobEditing: CommandHandler {
     /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.
     private func unusedLocalZone() -> String? {
         guard !given.has(SpecDocument.zoneOption), scheduleDependsOnZone(),
-            let zone = MachineZone(of: session.world, session.zones).name
+            let zone = MachineZone(of: session.system, session.zones).name
         else { return nil }
         return ["UTC", "Etc/UTC"].contains(zone) ? nil : zone
     }

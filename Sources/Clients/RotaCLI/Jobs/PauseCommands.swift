@@ -217,7 +217,7 @@ struct PauseCommands: CommandHandler {
                 }
                 hasPrinted = true
             }
-            await session.world.clock.wait(.milliseconds(500))
+            await session.system.clock.wait(.milliseconds(500))
         }
     }
 

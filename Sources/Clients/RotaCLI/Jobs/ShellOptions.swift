@@ -16,11 +16,11 @@ enum ShellOptions {
     /// Returns the command given by `--script`, `--shell` or `--argv`, if any.
     static func command(
         _ given: Invocation,
-        in world: CommandEnvironment
+        in system: CommandEnvironment
     ) throws(Failure) -> Command? {
         let arguments = given.texts("argv")
         if let path = given.text("script") {
-            return .script(try AttachedFiles.text(world.input(path), of: path))
+            return .script(try AttachedFiles.text(system.input(path), of: path))
         }
         return given.text("shell").map(Command.line)
             ?? (arguments.isEmpty ? nil : .program(arguments))

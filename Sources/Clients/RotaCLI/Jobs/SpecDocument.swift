@@ -146,7 +146,7 @@ enum SpecDocument {
     /// Returns the kind and the fields of the job's task.
     private static func task(_ session: Session) throws(Failure) -> (TaskKind, Value) {
         let given = session.invocation
-        let command = try ShellOptions.command(given, in: session.world)
+        let command = try ShellOptions.command(given, in: session.system)
         if given.has(ContainerOptions.image) {
             return (.container, try ContainerOptions.task(command, given))
         }

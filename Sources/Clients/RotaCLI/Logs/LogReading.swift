@@ -31,7 +31,7 @@ struct LogReading: CommandHandler {
             writer.release()
         }
         if given.flag("follow") {
-            let deadline = Deadline(nil, session.world.clock)
+            let deadline = Deadline(nil, session.system.clock)
             try await follow(id, to: writer, wasReached: lines != nil, until: deadline)
         }
         writer.finish()
@@ -42,7 +42,7 @@ struct LogReading: CommandHandler {
     private func followSuccessors(of first: RunID) async throws(Failure) {
         guard await ifAvailable({ try await api.get(Endpoints.run(first)) })?.pod != nil
         else { return }
-        let deadline = Deadline(nil, session.world.clock)
+        let deadline = Deadline(nil, session.system.clock)
         var id = first
         while let next = try await StartCommands(session: session).waitForEnd(of: id, deadline)
             .successor

@@ -57,7 +57,7 @@ final class LogWriter: Sendable {
     init(_ session: Session, tailLimit: Int? = nil, _ form: LogForm) {
         self.session = session
         self.form = form
-        isTerminal = session.world.terminal.isTerminal(form == .errors ? .errors : .output)
+        isTerminal = session.system.terminal.isTerminal(form == .errors ? .errors : .output)
         let given = session.invocation
         streams = (given.flag("stdout") ? [.out] : []) + (given.flag("stderr") ? [.err] : [])
         state = Mutex(State(tailLimit: tailLimit))
@@ -124,7 +124,7 @@ final class LogWriter: Sendable {
                 continue
             }
             write(entries: exchange(&entries, with: []))
-            session.world.terminal.write(Array(bytes), to: .output)
+            session.system.terminal.write(Array(bytes), to: .output)
             state.withLock { $0.isLineOpen = bytes.last != 0x0A }
         }
         write(entries: entries)
@@ -161,7 +161,7 @@ final class LogWriter: Sendable {
 
     private func print(_ texts: [[UInt8]]) {
         guard !texts.isEmpty else { return }
-        let terminal = session.world.terminal
+        let terminal = session.system.terminal
         switch form {
         case .output, .lines, .documents: terminal.write(Array(texts.joined()), to: .output)
         case .errors: terminal.write(Array(texts.joined()), to: .errors)

@@ -63,7 +63,7 @@ struct ManifestCheckReport {
             pruning: query.pruned,
             assignment: query.marking,
             zones: session.zones,
-            at: session.world.clock.now
+            at: session.system.clock.now
         )
         let titles = files.manifests.map(OutputFormat.title)
         self.titles = titles

@@ -63,7 +63,7 @@ struct ManifestExport {
     /// Writes each batch to a file in `folder`, with names that sort in apply order.
     private func write(_ batches: [[Value]], into folder: String) throws(Failure) {
         guard !folder.isEmpty else { throw .usage("--split needs a folder name, such as export/") }
-        let files = session.world.files
+        let files = session.system.files
         // Treat an unreadable folder as not empty.
         guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
         else {

@@ -72,7 +72,7 @@ struct ManifestFiles {
     }
 
     private mutating func readManifests(in path: String) throws(Failure) {
-        let found = try Wire.manifests(session.world.input(path), from: path)
+        let found = try Wire.manifests(session.system.input(path), from: path)
             .map { $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0 }
             .map(Manifest.removingEmptyTenantName)
         for (index, manifest) in found.enumerated() {
@@ -100,7 +100,7 @@ struct ManifestFiles {
             throw Failure("\(title) is defined in \(earlier) and again in \(path)".sanitized)
         }
         sources[title] = path
-        var beside = AttachedFiles(manifest: path, files: session.world.files)
+        var beside = AttachedFiles(manifest: path, files: session.system.files)
         let (spec, failures) = beside.resolve(manifest[.spec] ?? .null)
         attached.formUnion(beside.paths)
         for var failure in failures {
@@ -156,7 +156,7 @@ struct ManifestFiles {
 
     /// The path itself, or the manifests in the folder and those below it.
     private mutating func files(under path: String, depth: Int = 0) throws(Failure) -> [String] {
-        let files = session.world.files
+        let files = session.system.files
         guard path != "-", files.isFolder(path) else { return [path] }
         guard let names = files.names(in: path) else {
             throw Failure(

@@ -35,7 +35,7 @@ struct MessageCommands: CommandHandler {
         )
         let sending = try await api.change(
             Endpoints.sendMessage(body: body),
-            key: given.text(Self.key) ?? session.world.clock.uniqueKey()
+            key: given.text(Self.key) ?? session.system.clock.uniqueKey()
         )
         return try await report(sending.response.items, isWaiting: given.has(Self.wait))
     }

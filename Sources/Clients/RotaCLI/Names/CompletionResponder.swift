@@ -11,7 +11,7 @@ enum CompletionResponder {
 
     private static let limit = 200
 
-    static func print(_ words: [String], in world: CommandEnvironment) async {
+    static func print(_ words: [String], in system: CommandEnvironment) async {
         // A first pass finds which kind of name is needed, so that only that kind is fetched.
         var wanted: String?
         _ = RotaTable.table.complete(words) { kind in
@@ -20,18 +20,18 @@ enum CompletionResponder {
         }
         var found: [CompletionWord] = []
         if let wanted {
-            found = await ifAvailable { try await names(of: wanted, after: words, world) } ?? []
+            found = await ifAvailable { try await names(of: wanted, after: words, system) } ?? []
         }
         var seen: Set<String> = [""]
         found.removeAll { !seen.insert($0.word).inserted }
         let completion = RotaTable.table.complete(words) { _ in found }
-        world.print(completion.lines.map { $0.sanitizedKeepingTab + "\n" }.joined())
+        system.print(completion.lines.map { $0.sanitizedKeepingTab + "\n" }.joined())
     }
 
     private static func names(
         of kind: String,
         after words: [String],
-        _ world: CommandEnvironment
+        _ system: CommandEnvironment
     ) async throws(Failure) -> [CompletionWord] {
         if kind == TimeOption.completionKind {
             return ([TimeReader.nowKeyword] + TimeReader.days.map(\.key)).map { CompletionWord($0) }
@@ -46,8 +46,8 @@ enum CompletionResponder {
             })
         else { return [] }
         // Complete contexts without a session, so that the user can switch away from a broken one.
-        guard noun != .context else { return try Contexts.names(in: world) }
-        let session = try Session(plain, world: world)
+        guard noun != .context else { return try Contexts.names(in: system) }
+        let session = try Session(plain, system: system)
         return try await noun.names(with: words.last ?? "", limit: limit, session)
     }
 

@@ -165,7 +165,7 @@ package enum Noun: Hashable, Sendable {
         case .user: return try await names(Endpoints.users()) { ($0.name, $0.mail ?? "") }
         case .token: return try await names(Endpoints.tokens()) { ($0.id, $0.name ?? "") }
         case .joinToken: return try await names(Endpoints.joinTokens()) { ($0.name, "") }
-        case .context: return try Contexts.names(in: session.world)
+        case .context: return try Contexts.names(in: session.system)
         }
     }
 }

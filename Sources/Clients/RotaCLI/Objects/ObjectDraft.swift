@@ -28,7 +28,7 @@ struct ObjectDraft {
     ) throws(Failure) {
         self.init(kind, name, base: object.spec, session)
         // Remove the old draft first: with a new base, it would revert all changes in between.
-        try Failure.wrapping { [path] in try session.world.files.remove(path) }
+        try Failure.wrapping { [path] in try session.system.files.remove(path) }
         try writeBase()
         try session.write(header(object) + Wire.yaml(["spec": base]), to: path)
     }
@@ -36,7 +36,7 @@ struct ObjectDraft {
     /// Loads the draft that was kept after a failed save.
     init(keptFor name: String, of kind: ManifestKind, _ session: Session) throws(Failure) {
         self.init(kind, name, base: .null, session)
-        let files = session.world.files
+        let files = session.system.files
         guard files.mode(of: path) != nil,
             let kept = ifSuccessful({ Wire.value(try files.read(basePath)) }),
             kept["name"]?.string == name, kept["cluster"]?.string == session.settings.cluster.key,
@@ -63,7 +63,7 @@ struct ObjectDraft {
         if kind != .job { hash.add(kind.rawValue) }
         // Names never contain a plus, so two names cannot map to the same file.
         let file = "edit-\(name.replacing("/", with: "+"))-\(String(hash.value, radix: 16)).yaml"
-        path = "\(session.world.folders.state)/\(file)"
+        path = "\(session.system.folders.state)/\(file)"
     }
 
     var resumeCommand: String { "rota \(kind.rawValue) edit \(name) --from-saved" }
@@ -74,7 +74,7 @@ struct ObjectDraft {
     func spec() throws(Failure) -> Value {
         let manifests: [Value]
         do throws(Failure) {
-            manifests = try Wire.manifests(session.world.input(path), from: path)
+            manifests = try Wire.manifests(session.system.input(path), from: path)
         } catch {
             throw Failure(error.code, error.what, why: error.why, next: resumeCommand)
         }
@@ -136,12 +136,12 @@ struct ObjectDraft {
     }
 
     func remove() {
-        bestEffort { try session.world.files.remove(path) }
-        bestEffort { try session.world.files.remove(basePath) }
+        bestEffort { try session.system.files.remove(path) }
+        bestEffort { try session.system.files.remove(basePath) }
     }
 
     private func conflictLines() throws(Failure) -> [String] {
-        let bytes = try session.world.input(path)
+        let bytes = try session.system.input(path)
         // `spec()` has already rejected a file that is not valid text.
         let lines = ifValid { try TextFileDecoder.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.

@@ -44,7 +44,7 @@ extension ObjectNoun {
                     """
                 )
             }
-            var attachments = AttachedFiles(manifest: path, files: session.world.files)
+            var attachments = AttachedFiles(manifest: path, files: session.system.files)
             let (written, failures) = attachments.resolve(manifest[.spec] ?? .null)
             if let first = failures.first { throw first }
             let edits = session.invocation.values(edits)
@@ -174,7 +174,7 @@ extension ObjectNoun {
     }
 
     private func manifest(at path: String, _ session: Session) throws(Failure) -> Value {
-        let manifests = try Wire.manifests(session.world.input(path), from: path)
+        let manifests = try Wire.manifests(session.system.input(path), from: path)
         let next = "rota apply -f \(path)"
         guard manifests.count == 1, let manifest = manifests.first else {
             let what = "\(path) contains \(manifests.count) manifests; \(word) add takes one"
@@ -188,11 +188,11 @@ extension ObjectNoun {
     }
 
     private func openEditor(on path: String, _ session: Session) throws(Failure) {
-        let world = session.world
-        let editor = world.variable("VISUAL") ?? world.variable("EDITOR") ?? "sensible-editor"
+        let system = session.system
+        let editor = system.variable("VISUAL") ?? system.variable("EDITOR") ?? "sensible-editor"
         let code = try Failure.wrapping {
             // The variable may hold options: `code --wait`.
-            try world.terminal.run("\(editor) \"$1\"", arguments: [path])
+            try system.terminal.run("\(editor) \"$1\"", arguments: [path])
         }
         guard code == 0 else {
             throw Failure(

@@ -72,7 +72,7 @@ extension SecretSpec: CommandCustomizingSpec {
                     ? error.withHint("rota secret add \(name.sanitized)") : error
             }
             // Reading a value here would consume the standard input of a calling script's loop.
-            if !session.world.terminal.isTerminal(.input) {
+            if !session.system.terminal.isTerminal(.input) {
                 session.warn(
                     "The secret's value was not changed; to read a new one from standard "
                         + "input, give only the secret's name."
@@ -126,7 +126,7 @@ extension SecretSpec: CommandCustomizingSpec {
 
     /// Reads a secret's value from standard input, prompting without echo in a terminal.
     private static func value(for secret: String, _ session: Session) throws(Failure) -> String {
-        let terminal = session.world.terminal
+        let terminal = session.system.terminal
         let fromFile = "rota secret set \(secret) < FILE"
         let isTyped = terminal.isTerminal(.input)
         let bytes: [UInt8]
@@ -135,7 +135,7 @@ extension SecretSpec: CommandCustomizingSpec {
             defer { terminal.write(Array("\n".utf8), to: .errors) }
             bytes = try Failure.wrapping { try terminal.readHidden() }
         } else {
-            bytes = try session.world.input("-")
+            bytes = try session.system.input("-")
         }
         if isTyped,
             bytes.count >= Terminal.lineBytes || bytes.dropLast().contains(UInt8(ascii: "\n"))

@@ -63,7 +63,7 @@ extension Session {
     }
 
     func write(_ text: String, to path: String) throws(Failure) {
-        try Failure.wrapping { try world.files.write(path, Array(text.utf8), mode: 0o600) }
+        try Failure.wrapping { try system.files.write(path, Array(text.utf8), mode: 0o600) }
     }
 }
 

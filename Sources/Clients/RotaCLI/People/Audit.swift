@@ -40,7 +40,7 @@ struct Audit: CommandHandler {
         }
         while given.has(Self.follow), !Task.isCancelled {
             query.after = Int(max(head, entries.first?.id ?? 0))
-            await session.world.clock.wait(.seconds(1))
+            await session.system.clock.wait(.seconds(1))
             try await ignoring(.unreachable) {
                 let newest = try await newest()
                 entries = try await api.list(Endpoints.audit(query: query))

@@ -33,7 +33,7 @@ struct BackfillCommand: CommandHandler {
                 "--from is missing. Use --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00"
             )
         }
-        options.to = try session.time(Self.end, from: options.from) ?? session.world.clock.now
+        options.to = try session.time(Self.end, from: options.from) ?? session.system.clock.now
         options.limit = given.number("limit")
         options.isRerun = given.flag("again")
         options.isParallel = given.has(Self.parallel)

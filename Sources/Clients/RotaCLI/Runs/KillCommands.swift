@@ -67,7 +67,7 @@ struct KillCommands: CommandHandler {
 
     private func requestKill(of run: RunView) async throws(Failure) -> Encoded<RunView> {
         let id = given.run
-        let age = TimeText.short(run.claimed.duration(to: session.world.clock.now))
+        let age = TimeText.short(run.claimed.duration(to: session.system.clock.now))
         try session.confirm("Kill run \(id) of job/\(run.job) on \(run.node), running for \(age)")
         let body = KillRequest { $0.grace = given.duration(Self.grace) }
         return try await api.changeOnce(Endpoints.killRun(RunID(id), body: body)).response

@@ -64,7 +64,7 @@ struct JobExplainCommand: CommandHandler {
     /// Explains an expression without contacting a master.
     private func local(_ text: String) throws(Failure) -> Explanation {
         let schedule = try JobNextCommand(session: session).schedule(text)
-        let now = session.world.clock.now
+        let now = session.system.clock.now
         var view = ScheduleView(schedule, at: now)
         view.items = Array(schedule.fires(after: now).prefix(Self.count))
         if schedule.delay != .zero {

@@ -95,21 +95,21 @@ struct JobNextCommand: CommandHandler {
 
     /// Evaluates the JSON queries in the file at `path`, and prints one result per line.
     private func batch(_ path: String) throws(Failure) {
-        var batch = ScheduleBatch(zones: session.zones, now: session.world.clock.now)
+        var batch = ScheduleBatch(zones: session.zones, now: session.system.clock.now)
         if path == "-" {
             while true {
                 let bytes = try Failure.wrapping {
-                    try session.world.terminal.read(limit: Self.chunkBytes)
+                    try session.system.terminal.read(limit: Self.chunkBytes)
                 }
                 if bytes.isEmpty { break }
-                session.world.terminal.write(batch.evaluate(bytes), to: .output)
+                session.system.terminal.write(batch.evaluate(bytes), to: .output)
             }
         } else {
-            let bytes = try session.world.input(path)
+            let bytes = try session.system.input(path)
             let utf8 = ifValid { try TextFileDecoder.utf8(bytes) } ?? bytes
-            session.world.terminal.write(batch.evaluate(utf8), to: .output)
+            session.system.terminal.write(batch.evaluate(utf8), to: .output)
         }
-        session.world.terminal.write(batch.finish(), to: .output)
+        session.system.terminal.write(batch.finish(), to: .output)
         if !batch.ignoredFields.isEmpty {
             let names = batch.ignoredFields.sorted().map(\.quoted).listed(atMost: 10)
             session.printNote("note: unknown fields were ignored: \(names)")
@@ -185,7 +185,7 @@ struct JobNextCommand: CommandHandler {
         let to = try session.time(Self.end, in: zone, from: from)
         var found: [Instant] = []
         // Start just before `--from`, so that a run due exactly then is included.
-        var last = from.map { $0 - .milliseconds(1) } ?? session.world.clock.now
+        var last = from.map { $0 - .milliseconds(1) } ?? session.system.clock.now
         while found.count < given.number(Self.count) ?? 10, let next = schedule.next(after: last) {
             if let to, next > to { break }
             found.append(next)

@@ -31,7 +31,7 @@ package final class APIClient: Sendable {
     private let confirmsNewTenants: Bool
     private let timeout: Duration
     private let settings: Settings
-    private let world: CommandEnvironment
+    private let system: CommandEnvironment
     private let transport: any APITransport
     private let revisionCache: RevisionCache
     private let state: Mutex<State>
@@ -39,17 +39,17 @@ package final class APIClient: Sendable {
     /// Creates a client; `timeout` applies per master, and is extended for large requests.
     init(
         settings: Settings,
-        world: CommandEnvironment,
+        system: CommandEnvironment,
         confirmsNewTenants: Bool = false,
         timeout: Duration = .seconds(15)
     ) {
         self.confirmsNewTenants = confirmsNewTenants
         self.timeout = timeout
         self.settings = settings
-        self.world = world
+        self.system = system
         transport =
-            settings.verbosity == .verbose ? TracingTransport(world: world) : world.transport
-        revisionCache = RevisionCache(settings: settings, world: world)
+            settings.verbosity == .verbose ? TracingTransport(system: system) : system.transport
+        revisionCache = RevisionCache(settings: settings, system: system)
         state = Mutex(State(minimumRevision: revisionCache.recall()))
     }
 
@@ -57,7 +57,7 @@ package final class APIClient: Sendable {
     func withTimeout(_ timeout: Duration) -> APIClient {
         APIClient(
             settings: settings,
-            world: world,
+            system: system,
             confirmsNewTenants: confirmsNewTenants,
             timeout: timeout
         )
@@ -88,7 +88,7 @@ package final class APIClient: Sendable {
         var headers: [(name: String, value: String)] = []
         if let version { headers.append(("If-Match", "\"\(version)\"")) }
         if let key { headers.append(("Idempotency-Key", key)) }
-        if let trace = TraceContext(traceparent: world.environment[TraceContext.variable] ?? "") {
+        if let trace = TraceContext(traceparent: system.environment[TraceContext.variable] ?? "") {
             headers.append((TraceContext.header, trace.traceparent))
         }
         return try await change(endpoint, headers: headers)
@@ -98,7 +98,7 @@ package final class APIClient: Sendable {
     func changeOnce<Response>(
         _ endpoint: EndpointRequest<Response>
     ) async throws(Failure) -> Changed<Response> {
-        try await change(endpoint, key: world.clock.uniqueKey())
+        try await change(endpoint, key: system.clock.uniqueKey())
     }
 
     /// Sends a replace request on the condition that the object does not exist yet.
@@ -118,14 +118,14 @@ package final class APIClient: Sendable {
             response = try await request(endpoint, headers: headers + refusal)
         } catch {
             guard confirmsNewTenants, let tenant = error.newTenant else { throw error }
-            try world.requireYes(to: "There is no tenant \(tenant). Create it")
+            try system.requireYes(to: "There is no tenant \(tenant). Create it")
             response = try await request(endpoint, headers: headers)
         }
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
             let isDryRun = endpoint.query.contains { $0.name == DryRunQuery.name }
             let verb = isDryRun ? "This would create" : "Created"
-            world.printError("\(verb) the new tenant \(tenant.sanitized).\n")
-            if !isDryRun { world.printError(Tenants.noteOnSharing(by: tenant.sanitized)) }
+            system.printError("\(verb) the new tenant \(tenant.sanitized).\n")
+            if !isDryRun { system.printError(Tenants.noteOnSharing(by: tenant.sanitized)) }
         }
         let revision = response.header("Rota-Revision")
         if let revision, Revision(revision) != nil {
@@ -247,7 +247,7 @@ package final class APIClient: Sendable {
             guard response.status == 429, let wait = Int(response.header("Retry-After") ?? ""),
                 (0...5).contains(wait)
             else { return response }
-            await world.clock.wait(.seconds(wait))
+            await system.clock.wait(.seconds(wait))
         }
         return try await transport.send(call)
     }

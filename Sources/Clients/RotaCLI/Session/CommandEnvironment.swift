@@ -37,9 +37,9 @@ package struct CommandEnvironment: Sendable {
     package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
     func without(_ variables: Set<String>) -> Self {
-        var world = self
-        world.environment = environment.filter { !variables.contains($0.key) }
-        return world
+        var system = self
+        system.environment = environment.filter { !variables.contains($0.key) }
+        return system
     }
 
     /// The variable called `name`, if it is set and not empty.

@@ -39,10 +39,10 @@ extension ContextFile {
     /// The file's contexts; none if there is no file.
     ///
     /// A file that holds tokens and that others may read is refused.
-    package static func read(in world: CommandEnvironment) throws(Failure) -> Self {
-        let path = world.folders.contextFile
-        guard let mode = world.files.mode(of: path) else { return Self() }
-        let bytes = try Failure.wrapping { try world.files.read(path) }
+    package static func read(in system: CommandEnvironment) throws(Failure) -> Self {
+        let path = system.folders.contextFile
+        guard let mode = system.files.mode(of: path) else { return Self() }
+        let bytes = try Failure.wrapping { try system.files.read(path) }
         guard let file = Self(bytes) else {
             throw Failure(
                 "\(path) cannot be read",
@@ -59,9 +59,9 @@ extension ContextFile {
     /// Returns the saved contexts plus one for a running `rota dev`, the default if none is set.
     ///
     /// The result must not be written back to the file.
-    static func usable(in world: CommandEnvironment) throws(Failure) -> Self {
-        var file = try read(in: world)
-        guard file.contexts[DevContextFile.contextName] == nil, let dev = world.devCluster() else {
+    static func usable(in system: CommandEnvironment) throws(Failure) -> Self {
+        var file = try read(in: system)
+        guard file.contexts[DevContextFile.contextName] == nil, let dev = system.devCluster() else {
             return file
         }
         file.contexts[DevContextFile.contextName] = dev
@@ -69,9 +69,9 @@ extension ContextFile {
         return file
     }
 
-    package func write(in world: CommandEnvironment) throws(Failure) {
+    package func write(in system: CommandEnvironment) throws(Failure) {
         try Failure.wrapping {
-            try world.files.write(world.folders.contextFile, bytes, mode: 0o600)
+            try system.files.write(system.folders.contextFile, bytes, mode: 0o600)
         }
     }
 }

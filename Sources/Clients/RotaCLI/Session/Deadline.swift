@@ -31,6 +31,6 @@ package struct Deadline: Sendable {
 extension Session {
     /// Returns the deadline that `--timeout` sets, counted from now.
     func deadline(default limit: Duration? = nil) -> Deadline {
-        Deadline(invocation.duration(StartCommands.timeout) ?? limit, world.clock)
+        Deadline(invocation.duration(StartCommands.timeout) ?? limit, system.clock)
     }
 }

@@ -29,11 +29,11 @@ extension String {
 
 extension Session {
     /// The width of standard output, or `nil` if that is not a terminal.
-    var outputWidth: Int? { world.terminal.isTerminal(.output) ? world.terminal.width : nil }
+    var outputWidth: Int? { system.terminal.isTerminal(.output) ? system.terminal.width : nil }
 
     /// Prints a note, and on a terminal wraps it with a hanging `indent`.
     func printWrappedNote(_ text: String, indent: Int) {
-        let width = world.terminal.isTerminal(.errors) ? world.terminal.width : nil
+        let width = system.terminal.isTerminal(.errors) ? system.terminal.width : nil
         printNote(text.wrapped(to: width, indent: indent))
     }
 

@@ -16,14 +16,14 @@ package enum MachineZone: Equatable, Sendable {
     /// `/etc/timezone`.
     ///
     /// - SeeAlso: tzset(3), localtime(5).
-    package init(of world: CommandEnvironment, _ zones: ZoneCatalog) {
-        let setting = world.environment["TZ"] ?? Self.systemSetting(world)
+    package init(of system: CommandEnvironment, _ zones: ZoneCatalog) {
+        let setting = system.environment["TZ"] ?? Self.systemSetting(system)
         guard let setting else {
             self = .unset
             return
         }
         let text = setting.hasPrefix(":") ? String(setting.dropFirst()) : setting
-        let path = text == Self.link ? Self.systemSetting(world) ?? "" : text
+        let path = text == Self.link ? Self.systemSetting(system) ?? "" : text
         let name = Self.name(in: path)
         if name.isEmpty || name == "UTC0" {
             self = .named("UTC")
@@ -45,9 +45,11 @@ package enum MachineZone: Equatable, Sendable {
 
     private static let link = "/etc/localtime"
 
-    private static func systemSetting(_ world: CommandEnvironment) -> String? {
-        if let target = world.files.link(at: link) { return target }
-        guard let bytes = ifAvailable({ try world.files.read("/etc/timezone") }) else { return nil }
+    private static func systemSetting(_ system: CommandEnvironment) -> String? {
+        if let target = system.files.link(at: link) { return target }
+        guard let bytes = ifAvailable({ try system.files.read("/etc/timezone") }) else {
+            return nil
+        }
         return ifValid { try TextFileDecoder.oneLine(bytes) }
     }
 

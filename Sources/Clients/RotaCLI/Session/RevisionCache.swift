@@ -15,11 +15,11 @@ package struct RevisionCache: Sendable {
     private let key: String
     /// A short hash of the token, which detects a new cluster at the same address.
     private let tokenHash: Value
-    private let world: CommandEnvironment
+    private let system: CommandEnvironment
 
-    init(settings: Settings, world: CommandEnvironment) {
-        self.world = world
-        path = world.folders.state + "/revisions.json"
+    init(settings: Settings, system: CommandEnvironment) {
+        self.system = system
+        path = system.folders.state + "/revisions.json"
         key = settings.cluster.key
         let token = ifAvailable { try settings.token.get() } ?? ""
         tokenHash = .integer(Int64(StableHash.of(token) % 65_536))
@@ -36,24 +36,24 @@ package struct RevisionCache: Sendable {
     func remember(_ revision: String) {
         var entries = entries()
         entries[key] = [
-            "revision": .string(revision), "at": .string(world.clock.now.description),
+            "revision": .string(revision), "at": .string(system.clock.now.description),
             "token": tokenHash,
         ]
-        bestEffort { try world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600) }
+        bestEffort { try system.files.write(path, Wire.bytes(.object(entries)), mode: 0o600) }
     }
 
     /// Clears the revisions of all tenants at `url`, which a different cluster may now serve.
     func forget(at url: String) {
         let kept = entries().filter { !$0.key.hasSuffix("@" + url) }
-        bestEffort { try world.files.write(path, Wire.bytes(.object(kept)), mode: 0o600) }
+        bestEffort { try system.files.write(path, Wire.bytes(.object(kept)), mode: 0o600) }
     }
 
     /// Returns the entries that have not expired.
     private func entries() -> [String: Value] {
-        guard let bytes = ifAvailable({ try world.files.read(path) }),
+        guard let bytes = ifAvailable({ try system.files.read(path) }),
             let members = Wire.value(bytes)?.object
         else { return [:] }
-        let now = world.clock.now
+        let now = system.clock.now
         return members.filter { entry in
             guard let at = Instant(rfc3339: entry.value["at"]?.string ?? "") else { return false }
             return at <= now && at.duration(to: now) <= Self.lifetime

@@ -34,7 +34,7 @@ extension Session {
             let text = spec.schedule
         else { return nil }
         spec.chooseAnchor(replacing: nil)
-        let now = world.clock.now
+        let now = system.clock.now
         // `H` and jitter depend on the job's uid, which is not assigned yet.
         let views = ["example", "second", "third"].compactMap { seed in
             ifValid {

@@ -5,8 +5,8 @@ internal import Platform
 extension Session {
     /// Writes over the last line of a terminal; an empty text clears it.
     func showProgress(_ text: String) {
-        guard world.terminal.isTerminal(.errors), settings.verbosity != .quiet else { return }
-        let line = text.prefix(max(20, world.terminal.width ?? 80) - 1)
-        world.printError("\r\u{1B}[K\(line)")
+        guard system.terminal.isTerminal(.errors), settings.verbosity != .quiet else { return }
+        let line = text.prefix(max(20, system.terminal.width ?? 80) - 1)
+        system.printError("\r\u{1B}[K\(line)")
     }
 }

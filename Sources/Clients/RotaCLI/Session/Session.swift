@@ -10,33 +10,33 @@ internal import Vocabulary
 /// The arguments, settings and API client available to a running command.
 package struct Session: Sendable {
     package var invocation: Invocation
-    package let world: CommandEnvironment
+    package let system: CommandEnvironment
     package let settings: Settings
     package let api: APIClient
     package let zones: ZoneCatalog
     /// Formats times in the zone and style that the user selected.
     package let times: TimeText
 
-    package init(_ invocation: Invocation, world: CommandEnvironment) throws(Failure) {
+    package init(_ invocation: Invocation, system: CommandEnvironment) throws(Failure) {
         self.invocation = invocation
-        self.world = world
-        settings = try Settings(invocation, world: world)
+        self.system = system
+        settings = try Settings(invocation, system: system)
         let isIntended =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
-        let confirms = world.canPrompt && !isIntended
-        api = APIClient(settings: settings, world: world, confirmsNewTenants: confirms)
-        let files = world.files
+        let confirms = system.canPrompt && !isIntended
+        api = APIClient(settings: settings, system: system, confirmsNewTenants: confirms)
+        let files = system.files
         zones = ZoneCatalog { files.zone(named: $0) }
         let asked =
             invocation.has(GlobalOption.utc)
             ? "UTC" : try zones.validated(invocation.text(GlobalOption.zone))
-        let zone = if let asked { asked } else { MachineZone(of: world, zones).name ?? "UTC" }
+        let zone = if let asked { asked } else { MachineZone(of: system, zones).name ?? "UTC" }
         times = TimeText(
-            now: world.clock.now,
+            now: system.clock.now,
             zone: zone,
             catalog: zones,
             form: invocation.has(GlobalOption.iso)
-                ? .iso : world.terminal.isTerminal(.output) ? .relative : .absolute
+                ? .iso : system.terminal.isTerminal(.output) ? .relative : .absolute
         )
     }
 
@@ -44,17 +44,17 @@ package struct Session: Sendable {
     package var longTimeoutAPI: APIClient { api.withTimeout(.seconds(300)) }
 
     /// Writes data to standard output.
-    package func print(_ text: String) { world.print(text) }
+    package func print(_ text: String) { system.print(text) }
 
     /// Writes an informational line to standard error, unless `--quiet` is set.
     package func printNote(_ text: String) {
         guard settings.verbosity != .quiet else { return }
-        world.printError(text + "\n")
+        system.printError(text + "\n")
     }
 
     /// Writes a warning to standard error, even with `--quiet`.
     func warn(_ text: String) {
-        world.printError(settings.styler.apply(.warning, "!") + " \(text)\n")
+        system.printError(settings.styler.apply(.warning, "!") + " \(text)\n")
     }
 
     /// Reports a change: as one line with its revision for humans, as `titles` for `-o name`, and
@@ -142,7 +142,7 @@ package struct Session: Sendable {
         print(part.sanitized + "\n")
     }
 
-    package var canPrompt: Bool { world.canPrompt }
+    package var canPrompt: Bool { system.canPrompt }
 
     /// Throws unless `effect` is confirmed by `--yes` or at an interactive prompt.
     package func confirm(_ effect: String) throws(Failure) {
@@ -155,7 +155,7 @@ package struct Session: Sendable {
                 next: "the same command with --yes"
             )
         }
-        try world.requireYes(to: effect)
+        try system.requireYes(to: effect)
     }
 }
 

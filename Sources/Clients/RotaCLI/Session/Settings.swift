@@ -22,7 +22,7 @@ package struct Settings: Sendable {
     package let styler: Styler
     package let stderrStyler: Styler
 
-    package init(_ invocation: Invocation, world: CommandEnvironment) throws(Failure) {
+    package init(_ invocation: Invocation, system: CommandEnvironment) throws(Failure) {
         isTenantNamed = invocation.text(GlobalOption.tenant) != nil
         format = OutputFormat(invocation)
         if let word = invocation.text(GlobalOption.output), ["dot", "svg"].contains(word),
@@ -37,60 +37,60 @@ package struct Settings: Sendable {
             invocation.has(GlobalOption.quiet)
             ? .quiet : invocation.has(GlobalOption.verbose) ? .verbose : .normal
         let color = invocation.text(GlobalOption.color)
-        styler = Styler(option: color, world: world, stream: .output)
-        stderrStyler = Styler(option: color, world: world, stream: .errors)
-        let file = try ContextFile.usable(in: world)
-        let world = Self.world(world, for: invocation)
-        (contextName, cluster) = try Self.cluster(invocation, file, world)
-        token = Result { [cluster] () throws(Failure) in try Self.token(invocation, cluster, world)
+        styler = Styler(option: color, system: system, stream: .output)
+        stderrStyler = Styler(option: color, system: system, stream: .errors)
+        let file = try ContextFile.usable(in: system)
+        let system = Self.system(system, for: invocation)
+        (contextName, cluster) = try Self.cluster(invocation, file, system)
+        token = Result { [cluster] () throws(Failure) in try Self.token(invocation, cluster, system)
         }
     }
 
     /// Creates quiet settings for a command's internal requests to `cluster`.
-    init(reaching cluster: ClusterContext, in world: CommandEnvironment) throws(Failure) {
+    init(reaching cluster: ClusterContext, in system: CommandEnvironment) throws(Failure) {
         contextName = nil
         self.cluster = cluster
         token = .success(
-            try cluster.tokenFile.map { path throws(Failure) in try Self.token(in: path, world) }
+            try cluster.tokenFile.map { path throws(Failure) in try Self.token(in: path, system) }
         )
         isTenantNamed = false
         format = .table
         verbosity = .quiet
-        styler = Styler(option: "never", world: world, stream: .output)
+        styler = Styler(option: "never", system: system, stream: .output)
         stderrStyler = styler
     }
 
     /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.
-    func otherCluster(than context: ClusterContext, in world: CommandEnvironment) -> String? {
-        guard world.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
-        if let url = world.variable("ROTA_URL") { return url.withoutCredentials }
-        let file = ifAvailable { try ContextFile.usable(in: world) } ?? ContextFile()
-        let name = world.variable("ROTA_CONTEXT") ?? file.current
+    func otherCluster(than context: ClusterContext, in system: CommandEnvironment) -> String? {
+        guard system.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
+        if let url = system.variable("ROTA_URL") { return url.withoutCredentials }
+        let file = ifAvailable { try ContextFile.usable(in: system) } ?? ContextFile()
+        let name = system.variable("ROTA_CONTEXT") ?? file.current
         guard name.flatMap({ file.contexts[$0] }) != context else { return nil }
         return name.map { "context \($0)" } ?? ClusterContext.standard.urls[0]
     }
 
-    /// Returns `world` without the variables that conflict with using the local test cluster.
-    private static func world(
-        _ world: CommandEnvironment,
+    /// Returns `system` without the variables that conflict with using the local test cluster.
+    private static func system(
+        _ system: CommandEnvironment,
         for invocation: Invocation
     ) -> CommandEnvironment {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
-        guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
-        let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
+        guard invocation.path != Dev.command.path else { return system.without(["ROTA_CONTEXT"]) }
+        let named = invocation.text(GlobalOption.context) ?? system.variable("ROTA_CONTEXT")
         // A user who selects the dev cluster must not reach the one in their environment.
         let isSetElsewhere =
-            named == DevContextFile.contextName && world.variable("ROTA_URL") != nil
-        return isSetElsewhere ? world.without(clusterVariables) : world
+            named == DevContextFile.contextName && system.variable("ROTA_URL") != nil
+        return isSetElsewhere ? system.without(clusterVariables) : system
     }
 
     /// Returns the selected context's name, and its connection with flags and variables applied.
     private static func cluster(
         _ invocation: Invocation,
         _ file: ContextFile,
-        _ world: CommandEnvironment
+        _ system: CommandEnvironment
     ) throws(Failure) -> (String?, ClusterContext) {
-        let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
+        let named = invocation.text(GlobalOption.context) ?? system.variable("ROTA_CONTEXT")
         let name = named ?? file.current
         var cluster = ClusterContext.standard
         if let name {
@@ -109,7 +109,7 @@ package struct Settings: Sendable {
         let masters = invocation.texts(GlobalOption.url).dropLast(
             invocation.path == ["channel", "add"] ? 1 : 0
         )
-        if let urls = masters.last ?? world.variable("ROTA_URL") {
+        if let urls = masters.last ?? system.variable("ROTA_URL") {
             let given = try ClusterContext.urls(in: urls)
             // Never send a context's token to masters outside that context.
             if !Set(given).isSubset(of: cluster.urls) {
@@ -120,11 +120,11 @@ package struct Settings: Sendable {
             cluster.urls = given
         }
         cluster.tenant =
-            invocation.text(GlobalOption.tenant) ?? world.variable("ROTA_TENANT") ?? cluster.tenant
+            invocation.text(GlobalOption.tenant) ?? system.variable("ROTA_TENANT") ?? cluster.tenant
         if let path = invocation.text(GlobalOption.authorityFile)
-            ?? world.variable("ROTA_AUTHORITY_FILE")
+            ?? system.variable("ROTA_AUTHORITY_FILE")
         {
-            cluster.authority = try authority(in: path, world)
+            cluster.authority = try authority(in: path, system)
         }
         return (name, cluster)
     }
@@ -132,9 +132,9 @@ package struct Settings: Sendable {
     /// Reads the CA certificates in the PEM file at `path`.
     private static func authority(
         in path: String,
-        _ world: CommandEnvironment
+        _ system: CommandEnvironment
     ) throws(Failure) -> String {
-        let bytes = try world.input(path)
+        let bytes = try system.input(path)
         guard let text = ifValid({ try TextFileDecoder.read(bytes) }),
             text.contains("-BEGIN CERTIFICATE-"),
             !text.contains("PRIVATE KEY-")
@@ -150,23 +150,23 @@ package struct Settings: Sendable {
     private static func token(
         _ invocation: Invocation,
         _ cluster: ClusterContext,
-        _ world: CommandEnvironment
+        _ system: CommandEnvironment
     ) throws(Failure) -> String? {
-        if let path = invocation.text(GlobalOption.tokenFile) { return try token(in: path, world) }
-        if let token = world.variable("ROTA_TOKEN") { return String(token.trimmed) }
-        if let path = world.variable("ROTA_TOKEN_FILE") { return try token(in: path, world) }
+        if let path = invocation.text(GlobalOption.tokenFile) { return try token(in: path, system) }
+        if let token = system.variable("ROTA_TOKEN") { return String(token.trimmed) }
+        if let path = system.variable("ROTA_TOKEN_FILE") { return try token(in: path, system) }
         if let token = cluster.token { return token }
         guard let path = cluster.tokenFile else { return nil }
-        return try token(in: path, world)
+        return try token(in: path, system)
     }
 
     /// The token in the file at `path`, or from standard input for `-`.
     package static func token(
         in path: String,
-        _ world: CommandEnvironment
+        _ system: CommandEnvironment
     ) throws(Failure) -> String {
-        let bytes = try world.input(path)
-        if path != "-", let mode = world.files.mode(of: path), mode & 0o077 != 0 {
+        let bytes = try system.input(path)
+        if path != "-", let mode = system.files.mode(of: path), mode & 0o077 != 0 {
             throw .exposed(path, holding: "a token", mode: mode)
         }
         let token: String

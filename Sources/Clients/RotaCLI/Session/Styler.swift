@@ -21,10 +21,10 @@ package struct Styler: Equatable, Sendable {
     /// `FORCE_COLOR`; then whether the stream is a terminal that is not dumb.
     ///
     /// - SeeAlso: <https://no-color.org>, <https://bixense.com/clicolors>
-    package init(option: String?, world: CommandEnvironment, stream: Terminal.Stream) {
-        let forced = world.variable("CLICOLOR_FORCE") ?? world.variable("FORCE_COLOR") ?? "0"
-        let isCapable = world.terminal.isTerminal(stream) && world.environment["TERM"] != "dumb"
-        let isWanted = world.variable("NO_COLOR") == nil && (forced != "0" || isCapable)
+    package init(option: String?, system: CommandEnvironment, stream: Terminal.Stream) {
+        let forced = system.variable("CLICOLOR_FORCE") ?? system.variable("FORCE_COLOR") ?? "0"
+        let isCapable = system.terminal.isTerminal(stream) && system.environment["TERM"] != "dumb"
+        let isWanted = system.variable("NO_COLOR") == nil && (forced != "0" || isCapable)
         isOn = option == "always" || option != "never" && isWanted
     }
 

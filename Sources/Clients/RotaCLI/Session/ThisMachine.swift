@@ -7,7 +7,7 @@ internal import Vocabulary
 extension CommandEnvironment {
     /// Returns this process's I/O and environment; masters are reached through `transport`.
     package static func thisMachine(transport: any APITransport) -> Self {
-        var world = Self(
+        var system = Self(
             environment: ProcessVariables.all,
             terminal: ProcessTerminal(),
             files: DiskFiles(),
@@ -15,14 +15,14 @@ extension CommandEnvironment {
             users: MachineUsers(),
             transport: transport
         )
-        world.output = { program, arguments in
+        system.output = { program, arguments in
             // Prefer the program next to this one, because it is from the same release.
             let path = OwnProgram.sibling(program) ?? program
             let line = ([path] + arguments).map(\.shellQuoted).joined(separator: " ")
             return ifAvailable { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         }
-        world.devCluster = { [world] in DevContextFile.context(in: world) }
-        return world
+        system.devCluster = { [system] in DevContextFile.context(in: system) }
+        return system
     }
 }
 

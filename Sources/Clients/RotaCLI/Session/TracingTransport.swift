@@ -6,11 +6,11 @@ internal import Vocabulary
 ///
 /// Headers and bodies are never shown: they hold tokens and secrets.
 struct TracingTransport: APITransport {
-    let world: CommandEnvironment
+    let system: CommandEnvironment
 
     func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         try await trace(call) { () async throws(APITransportError) in
-            try await world.transport.send(call)
+            try await system.transport.send(call)
         }
     }
 
@@ -19,7 +19,7 @@ struct TracingTransport: APITransport {
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(APITransportError) -> ClientResponse {
         try await trace(call) { () async throws(APITransportError) in
-            try await world.transport.stream(call, receive: receive)
+            try await system.transport.stream(call, receive: receive)
         }
     }
 
@@ -28,10 +28,10 @@ struct TracingTransport: APITransport {
         _ request: () async throws(APITransportError) -> ClientResponse
     ) async throws(APITransportError) -> ClientResponse {
         write("> \(call.method) \(call.url.withoutCredentials)")
-        let began = world.clock.monotonic
+        let began = system.clock.monotonic
         var outcome = ""
         defer {
-            write("< \(outcome) (\(began.duration(to: world.clock.monotonic).milliseconds) ms)")
+            write("< \(outcome) (\(began.duration(to: system.clock.monotonic).milliseconds) ms)")
         }
         do throws(APITransportError) {
             let response = try await request()
@@ -45,6 +45,6 @@ struct TracingTransport: APITransport {
     }
 
     private func write(_ line: String) {
-        world.printError(line.sanitized + "\n")
+        system.printError(line.sanitized + "\n")
     }
 }

@@ -129,7 +129,7 @@ extension Session {
     /// This machine's zone setting, if it is not a zone name and times therefore fall back to UTC.
     private var invalidZoneSetting: String? {
         guard !invocation.has(GlobalOption.utc), !invocation.has(GlobalOption.zone),
-            case .nameless(let setting) = MachineZone(of: world, zones)
+            case .nameless(let setting) = MachineZone(of: system, zones)
         else { return nil }
         return setting
     }

@@ -53,7 +53,7 @@ package struct GraphQuery: PayloadStruct {
     ])
 }
 
-/// The response to retrying, continuing or killing ("steering") a chain: the affected jobs.
+/// The response to retrying, continuing or killing a chain: the affected jobs.
 package struct ChainActionView: PayloadStruct {
     /// Generated clients know the type by this name.
     package static let schemaName: String? = "Steered"

@@ -29,7 +29,7 @@ package struct FieldScope: Sendable {
     fileprivate var rejection: (@Sendable (JobSpec) -> Reason?)?
     fileprivate var adviceForTimers: Reason?
 
-    /// Returns why the field has no effect on some runs of `spec`, or `nil` if it affects all.
+    /// Returns why the field has no effect on the usual runs of `spec`, or else `nil`.
     fileprivate func mismatch(in spec: JobSpec, startedBy kinds: [StartKind]) -> Mismatch? {
         var scope = self
         adjust?(spec, &scope)

@@ -6,7 +6,7 @@ package import Vocabulary
 extension EtcdLeaseStore {
     /// Queues the runs of `order`, and returns the decision for each scheduled time.
     ///
-    /// It reads and decides again after each write conflict. A repeated `id` gets its first result.
+    /// It reads and decides again after each write conflict. A repeated `id` queues nothing twice.
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,

@@ -358,7 +358,7 @@ extension EtcdSlice {
 
 extension ClaimItem {
     /// Whether this item can be decided from its job's cursor and policy keys alone.
-    fileprivate func isDecidable(of cursor: CursorValue, _ policy: PolicyValue) -> Bool {
+    fileprivate func isDecidable(of cursor: CursorValue, _ policy: JobHeaderValue) -> Bool {
         switch subject {
         case .trigger: false
         case .scheduledTimes:

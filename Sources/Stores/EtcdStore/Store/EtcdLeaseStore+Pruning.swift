@@ -36,7 +36,7 @@ extension EtcdLeaseStore {
                         storedJobs[uid, default: .init()].cursor = try CursorValue(entry.value)
                         storedJobs[uid, default: .init()].cursorRevision = entry.modified
                     } else {
-                        storedJobs[uid, default: .init()].policy = try PolicyValue(entry.value)
+                        storedJobs[uid, default: .init()].policy = try JobHeaderValue(entry.value)
                         storedJobs[uid, default: .init()].policyRevision = entry.modified
                     }
                 }

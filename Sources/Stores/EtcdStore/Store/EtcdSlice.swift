@@ -7,7 +7,7 @@ internal import Vocabulary
 struct EtcdSlice {
     /// A job's settings (`policy`) and run state (`cursor`), with their revisions, or 0 if missing.
     struct StoredJob: Equatable {
-        var policy: PolicyValue?
+        var policy: JobHeaderValue?
         var policyRevision: Int64 = 0
         var cursor: CursorValue?
         var cursorRevision: Int64 = 0
@@ -99,7 +99,7 @@ extension EtcdSlice {
                 stored.cursor = try CursorValue(entry.value)
                 stored.cursorRevision = entry.modified
             case UInt8(ascii: "g"):
-                stored.policy = try PolicyValue(entry.value)
+                stored.policy = try JobHeaderValue(entry.value)
                 stored.policyRevision = entry.modified
             default: throw UnreadableValue()
             }

@@ -1,7 +1,7 @@
 // Translates the changes that a call made to its in-memory copy of the store into etcd writes.
 //
-// A job's cursor is the key with its run state. Every change to its runs or triggers (pending
-// starts) rewrites that key, so comparing its revision detects concurrent writers.
+// A job's cursor is the key with its run state. Except for pruning, every change to its runs or
+// pending starts rewrites that key, so comparing its revision detects concurrent writers.
 
 internal import LockLease
 internal import Vocabulary

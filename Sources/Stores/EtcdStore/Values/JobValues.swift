@@ -7,7 +7,7 @@ internal import Vocabulary
 ///
 /// It is separate from the cursor so that edits and claims of a job do not block each other, and so
 /// that one commit can change any number of jobs: it compares the job list's head, not every job.
-struct PolicyValue: Equatable {
+struct JobHeaderValue: Equatable {
     var name: ObjectKey
     var revision: Revision
     var policy: ClaimPolicy
@@ -59,7 +59,7 @@ struct OpenRuns: Equatable {
 }
 
 extension JobCursor {
-    init(_ uid: UID, _ policy: PolicyValue, _ cursor: CursorValue) {
+    init(_ uid: UID, _ policy: JobHeaderValue, _ cursor: CursorValue) {
         self.init(
             uid: uid,
             name: policy.name,
@@ -74,8 +74,8 @@ extension JobCursor {
     }
 
     /// The part that edits write.
-    var policyValue: PolicyValue {
-        PolicyValue(
+    var policyValue: JobHeaderValue {
+        JobHeaderValue(
             name: name,
             revision: revision,
             policy: policy,
@@ -85,7 +85,7 @@ extension JobCursor {
     }
 }
 
-extension PolicyValue: StoredValue {
+extension JobHeaderValue: StoredValue {
     func write(to writer: inout ByteWriter) {
         writer.put(job: name)
         writer.put(revision)
