@@ -18,8 +18,8 @@ package struct RunPruneSchedule {
     private static let initialLookback = Duration.seconds(3_600)
 
     private var lastPassAt: Instant?
-    /// The last job of the previous slice; empty if the next slice begins with the first job.
-    package private(set) var last = ""
+    /// The last job of the previous slice; `nil` if the next slice begins with the first job.
+    package private(set) var last: String?
 
     package init() {}
 
@@ -32,7 +32,7 @@ package struct RunPruneSchedule {
     /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in
     /// batches.
     package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
-        last = slice.count < Self.slice ? "" : slice.last ?? ""
+        last = slice.count < Self.slice ? nil : slice.last
         let jobs = Set(active).union(slice).sorted()
         return stride(from: 0, to: jobs.count, by: Self.batchSize).map { start in
             jobs[start..<min(start + Self.batchSize, jobs.count)]

@@ -143,7 +143,7 @@ struct PostgresFlowLockTests {
     }
 }
 
-@Suite struct FlowLockKeyTests {
+@Suite struct LanePoolTests {
     @Test func `a tenant keeps its lane, and others share one only beyond the limit`() {
         let lanes = LanePool<Int>(limit: 2)
         var created = 0

@@ -7,8 +7,8 @@ import Vocabulary
 @testable import SQLiteStore
 
 @Suite struct RunUpkeepTests {
-    private func slice(after last: String, of jobs: [String]) -> [String] {
-        Array(jobs.filter { $0 > last }.prefix(RunPruneSchedule.slice))
+    private func slice(after last: String?, of jobs: [String]) -> [String] {
+        Array(jobs.filter { $0 > last ?? "" }.prefix(RunPruneSchedule.slice))
     }
 
     @Test func `all jobs have their turn, and those that ran have it every time`() {
@@ -26,7 +26,7 @@ import Vocabulary
             seen.formUnion(all)
         }
         #expect(seen.count == jobs.count)
-        #expect(upkeep.last.isEmpty, "the next turn begins with the first job")
+        #expect(upkeep.last == nil, "the next turn begins with the first job")
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -123,7 +123,7 @@ import Vocabulary
                 "a: in", "b: in", "c: has tzdata 2025z, but the cluster uses 2026b",
             ]
         )
-        let silent = members { $0[3].zoneData = "" }
+        let silent = members { $0[3].zoneData = nil }
         #expect(lines(silent, spec(zoned))[3] == "d: in")
         // Of equally many, the newest.
         let halves = members {

@@ -61,7 +61,7 @@ actor WorkLoop {
     private var lastActive = ContinuousClock.now
     /// When the process last continued after a stall.
     private var resumedAt: ContinuousClock.Instant?
-    private var lastLogged = ""
+    private var lastLogged: String?
     private var warnings: Set<String> = []
     private var shutdownAt: ContinuousClock.Instant?
     private var failure: WorkerError?

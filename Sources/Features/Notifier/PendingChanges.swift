@@ -5,8 +5,8 @@ internal import Operations
 
 /// The writes for one message or incident, which are never split across commits.
 struct LedgerChange: Equatable {
-    /// Empty for bookkeeping that concerns no tenant.
-    var tenant = ""
+    /// `nil` for bookkeeping that concerns no tenant.
+    var tenant: String?
     var writes: [LedgerWrite] = []
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?

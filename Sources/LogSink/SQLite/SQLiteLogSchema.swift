@@ -91,7 +91,7 @@ enum SQLiteLogSchema {
             code: SQLiteError.cannotOpen,
             message:
                 "its schema version is \(found), but this release supports only up to \(version)",
-            sql: ""
+            sql: nil
         )
     }
 }

@@ -12,8 +12,8 @@ package struct Candidate: Equatable, Sendable {
     package var isClockSkewed = false
     /// Whether the node reports that its runner, the process that runs tasks, is not responding.
     package var isRunnerUnresponsive = false
-    /// The release of the node's time zone data; empty if not reported.
-    package var zoneData = ""
+    /// The release of the node's time zone data; `nil` if not reported.
+    package var zoneData: String?
     /// The time zones that jobs use but the node's host lacks.
     package var missingZones: [String] = []
     /// The number of active runs that the node last reported.
@@ -192,14 +192,13 @@ package struct Eligibility: Equatable, Sendable {
         excludeUnlessAll { $0.isClockSkewed ? .clock($0.clockOffset) : nil }
         excludeUnlessAll { $0.isStale ? .stale : nil }
         guard requirements.isZoned else { return }
-        let reporting = eligible.filter { !$0.zoneData.isEmpty }
+        let reporting = eligible.filter { $0.zoneData != nil }
         let isKnown = reporting.contains { $0.zoneData == release }
         // Two releases may yield different scheduled times, so the remaining nodes must use just
         // one.
         guard let chosen = isKnown ? release : Self.commonRelease(of: reporting) else { return }
         excludeUnlessAll {
-            $0.zoneData.isEmpty || $0.zoneData == chosen
-                ? nil : .zoneData($0.zoneData, wanted: chosen)
+            $0.zoneData.flatMap { own in own == chosen ? nil : .zoneData(own, wanted: chosen) }
         }
     }
 
@@ -223,8 +222,8 @@ package struct Eligibility: Equatable, Sendable {
     /// Returns the most common time zone data release, preferring the newest in a tie.
     package static func commonRelease(of members: [Candidate]) -> String? {
         var counts: [String: Int] = [:]
-        for member in members where !member.zoneData.isEmpty {
-            counts[member.zoneData, default: 0] += 1
+        for release in members.compactMap(\.zoneData) {
+            counts[release, default: 0] += 1
         }
         return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
     }

@@ -76,13 +76,13 @@ extension PostgresLeaseStore {
 
     /// Deletes closed runs past their job's retention, a batch of jobs at a time.
     private func pruneRuns(at now: Instant) throws -> Int {
-        let since = runUpkeep.begin(at: now)
+        let since = pruneSchedule.begin(at: now)
         let recent = "SELECT DISTINCT uid FROM closed_run WHERE id>=$1"
         let step = Step(recent, [.text(RunID.first(at: since))])
         let active = try client.sweep([.planByValues, step])[1].all("a job") { $0.text() }
         let slice = try client.read(
             "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
-            [.text(runUpkeep.last)]
+            [.text(pruneSchedule.last ?? "")]
         ).all("a job") { $0.text() }
         let sql = """
             SELECT id FROM cursor CROSS JOIN LATERAL (
@@ -97,7 +97,7 @@ extension PostgresLeaseStore {
         var count = 0
         // Visit the jobs that ran recently, and one page (`slice`) of all jobs. `advance` splits
         // them into batches, and remembers where the next call's page starts.
-        for jobs in runUpkeep.advance(over: slice, active: active) {
+        for jobs in pruneSchedule.advance(over: slice, active: active) {
             let ids = try client.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
                 .all("a run") { $0.text() }
             for start in stride(from: 0, to: ids.count, by: RunPruneSchedule.pageSize) {

@@ -31,7 +31,7 @@ package actor PostgresLeaseStore: LeaseStore {
     let settings: PostgresStoreSettings
     let pulses: PulseLane
     var cache = ClaimCache()
-    var runUpkeep = RunPruneSchedule()
+    var pruneSchedule = RunPruneSchedule()
     /// The transaction that the feed of events is waiting for.
     var eventBlocker: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane

@@ -123,18 +123,18 @@ extension SQLiteLeaseStore {
 
     /// Deletes closed runs past their job's retention, yielding to claims between pages.
     private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
-        let since = runUpkeep.begin(at: now)
+        let since = pruneSchedule.begin(at: now)
         let active = try file().rows(
             Self.activeJobs,
             [.text(RunID.first(at: since))]
         ) { $0.text(0) }
         let slice = try file().rows(
             "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
-            [.text(runUpkeep.last)]
+            [.text(pruneSchedule.last ?? "")]
         ) { $0.text(0) }
         var (count, read) = (0, 0)
         var surplus: [String] = []
-        for job in runUpkeep.advance(over: slice, active: active).joined() {
+        for job in pruneSchedule.advance(over: slice, active: active).joined() {
             guard var pruner = try file().pruner(of: job, at: now) else { continue }
             var last: String?
             repeat {

@@ -18,7 +18,7 @@ package import Vocabulary
 package actor SQLiteLeaseStore: LeaseStore {
     let settings: SQLiteStoreSettings
     var locks: SessionLocks
-    var runUpkeep = RunPruneSchedule()
+    var pruneSchedule = RunPruneSchedule()
     /// The cached result of ``recentRuns(of:count:)``, which every open console requests after an
     /// event.
     var recent: (jobs: [UID], count: Int, changes: [Int64]?, runs: [RunRecord])?

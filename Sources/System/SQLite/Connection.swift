@@ -29,7 +29,7 @@ package final class Connection {
         guard code == SQLITE_OK, let opened = unsafe opened else {
             // SQLite allocates a handle even when opening fails, to carry the message.
             defer { unsafe sqlite3_close_v2(opened) }
-            throw unsafe SQLiteError(code: code, on: opened, sql: "")
+            throw unsafe SQLiteError(code: code, on: opened, sql: nil)
         }
         unsafe handle = opened
         unsafe logPages = .allocate(capacity: 1)
@@ -132,7 +132,7 @@ package final class Connection {
 }
 
 extension SQLiteError {
-    init(code: Int32, on connection: OpaquePointer?, sql: String) {
+    init(code: Int32, on connection: OpaquePointer?, sql: String?) {
         self.init(
             code: unsafe connection == nil ? code : sqlite3_extended_errcode(connection),
             message: unsafe String(cString: sqlite3_errmsg(connection)),

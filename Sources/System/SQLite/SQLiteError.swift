@@ -6,10 +6,10 @@ package struct SQLiteError: Error, Equatable, Sendable {
     package let code: Int32
     /// SQLite's message, from `sqlite3_errmsg`.
     package let message: String
-    /// The SQL being prepared or run, without its bound values; empty when opening a file.
-    package let sql: String
+    /// The SQL being prepared or run, without its bound values; `nil` when opening a file.
+    package let sql: String?
 
-    package init(code: Int32, message: String, sql: String) {
+    package init(code: Int32, message: String, sql: String?) {
         self.code = code
         self.message = message
         self.sql = sql
@@ -31,12 +31,12 @@ extension SQLiteError {
 
 extension SQLiteError: CustomStringConvertible {
     package var description: String {
-        let work = sql.isEmpty ? "opening the database" : "running `\(start)`"
+        let work = sql.map { "running `\(Self.beginning(of: $0))`" } ?? "opening the database"
         return "SQLite error \(code) while \(work): \(message)"
     }
 
     /// The first 60 characters of the SQL on one line, since it may be a long script.
-    private var start: String {
+    private static func beginning(of sql: String) -> String {
         let line = sql.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         return line.count > 60 ? line.prefix(60) + "…" : line
     }

@@ -100,7 +100,7 @@ struct ForeignImport: CommandHandler {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
                     jobs[first].fields["cluster"] = .refused(
-                        error.errors.first?.detail ?? error.why.nonEmpty ?? error.what
+                        error.errors.first?.detail ?? error.why ?? error.what
                     )
                 }
             }

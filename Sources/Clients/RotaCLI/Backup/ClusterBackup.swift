@@ -51,7 +51,7 @@ struct ClusterBackup: CommandHandler {
     }
 
     private func fetch(into path: String) async throws(Failure) -> BackupSummary {
-        defer { session.showProgress("") }
+        defer { session.clearProgress() }
         var file = try BackupWriter(path: path)
         var summary = BackupSummary()
         var cursor: String?
@@ -75,7 +75,7 @@ struct ClusterBackup: CommandHandler {
 
     func restore() async throws(Failure) {
         let path = try path()
-        defer { session.showProgress("") }
+        defer { session.clearProgress() }
         session.showProgress("Checking \(path.sanitized)")
         let file = try BackupReader(path: path)
         let summary = file.summary
@@ -85,13 +85,13 @@ struct ClusterBackup: CommandHandler {
         }
         try await checkSizes(in: file)
         _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
-        session.showProgress("")
+        session.clearProgress()
         session.printNote(
             "If the old cluster is still running, stop it now, or both will start every job."
         )
         let (taken, revision) = try await send(file, at: path, with: recovery)
         api.forgetMissingTenant()
-        session.showProgress("")
+        session.clearProgress()
         var members = summary.members(file: path)
         members["taken"] = .of(taken)
         members["rev"] = .string(revision)
@@ -127,7 +127,7 @@ struct ClusterBackup: CommandHandler {
                 Endpoints.restoreSecrets(body: SecretsRestoreRequest { $0.keys = keys })
             )
         }
-        session.showProgress("")
+        session.clearProgress()
         session.report(
             "decrypted the secrets that were restored from \(path)",
             object: .object(summary.members(file: path)),
@@ -141,7 +141,7 @@ struct ClusterBackup: CommandHandler {
         let needed = summary.recoveryFiles.min()
         guard let path = given.text(Self.recoveryFile) else {
             guard let needed else { return nil }
-            session.showProgress("")
+            session.clearProgress()
             session.warn(
                 "Without --recovery-file \(needed), the secrets stay unreadable, "
                     + "unless this cluster has the old key. You can supply the file afterwards, "
@@ -220,7 +220,7 @@ struct ClusterBackup: CommandHandler {
             throw Failure(
                 error.code,
                 "The restore is not finished",
-                why: "\(error.what). \(error.why)",
+                why: error.message,
                 next: "\(remedy)rota cluster restore \((path + option).sanitized) again; "
                     + "data already restored is kept"
             )

@@ -61,11 +61,11 @@ struct Backfills: CommandHandler {
     func follow(_ id: String) async throws(Failure) -> ExitCode {
         let deadline = session.deadline()
         var poller = RetryingPoller(session, deadline)
-        defer { session.showProgress("") }
+        defer { session.clearProgress() }
         while true {
             if let status = try await poller.get(Endpoints.backfill(id)) {
                 guard status.state == .running else {
-                    session.showProgress("")
+                    session.clearProgress()
                     print(status)
                     return status.state == .succeeded ? .done : .runFailed
                 }

@@ -25,14 +25,14 @@ struct RunSearchCommand: CommandHandler {
         let isOneDocument = format == .json || format == .yaml
         var all = RunSearchView()
         repeat {
-            defer { session.showProgress("") }
+            defer { session.clearProgress() }
             session.showProgress(progressText(of: all) + " …")
             let wanted = PageQuery(
                 limit: min(PageLimits.items, limit - all.items.count),
                 cursor: all.next
             )
             let page = try await api.get(request.adding(wanted)).content
-            session.showProgress("")
+            session.clearProgress()
             if format.isForPeople {
                 session.print(page.items.map { lines(of: $0.content) }.joined())
             } else if !isOneDocument, !page.items.isEmpty {

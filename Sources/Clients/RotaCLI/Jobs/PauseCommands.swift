@@ -154,7 +154,7 @@ struct PauseCommands: CommandHandler {
                 done += 1
             } catch  where error.code == .conflict {
                 session.warn(
-                    "The chain for \(times.iso(time)) was not continued. \(error.why)"
+                    "The chain for \(times.iso(time)) was not continued. \(error.why ?? error.what)"
                         .sanitized
                 )
                 _ = await adviseIfOvertaken(time, at: job)

@@ -71,7 +71,7 @@ struct ManifestCheckReport {
         if let failure = ApplySize.refusal(of: files.manifests) { refusals.append((nil, failure)) }
         errors =
             refusals.map { file, failure in
-                let sentences = [failure.what, failure.why].filter { !$0.isEmpty }
+                let sentences = [failure.what, failure.why].compactMap(\.self)
                 return ValidationError(file: file, detail: sentences.joined(separator: ": "))
             }
             + check.errors.map { fieldError in

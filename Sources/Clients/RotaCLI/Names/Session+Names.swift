@@ -58,7 +58,7 @@ extension Session {
         else {
             return failure
         }
-        let message = "\(failure.what) \(failure.why)".lowercased()
+        let message = failure.message.lowercased()
         let words = nameArguments
         for (given, noun) in words {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word

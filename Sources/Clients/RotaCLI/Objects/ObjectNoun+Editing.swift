@@ -95,7 +95,7 @@ extension ObjectNoun {
             session.report(title(name), "changed", change)
         } catch {
             let saved = "Your draft is saved in \(draft.path)."
-            let why = error.why.isEmpty ? saved : "\(error.why) \(saved)"
+            let why = error.why.map { "\($0) \(saved)" } ?? saved
             throw error.reworded(why: why, next: draft.resumeCommand)
         }
     }

@@ -139,14 +139,14 @@ struct KillCommands: CommandHandler {
         // Stop at the initial total: new starts could otherwise keep this loop going forever.
         var total: Int?
         var hasShownProgress = false
-        defer { if hasShownProgress { session.showProgress("") } }
+        defer { if hasShownProgress { session.clearProgress() } }
         while true {
             let response: Encoded<CancelledView>
             do throws(Failure) {
                 response = try await api.change(batch).response
             } catch {
                 // Masters of release 0.2.0 reject `limit`, and cancel all starts at once.
-                guard error.why.hasPrefix("There is no parameter") else { throw error }
+                guard error.why?.hasPrefix("There is no parameter") == true else { throw error }
                 response = try await api.change(Endpoints.cancelTriggers(name)).response
             }
             cancelled += response.items

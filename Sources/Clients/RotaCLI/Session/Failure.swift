@@ -54,7 +54,7 @@ package struct Failure: Error, Equatable, Sendable {
     package private(set) var code: ExitCode
     /// The problem; `why` is its cause, and `next` is the suggested next step.
     package var what: String
-    package var why: String
+    package var why: String?
     package var next: String?
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
     package private(set) var requestID: String?
@@ -79,20 +79,23 @@ package struct Failure: Error, Equatable, Sendable {
     private static let updateMasterHint =
         "update the master; its release does not support this command or option"
 
-    package init(_ code: ExitCode, _ what: String, why: String = "", next: String? = nil) {
+    package init(_ code: ExitCode, _ what: String, why: String? = nil, next: String? = nil) {
         self.code = code
         self.what = what
-        self.why = why
+        self.why = why?.nonEmpty
         self.next = next?.nonEmpty
     }
 
     /// Creates a failure with the general exit code, 1.
-    init(_ what: String, why: String = "", next: String? = nil) {
+    init(_ what: String, why: String? = nil, next: String? = nil) {
         self.init(.failed, what, why: why, next: next)
     }
 
     /// Keeps `error` if it is a failure, and otherwise uses its description as the problem.
     init(_ error: any Error) { self = error as? Self ?? Self("\(error)".sanitized) }
+
+    /// The problem and its cause, as one text.
+    var message: String { why.map { "\(what). \($0)" } ?? what }
 
     /// Returns a usage error for a mistake that the command table cannot detect.
     package static func usage(_ what: String, next: String? = nil) -> Self {
@@ -139,7 +142,7 @@ package struct Failure: Error, Equatable, Sendable {
         let title =
             problem.title.isEmpty ? "\(sender) returned HTTP \(response.status)" : problem.title
         self.init(Self.code(ofStatus: response.status), title.sanitized)
-        why = Self.reason(in: problem).sanitized
+        why = Self.reason(in: problem).sanitized.nonEmpty
         next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized.nonEmpty
         if isFromProxy, response.status == 413 {
             why = "The request is larger than the proxy allows."
@@ -162,7 +165,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
         var named = withHint(next)
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
-            named.why.replace("items/\(index)/", with: "\(title.sanitized): ")
+            named.why?.replace("items/\(index)/", with: "\(title.sanitized): ")
         }
         let field = ProblemView.name(of: \.errors)
         guard let written = response?[field]?.array else { return named }
@@ -223,7 +226,7 @@ package struct Failure: Error, Equatable, Sendable {
     /// Formats the failure as at most three newline-terminated lines, or four with `--verbose`.
     package func text(styler: Styler, verbosity: Verbosity) -> String {
         var text = styler.apply(.bad, "✕") + " \(what)\n"
-        if !why.isEmpty { text += "  \(why)\n" }
+        if let why { text += "  \(why)\n" }
         if let next { text += "  Try: \(next)\n" }
         if verbosity == .verbose, let requestID { text += "  Request: \(requestID)\n" }
         return text
@@ -239,7 +242,7 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The failure as a problem document, with the fields that the client can fill in itself.
     private var asProblem: Value {
-        let reason = Reason.relaying(why.nonEmpty ?? what)
+        let reason = Reason.relaying(why ?? what)
         var problem = WrittenFields<ProblemView>()
         problem[\.title] = .string(what)
         problem[\.detail] = .string(reason.text)
@@ -258,7 +261,7 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// Returns the same problem with another cause and next step, without the master's response.
-    func reworded(why: String, next: String?) -> Self {
+    func reworded(why: String?, next: String?) -> Self {
         var failure = Self(code, what, why: why, next: next)
         failure.requestID = requestID
         return failure

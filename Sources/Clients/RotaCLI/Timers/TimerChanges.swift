@@ -143,7 +143,7 @@ struct TimerChanges: CommandHandler {
     ) async throws(Failure) -> Selection {
         var query = filters
         var found = Selection()
-        defer { session.showProgress("") }
+        defer { session.clearProgress() }
         for state in query.state?.known.map({ [$0] }) ?? action.states {
             query.state = OpenEnum(state)
             let request = Endpoints.timers(given.job, query: query)
@@ -200,7 +200,7 @@ struct TimerChanges: CommandHandler {
             }
             session.showProgress("\(results.values.reduce(0, +)) of \(items.count)")
         }
-        session.showProgress("")
+        session.clearProgress()
         let unchanged = [TimerChangeView.Result.nothingToRetry, .wrongState, .overQuota, .refused]
             .compactMap { results[$0.word] }.reduce(0, +)
         let duplicates = results[TimerChangeView.Result.kept.word] ?? 0
@@ -247,7 +247,7 @@ struct TimerChanges: CommandHandler {
                     as: path.key
                 )
             } catch  where error.code == .conflict {
-                if let refusal { session.warn(refusal.why.sanitized) }
+                if let refusal { session.warn((refusal.why ?? refusal.what).sanitized) }
                 refusal = error
             }
         }

@@ -85,8 +85,8 @@ package final class FeedBody: HTTPBodyStream {
     private static let turns = TenantSerialQueue()
 
     private let cursor: FeedCursor
-    /// The tenant whose queue in `turns` this feed uses; empty if it covers all tenants.
-    private let tenant: String
+    /// The tenant whose queue in `turns` this feed uses; `nil` if it covers all tenants.
+    private let tenant: String?
     private let form: FeedFormat
     private let intervals: FeedIntervals
     private let watcher: Principal
@@ -94,7 +94,7 @@ package final class FeedBody: HTTPBodyStream {
 
     private init(
         _ cursor: FeedCursor,
-        tenant: String,
+        tenant: String?,
         since: Revision?,
         form: FeedFormat,
         intervals: FeedIntervals,
@@ -126,7 +126,7 @@ package final class FeedBody: HTTPBodyStream {
         try await cursor.prepare()
         return FeedBody(
             cursor,
-            tenant: filter.tenants?.min() ?? "",
+            tenant: filter.tenants?.min(),
             since: revision,
             form: form,
             intervals: intervals,

@@ -3,11 +3,11 @@
 /// Lets one piece of work of each tenant run at a time, in the order of arrival.
 actor TenantSerialQueue {
     /// The queued work of each tenant; a tenant has an entry only while its work is running.
-    private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
+    private var waiting: [String?: [CheckedContinuation<Void, Never>]] = [:]
 
     /// Runs `work` in the tenant's turn; it must not wait for anything slow, such as a client.
     nonisolated func run<Result, Failure>(
-        for tenant: String,
+        for tenant: String?,
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result {
         await begin(tenant)
@@ -21,7 +21,7 @@ actor TenantSerialQueue {
         }
     }
 
-    private func begin(_ tenant: String) async {
+    private func begin(_ tenant: String?) async {
         if waiting[tenant] == nil {
             waiting[tenant] = []
         } else {
@@ -29,7 +29,7 @@ actor TenantSerialQueue {
         }
     }
 
-    private func end(_ tenant: String) {
+    private func end(_ tenant: String?) {
         if waiting[tenant]?.isEmpty == false {
             waiting[tenant]?.removeFirst().resume()
         } else {

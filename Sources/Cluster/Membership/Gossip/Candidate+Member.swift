@@ -10,7 +10,7 @@ extension Candidate {
         isStale = member.flags[.stale]
         isClockSkewed = member.flags[.clockSkewed]
         isRunnerUnresponsive = member.flags[.runnerUnresponsive]
-        zoneData = member.zoneData
+        zoneData = member.zoneData.nonEmpty
         missingZones = member.missingZones
         running = Int(member.load.running)
         slots = Int(member.load.slots)

@@ -43,7 +43,7 @@ extension GossipDriver {
         }
     }
 
-    func runUpkeep() async {
+    func pruneSchedule() async {
         defer { scheduleUpkeep() }
         guard let list = list as? any AuditedList else { return }
         let now = SystemClock.monotonic

@@ -305,7 +305,7 @@ extension AlertMachine {
             isAcknowledgement: purpose == .acknowledgement,
             isWarning: incident.topic.kind.isWarning,
             since: incident.since,
-            cluster: origin.cluster,
+            cluster: origin.cluster ?? "",
             owner: incident[.owner] ?? "",
             labels: incident.labels,
             overview: origin.overview(of: incident.topic.tenant) ?? ""

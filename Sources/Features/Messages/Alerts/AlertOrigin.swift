@@ -10,8 +10,8 @@ package struct AlertOrigin: Equatable, Sendable {
     /// The maximum length of a console URL that fits in gossip.
     private static let consoleBytes = 200
 
-    /// The cluster's name, or empty if no master is known.
-    package private(set) var cluster = ""
+    /// The cluster's name, or `nil` if no master is known.
+    package private(set) var cluster: String?
     /// The console's URL, without a trailing slash.
     private var console: String?
 

@@ -80,7 +80,7 @@ package struct AlertRenderer {
             "state": state(topic.kind, isUnstable: incident.isUnstable),
             "kind": topic.kind.rawValue,
             "subject": topic.subject, "job": topic.kind.isOfJob ? topic.subject : "",
-            "tenant": topic.tenant, "cluster": origin.cluster,
+            "tenant": topic.tenant, "cluster": origin.cluster ?? "",
             "since": Instant(unixSeconds: incident.since.unixSeconds).description,
             "count": "\(incident.count)", "incident": incident.id,
         ]) { $1 }
@@ -154,7 +154,7 @@ package struct AlertRenderer {
     /// Adds the cluster, tenant and console link of `incident` to `document`.
     private func addOrigin(of incident: Incident, to document: inout MessageDocument, isOpen: Bool)
     {
-        for (name, value) in zip(originLabels, [origin.cluster, incident.topic.tenant])
+        for (name, value) in zip(originLabels, [origin.cluster ?? "", incident.topic.tenant])
         where !value.isEmpty && !document.fields.contains(where: { $0.name == name }) {
             document.fields.append(.init(name, value))
         }
