@@ -196,7 +196,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("the right one", 2, 1), ("a guess", 2, 0), ("the right one", 1, 0)])
-    func `reports an oversized body only if it is authentic`(
+    func `reports an oversized body only if it is authentic, while others are arriving`(
         secret: String,
         pieces: Int,
         reports: Int
@@ -205,6 +205,11 @@ import Vocabulary
         let body = [UInt8](repeating: 120, count: pieces << 20)
         let signature = "sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal
         let head = HookDelivery(headers: [("X-Hub-Signature-256", signature)], body: [])
+        var slow: [TimerService.OversizedDelivery?] = []
+        for _ in 0..<20 {
+            slow.append(try await operations.timers.beginOversized(head, to: job.key))
+        }
+        defer { withExtendedLifetime(slow) {} }
         var delivery = try #require(try await operations.timers.beginOversized(head, to: job.key))
         for piece in body.slices(ofAtMost: 1 << 20) { delivery.read(Array(piece)) }
         await operations.timers.record(delivery)
@@ -212,29 +217,21 @@ import Vocabulary
         #expect(try await operations.rejections.listedRefusals().count == reports)
     }
 
-    @Test func `hashes only two oversized bodies at a time, if their headers are valid`()
-        async throws
-    {
+    @Test func `hashes an oversized body only if its headers are valid`() async throws {
         try await Self.apply(["verify": "stripe"], in: shop)
         let code = String(repeating: "a", count: 64)
         let now = operations.editor.clock.now.unixSeconds
         let valid = "t=\(now),v1=\(code)"
-        let signatures = ["", "t=\(now),v1=a", "t=\(now - 900),v1=\(code)", valid, valid, valid]
-        // The second pass needs the slots of the first.
-        for _ in 0..<2 {
-            var open: [TimerService.OversizedDelivery] = []
-            for signature in signatures {
-                let head = HookDelivery(headers: [("Stripe-Signature", signature)], body: [])
-                if let begun = try await operations.timers.beginOversized(head, to: job.key) {
-                    open.append(begun)
-                }
-            }
-            let areHashed = open.map { $0.verifier != nil }
-            #expect(areHashed == [false, false, false, true, true, false])
-            for delivery in open { await operations.timers.record(delivery) }
+        let signatures = ["", "t=\(now),v1=a", "t=\(now - 900),v1=\(code)", valid]
+        for signature in signatures {
+            let head = HookDelivery(headers: [("Stripe-Signature", signature)], body: [])
+            let begun = try #require(try await operations.timers.beginOversized(head, to: job.key))
+            let isHashed = begun.verifier != nil
+            #expect(isHashed == (signature == valid))
+            await operations.timers.record(begun)
         }
         try await operations.deliveries.flushAll()
-        #expect(try await operations.deliveries.log(of: job.uid).counts == [.unverified: 12])
+        #expect(try await operations.deliveries.log(of: job.uid).counts == [.unverified: 4])
     }
 
     @Test func `logs an oversized request although its secret cannot be read`() async throws {

@@ -17,7 +17,6 @@ package struct Operations: OperationService {
     package let editor: Editor
     let timerBatcher: TimerBatcher
     package let deliveries: DeliveryRecorder
-    let verificationSlots = VerificationSlots()
     let rejectionTally = RejectionTally()
 
     /// - Parameters:
@@ -76,8 +75,7 @@ package struct Operations: OperationService {
             editor: editor,
             rejections: rejections,
             timerBatcher: timerBatcher,
-            deliveries: deliveries,
-            verificationSlots: verificationSlots
+            deliveries: deliveries
         )
     }
     package var tokens: TokenService { TokenService(editor: editor) }

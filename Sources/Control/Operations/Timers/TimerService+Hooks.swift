@@ -27,7 +27,6 @@ extension TimerService {
         fileprivate let arrival: Instant
         /// `nil` if the request is logged as unverified, whatever its body is.
         fileprivate(set) var verifier: HookVerifier?
-        fileprivate var slot: VerificationSlots.Slot?
         /// Why the hook's secrets could not be read.
         fileprivate var failure: Problem?
         fileprivate var byteCount = 0
@@ -193,12 +192,7 @@ extension TimerService {
             headers: head.headers,
             keyLimit: OversizedDelivery.keyLimit
         )
-        guard verifier.canSucceed(at: delivery.arrival) else { return delivery }
-        if verifier.readsBody {
-            guard let slot = verificationSlots.take() else { return delivery }
-            delivery.slot = slot
-        }
-        delivery.verifier = verifier
+        if verifier.canSucceed(at: delivery.arrival) { delivery.verifier = verifier }
         return delivery
     }
 

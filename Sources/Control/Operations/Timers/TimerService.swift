@@ -13,7 +13,6 @@ package struct TimerService: OperationService {
     let rejections: RejectionService
     let timerBatcher: TimerBatcher
     let deliveries: DeliveryRecorder
-    let verificationSlots: VerificationSlots
 
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
