@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite struct `A delivery with an alias` {
     @Test(arguments: BackEnd.allCases)
-    func `finds the timer of an old release, which then matches no other key`(
+    func `is stored only as a failed timer if an old release has accepted its body`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerBench(backEnd)
@@ -14,16 +14,23 @@ import Vocabulary
         var again = timers.setting(0)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(3_600)
-        #expect(try await timers.change(.set(again), "id") == .kept)
+        again.isDelivery = true
+        #expect(try await timers.change(.set(again), "id") == .refused)
         try await timers.end(timers.take())
+        var marked = again
+        marked.data.refusal = modified(RefusedDelivery(.relaying("why"))) { $0.mayBeRepeat = true }
+        #expect(try await timers.change(.set(marked), "id") == .created)
+        var other = again
+        other.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 78)
+        #expect(try await timers.change(.set(other), "other") == .refused)
+        // The end of the period does not let a redelivery start the failed timer.
+        again.keep = .zero
         #expect(try await timers.change(.set(again), "id") == .kept)
-        #expect(try await timers.counts() == [.done: 1])
-        again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 78)
-        #expect(try await timers.change(.set(again), "other") == .created)
+        #expect(try await timers.counts() == [.done: 1, .failed: 1])
     }
 
     @Test(arguments: [false, true])
-    func `ignores an old timer that was rerun or was due long ago`(isRerun: Bool) async throws {
+    func `ignores an old timer only if it was last due long ago`(isRerun: Bool) async throws {
         let timers = try await TimerBench(.sqlite)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
         timers.bench.advance(to: 5)
@@ -32,6 +39,6 @@ import Vocabulary
         var again = timers.setting(5)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(5)
-        #expect(try await timers.change(.set(again), "id") == .created)
+        #expect(try await timers.change(.set(again), "id") == (isRerun ? .refused : .created))
     }
 }

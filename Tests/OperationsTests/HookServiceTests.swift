@@ -155,6 +155,30 @@ import Vocabulary
         #expect(await send("body".utf8, id: "two").result == "accepted")
     }
 
+    @Test(arguments: ["", "body"])
+    func `keeps calls that may repeat one of an old release`(body: String) async throws {
+        try await Self.apply([:], in: shop)
+        let old = TimerChange(
+            .set(TimerSetting(.after(.zero), requestToken: 0)),
+            TimerKey(Hashing.sha256(Array(body.utf8)).hexadecimal)
+        )
+        let record = try await operations.editor.job("a", tenant: "acme").record
+        _ = try await operations.timerBatcher.send([old], of: record, posting: [])
+        for result in ["accepted", "repeated"] {
+            for id in ["new", "old"] { #expect(await send(body.utf8, id: id) == (result, id)) }
+        }
+        #expect(try await states() == [.waiting: 1, .failed: 2])
+        let kept = try await operations.timers.timer("new", of: "a", as: .editor)
+        #expect(kept.mayHaveCompleted && kept.failure?.matches("before the upgrade") == true)
+        let entries = try await operations.deliveries.log(of: job.uid).entries[.accepted]
+        #expect(entries?.first?.reason?.code == "delivery-may-repeat")
+        #expect(try await change(.retry, "new") == .retried)
+        #expect(try await change(.cancel, "old") == .cancelled)
+        for id in ["new", "old"] { #expect(await send(body.utf8, id: id) == ("repeated", id)) }
+        #expect(await send("another".utf8, id: "third").result == "accepted")
+        #expect(try await states() == [.waiting: 3, .cancelled: 1])
+    }
+
     @Test(arguments: [1, 4, 5])
     func `repeats a commit whose response was lost`(losses: Int) async throws {
         try await Self.apply(["duplicates": "keep"], in: shop)

@@ -1243,6 +1243,7 @@ export default {
   'hook-too-old': '请求的签名时间与此成员的时间相差 {limit:length}或更多。',
   'delivery-unconfirmed': '该请求可能已被保存，请先检查定时器 {key} 是否存在。{why}',
   'delivery-cancelled': '具有此键的定时器已被取消。如仍需运行，请使用 rota timer rerun。',
+  'delivery-may-repeat': '此调用可能与升级前的某次调用重复。请重试或取消它的定时器。',
   'hook-secret-missing': '此成员无法读取 Webhook 的密钥。',
   'hook-body-too-large': ['请求体有 {count} 字节，而此 Webhook 最多接受 {limit}。', '请发送较小的请求体'],
   'hook-body-needs-upgrade': '请将所有成员升级到 0.4.0 或更高版本，或在 hook 中设置 payload: false',

@@ -796,7 +796,7 @@ export default {
   'No match so far. The next page searches further.': '目前没有匹配项。下一页将继续搜索。',
   'Run again': '再次运行',
   "The task receives the timer's payload and parameters.": '任务会收到该定时器的载荷和参数。',
-  'These may already have run before a restore: {0}': '这些定时器可能在恢复之前已经运行过：{0}',
+  'These may already have run before a restore or upgrade: {0}': '这些定时器可能在恢复或升级之前已经运行过：{0}',
   'Start these timers again now?': '立即重新启动这些定时器？',
   'Start time': '开始',
   Started: '开始时间',

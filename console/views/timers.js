@@ -64,7 +64,7 @@ const retryTimers = some =>
       const uncertain = some.filter(timer => timer.may_have_run).map(({ key }) => key);
       return [
         h('p', namesText(some.map(({ key }) => key))),
-        uncertain.length > 0 && h('p', h('b', t`These may already have run before a restore: ${namesText(uncertain)}`)),
+        uncertain.length > 0 && h('p', h('b', t`These may already have run before a restore or upgrade: ${namesText(uncertain)}`)),
       ];
     },
     t`Retry`,

@@ -122,9 +122,20 @@ extension StoreModel {
         let id = TimerID(change.key, of: job)
         guard timers[id] == nil, case .set(let setting) = change.request, let alias = setting.alias,
             let other = timers[TimerID(alias.key, of: job)],
-            other.holdsRequest(of: setting, at: now)
+            other.requestTokens.contains(alias.requestToken)
         else { return id }
         return other.id
+    }
+
+    /// Whether `setting` may repeat a delivery of release 0.3.0, and is not marked as such.
+    ///
+    /// That release gave every delivery the token 0, and did not store its `Idempotency-Key`.
+    private func needsRepeatMark(_ setting: TimerSetting, of job: UID) -> Bool {
+        guard setting.data.refusal?.mayBeRepeat != true, let alias = setting.alias,
+            let old = timers[TimerID(alias.key, of: job)], !old.isPlaceholder
+        else { return false }
+        // The period begins at the due time, because a failed timer is kept indefinitely.
+        return old.requestTokens.contains(0) && now < old.plan.due + (setting.keep ?? .zero)
     }
 
     /// Applies one change, and adds its response to `call`; `capacity` limits the new timers.
@@ -158,8 +169,11 @@ extension StoreModel {
         case .set where timer == nil && call.outcome.added >= capacity,
             .cancel where timer == nil && call.outcome.added >= capacity:
             result = .overQuota
+        case .set(let setting) where timer == nil && needsRepeatMark(setting, of: job):
+            result = .refused
+        case .set(let setting) where setting.isDelivery && timer?.refusal?.mayBeRepeat == true:
+            result = .kept
         case .set(let setting):
-            if let alias = setting.alias, id.key == alias.key { timer?.adopt(alias) }
             result = timer?.set(setting, at: now) ?? .created
             timer = timer ?? TimerRecord(id, setting, at: now)
         case .cancel:
@@ -258,6 +272,10 @@ struct TimerCall {
     var outcome: TimerOutcome
     /// Whether the order has freed slots in a pool that other jobs use.
     var freesPool = false
+}
+
+extension TimerRecord {
+    fileprivate var requestTokens: [UInt64] { earlierRequestTokens + [requestToken] }
 }
 
 extension Completion {

@@ -224,6 +224,8 @@ package struct TimerResponse: Equatable, Sendable {
         case wrongState
         case overQuota
         /// The timer is a refused delivery, which starts only after a successful evaluation.
+        ///
+        /// For `set`, nothing was stored, because the delivery may repeat one of release 0.3.0.
         case refused
     }
 

@@ -109,6 +109,7 @@ extension ByteWriter {
         put(named: refusal.headers) { $0.put($1) }
         put(refusal.binaryBody)
         put(refusal.successor) { $0.put($1.text) }
+        put(refusal.mayBeRepeat)
     }
 
     fileprivate mutating func put(link: TraceContext?) {
@@ -150,6 +151,7 @@ extension ByteReader {
         refusal.headers = try namedTexts()
         refusal.binaryBody = try data()
         refusal.successor = try optional { TimerKey(try $0.text()) }
+        refusal.mayBeRepeat = try flag()
         return refusal
     }
 

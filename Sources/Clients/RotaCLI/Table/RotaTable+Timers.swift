@@ -46,7 +46,7 @@ extension RotaTable {
         Command(
             "timer retry",
             "Retry timers that have failed or expired",
-            details: "Asks before it retries timers that may have run before a restore.",
+            details: "Asks before retrying timers that may have run before a restore or upgrade.",
             arguments: [Timers.job, TimerChanges.keys],
             options: TimerChanges.Action.retry.options,
             examples: [

@@ -132,7 +132,7 @@ struct TimerChanges: CommandHandler {
     private func confirmRetry(ofUncertain count: Int) throws(Failure) {
         guard count > 0 else { return }
         try session.confirm(
-            "Retry \(count.counted("timer")) that may already have run before a restore"
+            "Retry \(count.counted("timer")) that may already have run before a restore or upgrade"
         )
     }
 

@@ -15,6 +15,13 @@ package struct HookDelivery: Sendable {
         case ignored(Reason)
         /// The request is invalid; the key is its deduplication key, or else `fallbackKey`.
         case refused(Problem, TimerKey)
+
+        var key: TimerKey? {
+            switch self {
+            case .accepted(_, let key), .refused(_, let key): key
+            case .ignored: nil
+            }
+        }
     }
 
     /// The words by which a header's name shows that it may carry a credential.

@@ -199,6 +199,11 @@ package final class TimerProblems: Catalogue {
         "delivery-cancelled",
         "The timer with this key was cancelled. To run it after all, use rota timer rerun."
     )
+    package let deliveryMayRepeat = PlainProblemType(
+        "delivery-may-repeat",
+        .fieldInvalid,
+        "The call may repeat one from before the upgrade. Retry or cancel its timer."
+    )
     package let hookSecretMissing = PlainProblemType(
         "hook-secret-missing",
         .unavailable,

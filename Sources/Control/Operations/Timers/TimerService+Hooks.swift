@@ -83,6 +83,10 @@ extension TimerService {
             let reason = isCancelled ? Problems.timers.deliveryCancelled() : nil
             await deliveries.record(.repeated, of: progress.job, key: timer?.id.key, reason)
             (view.result, view.reason) = (OpenEnum(.repeated), reason?.text)
+        case .refused(let problem, let key) where timer?.refusal?.mayBeRepeat == true:
+            // The sender has made no mistake, and some senders disable a webhook after errors.
+            await deliveries.record(.accepted, of: progress.job, key: key, problem.reason)
+            view.reason = problem.reason.text
         case .refused(let problem, let key):
             await deliveries.record(.refused, of: progress.job, key: key, problem.reason)
             let kept = Problems.timers.deliveryKept(name.name, key.text.shellQuoted).text
@@ -102,9 +106,13 @@ extension TimerService {
     }
 
     /// Returns the timer with the delivery's key, or `nil` if the delivery is ignored.
+    ///
+    /// If the store finds that the delivery may repeat one of release 0.3.0, a second call with
+    /// `mayBeRepeat` keeps it as a failed timer.
     private func commit(
         _ delivery: HookDelivery,
         to name: ObjectKey,
+        mayBeRepeat: Bool = false,
         _ progress: inout Progress?
     ) async throws(Problem) -> TimerRecord? {
         let response = try await changeTimers(of: name) { spec, job in
@@ -112,7 +120,10 @@ extension TimerService {
             progress = Progress(job: job)
             try await verify(delivery, by: hook, in: name.tenant)
             let hasOldMembers = await !fleet.remainingMembers(lacking: .extendedHooks).isEmpty
-            let evaluation = delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers)
+            var evaluation = delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers)
+            if mayBeRepeat, let key = evaluation.key {
+                evaluation = .refused(Problems.timers.deliveryMayRepeat(), key)
+            }
             progress?.evaluation = evaluation
             switch evaluation {
             case .ignored: return []
@@ -120,15 +131,17 @@ extension TimerService {
             case .refused(let problem, let key):
                 // An old member would retry the timer without evaluating it.
                 guard !hasOldMembers,
-                    let kept = delivery.kept(as: key, because: problem.reason, by: hook, of: spec)
+                    var kept = delivery.kept(as: key, because: problem.reason, by: hook, of: spec)
                 else { throw problem }
+                kept.data.refusal?.mayBeRepeat = mayBeRepeat
                 return [TimerChange(.set(kept), key)]
             }
         }.first
         guard response?.result != .overQuota else {
             throw Problems.timers.tooManyTimers(name.tenant)
         }
-        return response?.timer
+        guard response?.result == .refused, !mayBeRepeat else { return response?.timer }
+        return try await commit(delivery, to: name, mayBeRepeat: true, &progress)
     }
 
     private func verify(

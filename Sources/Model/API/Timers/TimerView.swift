@@ -94,7 +94,7 @@ package struct TimerView: PayloadStruct {
         .defaulted(
             "may_have_run",
             \.mayHaveRun,
-            "Whether the failed timer may have run before a restore, so that a retry repeats it."
+            "Whether the failed timer may already have run before a restore or upgrade."
         ),
         .always(
             "verdict",
@@ -181,6 +181,6 @@ package struct HookView: PayloadStruct {
                 + "a duplicate, and `ignored` was filtered out."
         ),
         .always("timer", \.key, "The key of the timer that starts the job.", as: "evt_1"),
-        .optional("reason", \.reason, "Why the request was ignored.", as: "/ref is missing"),
+        .optional("reason", \.reason, "Why the request starts nothing.", as: "/ref is missing"),
     ])
 }

@@ -15,6 +15,8 @@ package struct RefusedDelivery: Equatable, Sendable {
     package var binaryBody: [UInt8] = []
     /// The key under which a retry has filed the request; this timer then no longer holds it.
     package var successor: TimerKey?
+    /// Whether it may repeat a request that release 0.3.0 accepted; only a retry can then start it.
+    package var mayBeRepeat = false
 
     package init(_ reason: Reason) { self.reason = reason }
 

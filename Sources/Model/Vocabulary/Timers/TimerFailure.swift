@@ -43,10 +43,11 @@ package struct TimerFailure: Equatable, Sendable {
 }
 
 extension TimerRecord {
-    /// Whether the task may have completed in a period whose records were lost by a restore.
+    /// Whether the task may have completed without a record here, before a restore or an upgrade.
     package var mayHaveCompleted: Bool {
         state == .failed
-            && (mayHaveRun || run?.ending.reason?.code == Reasons.endings.openInBackup.code)
+            && (mayHaveRun || refusal?.mayBeRepeat == true
+                || run?.ending.reason?.code == Reasons.endings.openInBackup.code)
     }
 
     /// Whether the timer's next attempt is reserved for the build that set it, or a later one.
