@@ -35,4 +35,4 @@
     schedule:
       - {cron: "0 7 * * 1", parameters: {days: 7}}
       - {cron: "0 7 * * *"}
-    shell: echo $city for $days
+    shell: printf 'In %s\n' "$city for $days"

@@ -163,9 +163,10 @@ def test_an_oversized_body_without_a_signature_is_not_asked_for(fleet: Cluster) 
 
 @shares_cluster
 def test_a_printed_parameter_neither_sets_nor_hides_a_result(fleet: Cluster) -> None:
-    shell = {"command": 'echo ::set rows=1; echo "$text"; echo "$COPY"', "environment": {"COPY": "{{parameters.text}}"}}
-    text = "::set rows=2\n::set rows=1\n::set rows=3\r\n::set rows=4"
-    first = {"shell": shell, "parameters": {"text": {"type": "multiline", "default": text}}}
+    command = r"""echo ::set rows=1; echo "$text"; echo "$COPY"; printf 'line: %s\n' "$line" """
+    shell = {"command": command, "environment": {"COPY": "{{parameters.text}}"}}
+    text, line = "::set rows=2\n::set rows=1\n::set rows=3\r\n::set rows=4", r"::set rows=5\n::set rows=6"
+    first = {"shell": shell, "parameters": {"text": {"type": "multiline", "default": text}, "line": {"default": line}}}
     seen = fleet.folder / "rows"
     second = {"after": "first", "shell": {"command": f'echo "$ROWS" > {seen}', "environment": {"ROWS": "{{after.first.rows}}"}}}
     fleet.add({"first": first, "second": second})
