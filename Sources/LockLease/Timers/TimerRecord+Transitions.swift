@@ -96,21 +96,6 @@ extension TimerRecord {
         remember(result == .started ? ~request : request)
     }
 
-    /// Whether this timer, which has the alias of `setting` as its key, holds the same request.
-    func holdsRequest(of setting: TimerSetting, at now: Instant) -> Bool {
-        guard let alias = setting.alias else { return false }
-        if remembers(alias.requestToken) { return true }
-        // Release 0.3.0 gave every delivery the token 0, and identified it by its body alone.
-        // That is weak evidence, so a failure, a retry or a rerun does not extend its validity.
-        return remembers(0) && round == 1 && now < plan.due + (setting.keep ?? .zero)
-    }
-
-    /// Replaces the token of release 0.3.0, so that no other `Idempotency-Key` matches this timer.
-    mutating func adopt(_ alias: TimerSetting.Alias) {
-        if requestToken == 0 { requestToken = alias.requestToken }
-        earlierRequestTokens = earlierRequestTokens.map { $0 == 0 ? alias.requestToken : $0 }
-    }
-
     private func remembers(_ request: UInt64) -> Bool {
         request == requestToken || earlierRequestTokens.contains(request)
     }
