@@ -14,6 +14,9 @@ hostRule: []
 # How many seconds other runs than Pods may take to finish when their node is stopped.
 grace: 20
 
+# Shared with a parent chart. imageRegistry replaces the registry of Rota's images, and imagePullSecrets are added to all Pods.
+global: {}
+
 # The beginning of all names, instead of the release's name.
 fullnameOverride: ""
 # Otherwise, names begin with RELEASE-nameOverride, unless the release's name contains it.
@@ -61,6 +64,7 @@ image:
   digest: "" # without a repository, that of rota-master; then set node.image.digest too
   pullPolicy: ""
   pullSecrets: [] # as in [{name: registry}]
+imagePullSecrets: [] # added to image.pullSecrets
 serviceAccount: # the test uses that of the masters
   create: true
   name: "" # RELEASE-master, RELEASE-node and RELEASE-set-up

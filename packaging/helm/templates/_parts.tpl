@@ -100,7 +100,8 @@ saveKeys: {resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 100m, m
 {{- $values := include "rota.values" . | fromJson }}
 {{- $image := $values.image }}
 {{- $name := $image.repository | default (eq (last .) "node" | ternary "rota-node" "rota-master") }}
-{{- if and $image.registry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $name)) }}{{ $name = printf "%s/%s" $image.registry $name }}{{ end }}
+{{- $path := regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "" }}
+{{- with ($values.global).imageRegistry | default (eq $path $name | ternary $image.registry "") }}{{ $name = printf "%s/%s" . $path }}{{ end }}
 {{- $tag := $image.tag | default (first .).Chart.AppVersion -}}
 image: {{ $name }}:{{ kindIs "string" $tag | ternary $tag (int64 $tag) }}{{ with $image.digest }}@{{ . }}{{ end }}
 {{- with $image.pullPolicy }}
@@ -130,8 +131,12 @@ securityContext: {{ toJson $values.securityContext }}
 {{- range $values.extraContainers }}
   {{- include "rota.merge" (list $spec (dict "initContainers" (list (set . "restartPolicy" "Always")))) }}
 {{- end }}
+{{- $secrets := list }}
+{{- range list ($values.global).imagePullSecrets $values.imagePullSecrets $values.image.pullSecrets }}
+  {{- range . }}{{ $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) | uniq }}{{ end }}
+{{- end }}
 {{- $shared := pick $values "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" "priorityClassName" "initContainers" "volumes" }}
-{{- range $key, $value := merge $shared (dict "securityContext" $values.podSecurityContext "imagePullSecrets" $values.image.pullSecrets) }}
+{{- range $key, $value := merge $shared (dict "securityContext" $values.podSecurityContext "imagePullSecrets" $secrets) }}
   {{- if $value }}{{ include "rota.merge" (list $spec (dict $key $value)) }}{{ end }}
 {{- end }}
 {{- $default := dict "annotations" (dict "kubectl.kubernetes.io/default-container" $main.name) }}

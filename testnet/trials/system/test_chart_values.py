@@ -39,6 +39,7 @@ POD_VALUES: list[tuple[str, Any, str, Any]] = [
       {"registry": "r.example", "repository": "a/b", "tag": 20270101, "digest": "sha256:0"}.items()),
     ("image.pullPolicy", "Always", f"{MAIN}.imagePullPolicy", SAME),
     ("image.pullSecrets", LIST, "spec.imagePullSecrets", SAME),
+    ("imagePullSecrets", [{"name": "other"}], "spec.imagePullSecrets", SAME),
     ("resources", {"limits": {"cpu": 1}}, f"{MAIN}.resources", {"limits": {"cpu": 1}, "requests": {"cpu": "50m"}}),
     ("podSecurityContext", {"runAsUser": 1000680000}, "spec.securityContext", {"runAsUser": 1000680000, "runAsNonRoot": True}),
     ("securityContext", {"readOnlyRootFilesystem": False}, f"{MAIN}.securityContext", SAME),
@@ -149,6 +150,14 @@ def test_the_other_values_arrive() -> None:
     for name, value, place, wanted in OTHER_VALUES:
         chart = render(ENABLED | (together if name in together else {}) | {name: value})
         assert contains(at(chart, place), value if wanted is SAME else wanted), f"{name} at {place}"
+
+
+def test_the_global_values_of_a_parent_chart_reach_all_pods() -> None:
+    shared = {"imageRegistry": "mirror.example", "imagePullSecrets": ["mirror", "own"]}
+    chart = render({"global": shared, "imagePullSecrets": LIST, "node.image.repository": "r.example/a/b"})
+    for pod in PODS.values():
+        assert at(chart, f"{pod}.{MAIN}.image") == f"mirror.example/{'a/b' if pod == NODE else 'rota-master'}:{VERSION}"
+        assert at(chart, f"{pod}.spec.imagePullSecrets") == [{"name": "mirror"}, *LIST]
 
 
 def test_argo_cd_neither_waits_for_a_day_nor_hides_the_services() -> None:
