@@ -26,8 +26,8 @@ struct HostCapabilities: Equatable, Sendable {
 final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = HostRuleCache()
-    /// The Kubernetes clusters that do not answer this node.
-    let unreachableClusters = Mutex<Set<String>>([])
+    /// Whether each Kubernetes cluster passed its last probe; only those that did are advertised.
+    private let probes = Mutex<[String: Bool]>([:])
     private let known = Mutex(HostCapabilities())
 
     init(_ host: RunnerHost) {
@@ -42,7 +42,13 @@ final class TenantWatch: Sendable {
     /// or `tenant` lines); also `true` if it cannot be read.
     var mayRequireIsolation: Bool { currentRule()?.isolatesTenants ?? true }
 
-    private func currentRule() -> HostRule? {
+    /// Records the result of a probe, which the next ``refresh()`` applies.
+    func record(_ cluster: String, isReachable: Bool) {
+        probes.withLock { $0[cluster] = isReachable }
+    }
+
+    /// Rereads the host rule; `nil` if it cannot be read.
+    func currentRule() -> HostRule? {
         ifSuccessful { memory.effectiveRule(try host.readRule(), at: SystemClock.monotonic) }
     }
 
@@ -57,8 +63,8 @@ final class TenantWatch: Sendable {
             let users = rule.containerUsers(own: host.taskUser ?? HostUser.own.name)
             found.runsContainers = users.contains(where: SubordinateIDs.areReady)
         }
-        let unreachable = unreachableClusters.withLock(\.self)
-        found.clusters = Set(rule.podSites.keys.map(\.cluster)).subtracting(unreachable).sorted()
+        let reachable = probes.withLock(\.self).filter(\.value).keys
+        found.clusters = Set(rule.podSites.keys.map(\.cluster)).intersection(reachable).sorted()
         return known.withLock { exchange(&$0, with: found) } != found
     }
 }

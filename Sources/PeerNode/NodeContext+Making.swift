@@ -3,6 +3,7 @@
 internal import Compat
 internal import CronEval
 internal import Gossip
+internal import HTTPClient
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -35,9 +36,10 @@ private struct NodeBuilder {
     let log: DaemonLog
     let loop = EventLoop(name: "rota-node")
     let eventQueue = Mailbox<NodeEvent>()
+    let podWatches = PodWatches(through: HTTPClient())
 
     func build(for server: MemberServer) async throws -> NodeContext {
-        let tenants = TenantWatch(settings.host)
+        let tenants = await probedTenants()
         let services = try await openServices(offering: tenants.capabilities)
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
@@ -89,8 +91,18 @@ private struct NodeBuilder {
             broker: broker,
             operations: operations,
             compat: CompatAPI(settings.member, services, operations, logs: proxy),
-            tenants: tenants
+            tenants: tenants,
+            podWatches: podWatches
         )
+    }
+
+    /// Reads the host rule, and finds out which of its Kubernetes clusters respond.
+    private func probedTenants() async -> TenantWatch {
+        let tenants = TenantWatch(settings.host)
+        if let rule = tenants.currentRule() {
+            await PodAccess(rule, watches: podWatches, log: log).probeAtStart(for: tenants)
+        }
+        return tenants
     }
 
     private func openServices(offering offer: HostCapabilities) async throws -> MemberServices {

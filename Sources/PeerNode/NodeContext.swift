@@ -4,7 +4,6 @@ internal import Compat
 internal import Notifier
 internal import CronEval
 internal import Gossip
-internal import HTTPClient
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -51,7 +50,7 @@ struct NodeContext: Sendable {
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = PendingSends()
     let notifierWakeUp = NotifierWakeUp()
-    let podWatches = PodWatches(through: HTTPClient())
+    let podWatches: PodWatches
     let triggerWatch = TriggerWatch()
     /// Requests to save the session's ID to disk, so that a restarted node can resume it.
     let saveSessionTask = CoalescingTask<SessionID>()

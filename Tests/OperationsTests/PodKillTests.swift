@@ -19,6 +19,8 @@ import Vocabulary
             #expect(try await shop.operations.runs.kill(run, as: .editor).state == state)
             shop.clock.advance(by: .seconds(45))
         }
+        let ending = try await shop.operations.runs.run(run, of: .editor).ending
+        #expect(ending.text.contains("on the machine rack-7") == isStuck)
         #expect(await shop.waiting().isEmpty)
     }
 }

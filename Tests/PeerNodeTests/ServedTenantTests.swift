@@ -24,6 +24,18 @@ import Vocabulary
         #expect(watch.refresh() && watch.served == .all)
     }
 
+    @Test func `get a Kubernetes cluster only while its probes succeed`() throws {
+        let folder = try TestFolder()
+        var host = RunnerHost()
+        host.rulePath = try folder.write("cluster a kubeconfig /a\nnamespace a/shop", to: "rule")
+        let watch = TenantWatch(host)
+        #expect(watch.capabilities.clusters.isEmpty)
+        for isReachable in [true, false] {
+            watch.record("a", isReachable: isReachable)
+            #expect(watch.refresh() && watch.capabilities.clusters == (isReachable ? ["a"] : []))
+        }
+    }
+
     @Test func `choose who sends a message, each try beginning with the next`() {
         func member(_ name: String, _ tenants: String?, _ state: MemberState = .alive) -> Member {
             var member = Member(

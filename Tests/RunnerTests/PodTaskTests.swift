@@ -75,6 +75,25 @@ import Vocabulary
         #expect(RunReport(report.value)?.hasNoPod == (ending == .vanished))
     }
 
+    @Test(arguments: [
+        (2, NodeLossPolicy.lost, true), (0, .lost, false), (2, .retry(limit: 1), false),
+    ])
+    func `explains unused retries when evicted`(
+        retries: Int,
+        policy: NodeLossPolicy,
+        isExplained: Bool
+    ) {
+        var spec = JobSpec(task: .pod(task))
+        spec.retries.limit = retries
+        spec.nodeLoss = policy
+        var machine = RunMachine(RunMachine.Rules(spec))
+        let events: [RunMachine.Event] = [
+            .granted, .started, .ended(.disrupted(nil, .relaying("evicted"))),
+        ]
+        let actions = events.flatMap { machine.handle($0, at: MonotonicInstant(sinceBoot: .zero)) }
+        #expect("\(actions)".contains("set node_loss: retry(") == isExplained)
+    }
+
     @Test func `reads the modes of files as kubectl does`() {
         var task = task
         task.spec = task.spec.with(["volumes": [["secret": ["defaultMode": "0400"]]]])

@@ -165,7 +165,7 @@ class Request(recorded.Request):
                 text = json.dumps(document)
             self.answer(*(("Gateway Timeout", 504) if fault == "lose" else (text, status)))
 
-    do_POST = do_PATCH = do_DELETE = do_GET
+    create = do_PATCH = do_DELETE = do_GET
 
     def create_late(self, space: str, sent: Json, seconds: int) -> None:
         self.server.closed.wait(seconds)

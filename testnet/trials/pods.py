@@ -42,6 +42,7 @@ class Site:
             cluster.link(node)
         control.start("kubectl get --raw /api/v1/namespaces/shop/pods?watch=1")
         eventually(lambda: "its runner is responding (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
+        eventually(lambda: "default/shop is reachable (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
 
     def history(self, name: str = "") -> list[Document]:
         lines = (self.control.folder / "kubectl.log").read_text().split("\n")[:-1]

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from cluster import ROOT, free_port
 
+REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 STATES = [json.loads(line)["status"] for line in (ROOT / "Tests/RunnerTests/Recorded/killed.jsonl").read_text().splitlines()]
 RUNNING, KILLED = (next(state for state in STATES if state["phase"] == phase) for phase in ("Running", "Failed"))
 
@@ -39,6 +40,11 @@ class Request(BaseHTTPRequestHandler):
     server: Kubernetes
 
     def do_POST(self) -> None:
+        if self.path == REVIEWS:
+            return self.answer(json.dumps(self.body() | {"status": {"allowed": True}}), 201)
+        self.create()
+
+    def create(self) -> None:
         sent = self.body()
         if self.server.pod:
             return self.answer(json.dumps({"reason": "AlreadyExists"}), 409)

@@ -111,7 +111,7 @@ class Pod:
 class PodRequest(recorded.Request):
     server: Kubernetes
 
-    def do_POST(self) -> None:
+    def create(self) -> None:
         sent = self.body()
         self.answer(json.dumps(self.server.pods.setdefault(sent["metadata"]["name"], Pod(sent)).state()), 201)
 

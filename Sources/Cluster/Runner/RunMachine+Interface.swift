@@ -41,6 +41,8 @@ extension RunMachine {
         package var outlivesNode = false
         /// Whether the task is already running, because an earlier run started it.
         package var isAdopted = false
+        /// What the reason of a lost run advises.
+        var lossAdvice: Reason?
 
         package init() {}
 
@@ -64,6 +66,9 @@ extension RunMachine {
                 grace = (task.grace ?? grace) + .seconds(5)
                 isContainer = true
                 outlivesNode = true
+                if spec.retries.limit > 0, spec.nodeLoss == .lost {
+                    lossAdvice = Reasons.endings.podNotRetried()
+                }
                 killTimeout = RunMachine.forever
                 poll = .seconds(1)
             case .container:

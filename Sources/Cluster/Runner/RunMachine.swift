@@ -55,6 +55,8 @@ package struct RunMachine: Equatable, Sendable {
     package var mayPodHaveStarted = false
     /// Why the Pod's log was not read; the run's reason says so, which makes a cleanup keep it.
     var podLogError: String?
+    /// The Kubernetes Node on which the Pod was last seen.
+    var podMachineName: String?
     /// Whether the run finished without a Pod that another node could take over, because the Pod
     /// was never allowed to start, was evicted or has vanished.
     package private(set) var hasNoPod = false
@@ -338,6 +340,8 @@ package struct RunMachine: Equatable, Sendable {
         }
         let notes: [Reason?] = [
             unread == reason ? nil : unread,
+            ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
+            state == .lost ? rules.lossAdvice : nil,
             remoteUnconfirmedEnd?.note,
             isLostInApp && stop != nil && hasHandlerStopped
                 ? Reasons.endings.handlerStopped() : nil,

@@ -326,6 +326,7 @@ package actor RunManager: EventLoopActor {
             // A kill does not change how the work has ended; it only shortens the wait for the log.
             if case .kill = event, pod.hasEnded { return pod.kill() }
             entry.machine.podLogError = pod.logError
+            entry.machine.podMachineName = pod.machineName
             entry.machine.mayPodHaveStarted = pod.mayHaveStarted
         }
         // No `await` may appear here: an event handled between two actions would reorder them.

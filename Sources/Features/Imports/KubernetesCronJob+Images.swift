@@ -4,6 +4,23 @@ internal import Manifests
 internal import Vocabulary
 
 extension KubernetesCronJob {
+    /// A rule of a Job's `podFailurePolicy`.
+    private struct FailureRule {
+        enum Action: String { case count, ignore }
+
+        /// `nil` if the rule fails the Job or its index.
+        let action: Action?
+        /// For each of the rule's conditions, whether it matches a disruption.
+        let disruptions: [Bool]
+
+        init(_ rule: Value) {
+            action = Action(rawValue: rule.text("action").lowercased())
+            disruptions = rule.items("onPodConditions").map {
+                $0["type"] == "DisruptionTarget" && $0["status"] ?? "True" == "True"
+            }
+        }
+    }
+
     /// Kubernetes' default grace period between TERM and KILL.
     private static let standardGrace: Value = "30s"
 
@@ -52,21 +69,18 @@ extension KubernetesCronJob {
 
     /// Sets `node_loss` to what the Job does after an eviction, which by default is to retry.
     private static func readDisruptionPolicy(_ it: inout Translation) {
-        func isDisruption(_ condition: Value) -> Bool {
-            condition["type"] == "DisruptionTarget" && condition["status"] ?? "True" == "True"
-        }
         let path = job + "podFailurePolicy"
-        let rules = it[path]?.items("rules") ?? []
-        let rule = rules.first { $0.items("onPodConditions").contains(where: isDisruption) }
+        let rules = it[path]?.items("rules").map(FailureRule.init) ?? []
+        let rule = rules.first { $0.disruptions.contains(true) }
         let most = Limits.nodeLossRetries.upperBound
         let count =
-            switch rule?.text("action") ?? "Count" {
-            case "Ignore": most
-            case "Count": min(most, it.job.spec["retries"]?.count("limit") ?? 0)
-            default: 0
+            switch rule == nil ? .count : rule?.action {
+            case .ignore: most
+            case .count: min(most, it.job.spec["retries"]?.count("limit") ?? 0)
+            case nil: 0
             }
         it.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
-        if rules.count == 1, rule?.items("onPodConditions").allSatisfy(isDisruption) == true {
+        if rules.count == 1, rule?.disruptions.contains(false) == false {
             it.markMapped(path, to: SpecPath.nodeLoss)
         } else {
             it.markLost([path], .outcome, "only a rule for DisruptionTarget is imported")

@@ -300,10 +300,12 @@ extension AlertMachine {
                 !hasStopped || $0.mattersAfterStop(isEphemeral: isEphemeral)
             }
             let reasons = current.filter {
-                !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
+                !($0.mayBeGossiped && listed.contains(name))
+                    && (seen.insert($0.name).inserted || $0.isIndependent)
             }.map(\.reason)
             guard !reasons.isEmpty else { continue }
-            let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
+            // Each note nests the stored reason further, so their number is limited.
+            let details = reasons.dropFirst().prefix(7).reduce(reasons[0]) { $0.adding(note: $1) }
             for tenant in tenants {
                 let seesDetails = tenant == Tenancy.standard
                 raise(

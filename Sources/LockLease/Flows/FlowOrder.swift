@@ -19,7 +19,7 @@ package enum FlowOrder: Equatable, Sendable {
     /// Transfers a Kubernetes Pod whose node is gone to the new run `as` on another node.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
     /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
-    case abandon(UID, RunID)
+    case abandon(UID, RunID, machine: String? = nil)
     /// Changes nothing, but is refused if the chain that this job leads is busy.
     case checkChainIdle(UID)
     /// A dry run, which returns the order's outcome without changing anything.

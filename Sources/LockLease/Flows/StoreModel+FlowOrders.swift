@@ -25,9 +25,9 @@ extension StoreModel {
             }
             adopt(former, as: successor, by: node, session)
             outcome.jobs = [former.record.name.name]
-        case .abandon(let job, let id):
+        case .abandon(let job, let id, let machine):
             guard require(.work(job)), let run = runs[id], run.record.outlivesNode else { break }
-            abandon(run)
+            abandon(run, on: machine)
             outcome.jobs = [run.record.name.name]
         case .rerun(let order): outcome = rerun(order)
         case .mark(let order): outcome = mark(order)

@@ -17,8 +17,9 @@ extension StoreModel {
     }
 
     /// Closes `run` as lost, when its Pod was never seen to finish.
-    mutating func abandon(_ run: StoredRun) {
+    mutating func abandon(_ run: StoredRun, on machine: String?) {
         let gone = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
+            .adding(note: machine.map { Reasons.endings.podMachine($0) })
         var end = Completion(closing: run, as: .lost, gone.adding(note: gone.unconfirmedEnd?.note))
         end.hasNoPod = true
         _ = close(run, end)

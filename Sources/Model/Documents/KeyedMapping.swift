@@ -29,6 +29,12 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
     /// The text of the member called `key`, or empty.
     package func text(_ key: Key) -> String { self[key]?.string ?? "" }
 
+    /// The text of the member called `key`, unless it is missing or empty.
+    package func nonEmptyText(_ key: Key) -> String? { text(key).isEmpty ? nil : text(key) }
+
+    /// The items of the member called `key`, or none.
+    package func items(_ key: Key) -> [Vocabulary.Value] { self[key]?.array ?? [] }
+
     /// Returns a copy merged with `other`, whose members take precedence.
     package func with(_ other: Self) -> Self { Self(value.with(other.members)) }
 

@@ -126,6 +126,15 @@ import Vocabulary
         #expect(told == [.checkFailed, .checkFailed, nil])
     }
 
+    @Test func `every broken setting of a member is listed`() {
+        let names = (1...3).map { "cluster \($0) fails" }
+        fixture.failedChecks = names.map {
+            FailedCheck(of: NodeName("n2"), check: .settings, reason: .relaying($0))
+        }
+        fixture.pass(seconds: 70)
+        #expect(names.allSatisfy { "\(fixture.incidents)".contains($0) })
+    }
+
     @Test func `is looked for once at each scheduled time, the oldest first`() {
         func time(_ seconds: Int) -> Instant { fixture.now.advanced(by: .seconds(seconds)) }
         let run = fixture.run(.open)

@@ -13,15 +13,25 @@ from typing import Any
 import pytest
 
 from cluster import Cluster, eventually
+from recorded_kubernetes import REVIEWS
 
 
 class EmptyNamespace(BaseHTTPRequestHandler):
-    """Accepts a client certificate, or a token that ends in `good`."""
+    """Accepts a client certificate, or a token that ends in `good`. A token lacks the permissions that it names."""
 
     def do_GET(self) -> None:
         is_known = self.connection.getpeercert() or self.headers.get("Authorization", "").endswith("good")
-        body = json.dumps({"kind": "PodList", "items": []} if is_known else {"kind": "Status", "message": "Unauthorized"}).encode()
-        self.send_response(200 if is_known else 401)
+        self.answer(*((200, {"kind": "PodList", "items": []}) if is_known else (401, {"kind": "Status", "message": "Unauthorized"})))
+
+    def do_POST(self) -> None:
+        review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        wanted = review["spec"]["resourceAttributes"]
+        is_denied = f"no-{wanted['subresource'] or wanted['verb']}." in self.headers.get("Authorization", "")
+        self.answer(201 if self.path == REVIEWS else 404, review | {"status": {"allowed": wanted["namespace"] == "shop" and not is_denied}})
+
+    def answer(self, status: int, document: dict[str, Any]) -> None:
+        body = json.dumps(document).encode()
+        self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -31,7 +41,8 @@ class EmptyNamespace(BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def cluster() -> Iterator[Cluster]:
+def cluster(monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
+    monkeypatch.setenv("ROTA_TEST_TIMINGS", "self-check=1s")
     with Cluster(nodes=1) as cluster:
         yield cluster
 
@@ -76,7 +87,10 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
     }
     failing = {"broken": plugin("echo please sign in >&2; exit 1"), "empty": plugin("true"), "other": {"token": "good", "as": "admin"}}
     failing["keyless"] = {"client-certificate": "k.pem"}
-    users = working | failing
+    failing["absent"] = {"exec": {"command": "./absent", "installHint": "Install it\nfirst."}}
+    failing["slow"] = plugin("exec sleep 60")
+    limited = {"reader": {"token": "no-create.no-log.good"}, "poller": {"token": "no-watch.good"}}
+    users = working | failing | limited
     config = {
         "clusters": [{"name": "k", "cluster": {"server": server, "certificate-authority": "k.pem"}}],
         "users": [{"name": name, "user": user} for name, user in users.items()],
@@ -93,7 +107,16 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
         return json.loads(cluster.rota("doctor", "-o", "json", codes=range(9)))["items"]
 
     errors = ["has failed: please sign in", "printed no ExecCredential", "sets as for the user other", 'has no context "typo"']
-    errors.append("needs both a client-certificate and a client-key")
+    errors += ["needs both a client-certificate and a client-key", "Install it first."]
+
+    def offered() -> set[str]:
+        names = {name for node in cluster.all("nodes") for name in node["tags"].get("rota.kubernetes", "").split(",")}
+        assert not names & set(failing), "a cluster is offered only once it has responded"
+        return names
+
+    eventually(lambda: offered() >= set(working))
+    for status, text in ("FAIL", "reader/shop: create pods, get pods/log"), ("WARN", "poller/shop: watch pods"):
+        eventually(lambda: any(item["status"] == status and item["detail"].endswith(text) for item in findings()), what=text)
     for text in [f"{name}/shop is reachable" for name in working] + errors:
         eventually(lambda: any(text in finding["detail"] for finding in findings()), what=text)
     expiries = [finding for finding in findings() if "for the Kubernetes cluster" in finding["detail"]]
@@ -101,5 +124,8 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
     assert states == {"certificate": "OK", "expiring": "FAIL", "file": "OK"}
     eventually(lambda: len((folder / "renewals").read_text()) > 1, what="an expired token is renewed")
     assert [json.loads(line)["kind"] for line in (folder / "calls").read_text().splitlines()] == ["ExecCredential"]
+    names = ", ".join(sorted([*failing, "reader", "typo"]))
+    eventually(lambda: names in " ".join(cluster.rota("status", codes=range(11)).split()), what="the status names each broken cluster")
+    eventually(lambda: "broken/shop: the credential plugin" in (folder / "LOG").read_text(), what="the cleanup names the cluster")
     path.chmod(0o666)
     eventually(lambda: "other users can change the file" in str(findings()))

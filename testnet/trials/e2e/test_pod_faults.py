@@ -115,6 +115,7 @@ class Case:
 
     def is_kept(self) -> None:
         self.until(lambda: "rota/kept-until" in str(self.space.changes), "its Pod is kept")
+        self.logs("the Pod is kept for up to")
 
     def is_removed(self) -> None:
         self.until(lambda: not self.space.pods, "its Pod is removed")
@@ -259,7 +260,7 @@ def dead_machine(case: Case) -> None:
     case.is_listed("stuck on the machine rack-7")
     assert len(case.runs()) == 1
     case.change(metadata={"deletionGracePeriodSeconds": 0})
-    case.ends("lost")
+    case.ends("lost", reason="on the machine rack-7")
     case.space.act, case.space.is_silent = "succeed", False
     case.ends("lost", "succeeded")
 
@@ -274,7 +275,7 @@ def second_kill(case: Case) -> None:
         return bool(case.runs()[0]["finished"])
 
     case.until(is_given_up, "a second kill gives it up")
-    case.ends("lost")
+    case.ends("lost", reason="on the machine rack-7")
 
 
 def refused_kill(case: Case) -> None:
@@ -324,10 +325,11 @@ def rejected(case: Case) -> None:
 
 
 def preempted(case: Case) -> None:
-    case.start("work", retries=RETRY)
+    case.start("work", {"keep_failed": "1h"}, retries=RETRY)
     condition = {"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler", "lastTransitionTime": stamp()}
     case.change(status={"conditions": [condition]}, metadata={"deletionTimestamp": stamp(1), "deletionGracePeriodSeconds": 1})
-    case.ends("lost", reason="PreemptionByScheduler")
+    assert "set node_loss: retry(N)" in case.ends("lost", reason="PreemptionByScheduler")["reason"]
+    case.logs("the Pod cannot be kept")
     case.logs("Kubernetes has ended the Pod: PreemptionByScheduler")
     case.is_removed()
     assert case.space.starts == 1

@@ -164,6 +164,18 @@ package final class CheckReasons: Catalogue {
         "check-namespace-closed",
         "the node cannot list the Pods of {site}: {why}"
     )
+    package let clustersUnusable = Sentence<String>(
+        "check-clusters-unusable",
+        "the node has problems with several Kubernetes clusters: {clusters}"
+    )
+    package let podPermissionsMissing = Sentence<String, String>(
+        "check-pod-permissions-missing",
+        "the node's account lacks permissions in {site}: {permissions}"
+    )
+    package let podPermissionsUnknown = Sentence<String, String>(
+        "check-pod-permissions-unknown",
+        "the node cannot check its permissions in {site}: {why}"
+    )
     package let logsNotHandedOver = Sentence<String>(
         "check-logs-not-handed-over",
         "it stopped without handing over all its logs, which are lost with its disk: {why}"

@@ -37,6 +37,9 @@ package struct FailedCheck: Equatable, Sendable {
         check == .logs || check == .ports && !isEphemeral
     }
 
+    /// Whether each failure of this check has its own cause, so that none stands for the others.
+    package var isIndependent: Bool { check == .settings }
+
     /// Whether gossip may already report the same problem, so that this would be a duplicate.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .notifier, .logs].contains(check)

@@ -31,18 +31,19 @@ extension RunService {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
         guard run.outlivesNode, let order = run.kill,
-            order.requestedAt.duration(to: requestTime) >= Self.podAbandonTimeout,
-            try await isUnreachable(run)
+            order.requestedAt.duration(to: requestTime) >= Self.podAbandonTimeout
         else { return run }
-        _ = try await submit(.abandon(run.key.job, run.id), of: run.name.name)
+        let machine = try await stuckMachine(of: run)
+        guard run.isUnwatched || machine != nil else { return run }
+        _ = try await submit(.abandon(run.key.job, run.id, machine: machine), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 
-    /// Whether no node watches the Pod of `run`, or its node reports it stuck.
-    private func isUnreachable(_ run: RunRecord) async throws(Problem) -> Bool {
-        if run.isUnwatched { return true }
+    /// The machine on which the Pod of `run` is stuck, if its node reports that.
+    private func stuckMachine(of run: RunRecord) async throws(Problem) -> String? {
+        if run.isUnwatched { return nil }
         let profiles = try await withStore { try await $0.profiles(of: [run.session]) }
-        return profiles[run.session]?.stuckPods[run.id.text] != nil
+        return profiles[run.session]?.stuckPods[run.id.text]
     }
 
     /// The time after a first kill from which a second kill abandons an unreachable Pod.

@@ -61,7 +61,10 @@ extension ContainerTask: Document {
         .known(as: "workdir", "working_dir"),
         environmentField(\.environment),
         inputField(\.input),
-        userField(\.user),
+        userField(
+            \.user,
+            idAdvice: "the name of a user of the host, or set map_user for an id in the container"
+        ),
         Field(
             "map_user",
             \.mappedUser,

@@ -33,14 +33,20 @@ extension ProgramTask where Self: Document {
         .known(as: "stdin")
     }
 
-    static func userField(_ path: Field<Self>.Path<String?>) -> Field<Self> {
-        Field(
+    /// `idAdvice` says what to write instead of a numeric id, such as `1000` or `1000:1000`.
+    static func userField(_ path: Field<Self>.Path<String?>, idAdvice: String? = nil) -> Field<Self>
+    {
+        let name = Format<String>.text(bytes: Limits.userBytes)
+            .only("the name of a user, such as backup", where: ShellTask.isUser)
+        return Field(
             "user",
             path,
-            .text(bytes: Limits.userBytes).only(
-                "the name of a user, such as backup",
-                where: ShellTask.isUser
-            ),
+            name.reading { value, location in
+                guard let idAdvice, value.integer != nil || value.string?.first?.isNumber == true
+                else { return name.read(value, location) }
+                location.reportInvalid(value, write: idAdvice)
+                return nil
+            },
             help: "The user to run as, which the host rule must allow.",
             example: "backup"
         )

@@ -55,6 +55,11 @@ package final class EndingReasons: Catalogue {
         "pod-gone",
         "its Pod is gone or out of reach, and nobody has seen it end"
     )
+    package let podMachine = Sentence<String>("pod-machine", "the Pod was on the machine {machine}")
+    package let podNotRetried = PlainSentence(
+        "pod-not-retried",
+        "retries do not apply to a lost run; to repeat such runs, set node_loss: retry(N)"
+    )
     package let podUnwatched = PlainSentence(
         "pod-unwatched",
         "its Pod goes on, and waits for another node to watch it"

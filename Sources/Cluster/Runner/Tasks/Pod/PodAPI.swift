@@ -18,6 +18,7 @@ enum PodResponse: Equatable, Sendable {
     /// The request may have taken effect, or may do so later.
     case unanswered(String)
 
+    private static let kinds = ["Pod", "PodList", "EventList", PodPermission.reviewKind]
     /// The texts of admission failures, which precede any change and have no code of their own.
     fileprivate static let quotaFailure = "exceeded quota"
     private static let admissionFailures = [
@@ -31,7 +32,7 @@ enum PodResponse: Equatable, Sendable {
         let isOfPod = body.text(at: "details.kind") == "pods"
         self =
             switch status {
-            case 200..<300 where ["Pod", "PodList", "EventList"].contains(body.text("kind")):
+            case 200..<300 where Self.kinds.contains(body.text("kind")):
                 .done(body)
             case 404 where isOfPod: .missing
             case 409 where body["reason"] == "AlreadyExists": .exists
@@ -83,6 +84,8 @@ package final class PodAPI: Sendable {
     private let holds = Mutex(PodHolds())
     /// When ``probe(maxAge:)`` last succeeded.
     private let probedAt = Mutex<MonotonicInstant?>(nil)
+    /// Until when each permission that Kubernetes has confirmed is not checked again.
+    private let confirmedUntil = Mutex<[PodPermission: MonotonicInstant]>([:])
 
     package init(_ cluster: KubernetesCluster, namespace: String, through http: any HTTPSending) {
         self.cluster = cluster
@@ -100,6 +103,22 @@ package final class PodAPI: Sendable {
         probedAt.withLock { $0 = now }
     }
 
+    /// Returns the permissions that the account lacks; one that it has is trusted for five minutes.
+    package func missingPermissions() async throws(Failure) -> [PodPermission] {
+        let now = SystemClock.monotonic
+        let confirmed = confirmedUntil.withLock(\.self)
+        var missing: [PodPermission] = []
+        for permission in PodPermission.all where confirmed[permission, default: now] <= now {
+            let response = await send("POST", "", permission.review(in: namespace), as: .reviews)
+            if PodPermission.isAllowed(by: try response.document()) {
+                confirmedUntil.withLock { $0[permission] = now + .seconds(300) }
+            } else {
+                missing.append(permission)
+            }
+        }
+        return missing
+    }
+
     /// Lists the Pods created by any Rota cluster, with the version from which to watch them.
     package func listPods() async throws(Failure) -> (items: [Value], version: String?) {
         var items: [Value] = []
@@ -113,8 +132,8 @@ package final class PodAPI: Sendable {
         }
     }
 
-    /// Passes on the type and object of each change after `version`, for up to a minute.
-    func watch(from version: String, receive: (String, Value) -> Void) async throws(Failure) {
+    /// Passes on each change after `version`, for up to a minute.
+    func watch(from version: String, receive: (PodChange) -> Void) async throws(Failure) {
         let seconds = Int.random(in: 40...55)
         let query =
             "&watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion="
@@ -142,10 +161,10 @@ package final class PodAPI: Sendable {
                 let bytes = exchange(&line, with: []) + rest[..<end]
                 rest = rest[(end + 1)...]
                 let change = ifValid { try JSON.parse(bytes, limit: Self.responseBytes) }
-                guard let change, let object = change["object"] else {
+                guard let change = change.flatMap(PodChange.init) else {
                     throw Failure(message: "the response is not a watch of Pods")
                 }
-                receive(change.text("type"), object)
+                receive(change)
             }
             line += rest
             if line.count > Self.responseBytes { throw Failure(message: "a Pod is too large") }
@@ -157,7 +176,7 @@ package final class PodAPI: Sendable {
     func warnings(of uid: String? = nil) async throws(Failure) -> [Value] {
         let selector = "type=Warning,involvedObject." + (uid.map { "uid=" + $0 } ?? "kind=Pod")
         let query = "?fieldSelector=" + TaskTemplate.escapedForURL(selector)
-        return try await send("GET", query, isOfEvents: true, within: Self.shortTimeout).document()
+        return try await send("GET", query, as: .events, within: Self.shortTimeout).document()
             .items("items")
     }
 
@@ -284,14 +303,14 @@ package final class PodAPI: Sendable {
         _ method: String,
         _ path: String,
         _ body: Value? = nil,
-        isOfEvents: Bool = false,
+        as kind: PodHolds.Kind? = nil,
         within timeout: Duration = .seconds(30)
     ) async -> PodResponse {
-        let kind: PodHolds.Kind = isOfEvents ? .events : .pods(method: method)
+        let kind = kind ?? .pods(method: method)
         if let why = holdReason(for: kind) { return .deferred(why) }
         var call: HTTPCall
         do {
-            call = try await request(method, (isOfEvents ? "events" : "pods") + path)
+            call = try await request(method, kind.path(in: namespace) + path)
         } catch { return .deferred(error.message) }
         let type = method == "PATCH" ? "json-patch+json" : "json"
         call.headers.append(("Content-Type", "application/" + type))
@@ -312,7 +331,7 @@ package final class PodAPI: Sendable {
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) {
         if let why = holdReason(for: kind) { throw Failure(message: why) }
-        var call = try await request("GET", "pods" + path)
+        var call = try await request("GET", kind.path(in: namespace) + path)
         call.timeout = timeout
         call.maximumResponse = .max
         call.flowControl = valve
@@ -360,7 +379,7 @@ package final class PodAPI: Sendable {
 
     private func request(_ method: String, _ path: String) async throws(Failure) -> HTTPCall {
         do {
-            return try await cluster.request(method, "api/v1/namespaces/\(namespace)/\(path)")
+            return try await cluster.request(method, path)
         } catch {
             throw Failure(message: error.description)
         }

@@ -149,6 +149,23 @@ struct PodDocument: Equatable, Sendable {
     }
 }
 
+/// One event of a watch.
+struct PodChange {
+    enum Kind: String { case added, modified, deleted, bookmark, error }
+
+    /// `nil` for a type that Rota does not know.
+    let kind: Kind?
+    let object: Value
+
+    init?(_ event: Value) {
+        guard let object = event["object"] else { return nil }
+        (kind, self.object) = (Kind(rawValue: event.text("type").lowercased()), object)
+    }
+
+    /// The version from which the watch can continue, if it can.
+    var version: String? { kind == .error ? nil : object.text(at: "metadata.resourceVersion") }
+}
+
 extension Value {
     fileprivate func seconds(_ name: String) -> Duration? { count(name).map { .seconds($0) } }
 }

@@ -7,9 +7,18 @@ struct PodHolds: Sendable {
     /// Kinds are held separately, so that a busy log or a full quota delays no kill.
     enum Kind: Hashable, Sendable {
         case pods(method: String)
-        case logs, events
+        case logs, events, reviews
         /// The creations with this ``PodPlan/demand``; a smaller Pod may still fit the quota.
         case quota(demand: Value)
+
+        /// The path of the collection to which these requests go.
+        func path(in namespace: String) -> String {
+            switch self {
+            case .pods, .logs, .quota: "api/v1/namespaces/\(namespace)/pods"
+            case .events: "api/v1/namespaces/\(namespace)/events"
+            case .reviews: "apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+            }
+        }
     }
 
     private var holds: [Kind: (until: MonotonicInstant, why: String)] = [:]

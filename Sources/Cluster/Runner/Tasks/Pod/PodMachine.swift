@@ -148,6 +148,8 @@ struct PodMachine: Sendable {
     }
     /// Whether the Pod has ended, so that ``handle(log:at:)`` takes the place of calls.
     var awaitsLog: Bool { logWait != nil }
+    /// The Kubernetes Node of the Pod, once it has one.
+    var machineName: String? { pod?.machine.isEmpty == false ? pod?.machine : nil }
     /// Why the Pod has the only complete copy of its log, if it has.
     var logError: String? { pod?.isDeleted == false ? logWait?.error : nil }
 
@@ -401,7 +403,13 @@ struct PodMachine: Sendable {
         if let pod, !isSuccess, !isKilled, startTimeoutReason == nil {
             actions.append(.recordEvidence(pod))
         }
-        if let pod, !pod.hasLabels { actions.append(.release(pod)) }
+        if let pod, !pod.hasLabels {
+            actions.append(.release(pod))
+        } else if !isSuccess && !isKilled || logError != nil,
+            let note = pod?.retentionNote(isLogUnread: logError != nil)
+        {
+            actions.append(.note(note))
+        }
         return actions + [.end(ending)]
     }
 

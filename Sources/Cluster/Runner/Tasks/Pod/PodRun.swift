@@ -71,6 +71,7 @@ final class PodRun: ProcesslessTask {
     }
 
     var mayHaveStarted: Bool { state.withLock(\.machine.mayHaveStarted) }
+    var machineName: String? { state.withLock(\.machine.machineName) }
     var hasEnded: Bool { state.withLock(\.machine.awaitsLog) }
     var logError: String? { state.withLock(\.machine.logError) }
 

@@ -33,8 +33,26 @@ package struct PodState: Equatable, Sendable {
     }
 
     /// How long the Pod is to be kept if its run fails.
-    package var keepFailed: Duration {
+    var keepFailed: Duration {
         DurationText.parse(pod.metadata.annotation(PodLabel.keepFailed)) ?? .zero
+    }
+
+    /// How long the Pod is kept after a failure; at least a day if it has the only copy of its log.
+    package func retention(isLogUnread: Bool) -> Duration {
+        max(keepFailed, isLogUnread ? .seconds(86_400) : .zero)
+    }
+
+    /// Says whether the Pod of a failed run is kept; `nil` if nothing asks for that.
+    func retentionNote(isLogUnread: Bool) -> String? {
+        let length = retention(isLogUnread: isLogUnread)
+        guard length > .zero else { return nil }
+        guard hasEnded, !isDeleted else {
+            return "the Pod cannot be kept, because it is deleted or only a deletion can stop it"
+        }
+        return """
+            the Pod is kept for up to \(DurationText.format(length)); inspect it with kubectl \
+            describe pod \(name) -n \(namespace)
+            """
     }
 
     /// Until when the Pod is kept, once a cleanup has decided to keep it.

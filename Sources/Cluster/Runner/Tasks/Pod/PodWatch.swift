@@ -187,15 +187,15 @@ package final class PodWatch: Sendable {
     private func follow(from start: String) async throws(PodAPI.Failure) -> String? {
         var version: String? = start
         var isSilent = true
-        try await api.watch(from: start) { type, object in
+        try await api.watch(from: start) { change in
             guard version != nil else { return }
-            version = type == "ERROR" ? nil : object.text(at: "metadata.resourceVersion")
+            version = change.version
             isSilent = false
             if version != nil { state.withLock { $0.heardAt = SystemClock.monotonic } }
-            guard ["ADDED", "MODIFIED", "DELETED"].contains(type) else { return }
-            let name = PodState(object).name
+            guard [.added, .modified, .deleted].contains(change.kind) else { return }
+            let name = PodState(change.object).name
             let observer = state.withLock { state in
-                state.pods[name] = type == "DELETED" ? .none : .some(object)
+                state.pods[name] = change.kind == .deleted ? .none : .some(change.object)
                 return state.observers[name]
             }
             observer?.wake()

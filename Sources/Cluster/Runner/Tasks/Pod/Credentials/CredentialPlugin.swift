@@ -9,52 +9,69 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Kubernetes documentation, "Authenticating", "client-go credential plugins".
 struct CredentialPlugin: Hashable, Sendable {
+    enum Key: String { case apiVersion, command, args, env, installHint, provideClusterInfo }
+    private enum EntryKey: String { case name, value, `extension` }
+
     /// What a plugin has printed: a token, or a client certificate with its key.
     struct Credential: Sendable {
-        private let status: Value
-
-        init?(output: [UInt8]) {
-            guard let status = JSON.parseIfValid(output)?["status"],
-                !status.text("token").isEmpty || !status.text("clientKeyData").isEmpty
-            else { return nil }
-            self.status = status
+        private enum Key: String {
+            case token, clientCertificateData, clientKeyData, expirationTimestamp
         }
 
-        var expiry: Instant? { Instant(rfc3339: status.text("expirationTimestamp")) }
+        private let token: String?
+        private let pair: (certificate: String, key: String)?
+        let expiry: Instant?
+
+        init?(output: [UInt8]) {
+            let status = KeyedMapping<Key>(JSON.parseIfValid(output)?["status"] ?? .null)
+            token = status.nonEmptyText(.token)
+            pair = status.nonEmptyText(.clientKeyData).map {
+                (status.text(.clientCertificateData), $0)
+            }
+            expiry = Instant(rfc3339: status.text(.expirationTimestamp))
+            if token == nil, pair == nil { return nil }
+        }
 
         func apply(to access: inout KubernetesAccess) {
-            if !status.text("token").isEmpty { access.token = status.text("token") }
-            guard !status.text("clientKeyData").isEmpty else { return }
-            access.identity.certificateText = status.text("clientCertificateData")
-            access.identity.keyText = status.text("clientKeyData")
+            if let token { access.token = token }
+            guard let pair else { return }
+            access.identity.certificateText = pair.certificate
+            access.identity.keyText = pair.key
         }
     }
 
     /// A path, or a name to look up in `PATH`.
     let program: String
+    /// What the kubeconfig advises if the program cannot be started.
+    let installHint: String
     private let arguments: [String]
     private var variables: [String: String] = [:]
 
     /// Creates the plugin for the kubeconfig's `cluster`, whose CA certificate is `authority`.
-    init(_ program: String, _ exec: Value, cluster: Value, authority: String?) {
+    init(
+        _ program: String,
+        _ exec: KeyedMapping<Key>,
+        cluster: KeyedMapping<Kubeconfig.ClusterKey>,
+        authority: String?
+    ) {
         self.program = program
-        arguments = exec.items("args").compactMap(\.string)
-        for entry in exec.items("env") { variables[entry.text("name")] = entry.text("value") }
+        installHint = exec.text(.installHint)
+        arguments = exec.items(.args).compactMap(\.string)
+        for entry in exec.items(.env).map(KeyedMapping<EntryKey>.init) {
+            variables[entry.text(.name)] = entry.text(.value)
+        }
         var spec: [String: Value] = ["interactive": false]
-        if exec["provideClusterInfo"] == true {
-            var info = ["server": cluster["server"], "proxy-url": cluster["proxy-url"]]
-                .compactMapValues(\.self)
-            info["certificate-authority-data"] = authority.map {
-                .string(Base64Codec.text(Array($0.utf8)))
-            }
-            info["config"] =
-                cluster.items("extensions").first {
-                    $0["name"] == "client.authentication.k8s.io/exec"
-                }?["extension"]
-            spec["cluster"] = .object(info)
+        if exec[.provideClusterInfo] == true {
+            let info: KeyedMapping<Kubeconfig.ClusterKey> = [
+                .server: cluster[.server], .proxy: cluster[.proxy],
+                .authorityData: authority.map { .string(Base64Codec.text(Array($0.utf8))) },
+            ]
+            let config = cluster.items(.extensions).map(KeyedMapping<EntryKey>.init)
+                .first { $0[.name] == "client.authentication.k8s.io/exec" }?[.extension]
+            spec["cluster"] = info.value.with(config.map { ["config": $0] } ?? [:])
         }
         let request: Value = [
-            "kind": "ExecCredential", "apiVersion": .string(exec.text("apiVersion")),
+            "kind": "ExecCredential", "apiVersion": .string(exec.text(.apiVersion)),
             "spec": .object(spec),
         ]
         variables["KUBERNETES_EXEC_INFO"] = String(decoding: JSON.bytes(request), as: UTF8.self)

@@ -9,6 +9,22 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Kubernetes reference, "kubeconfig (v1)".
 struct Kubeconfig {
+    enum ClusterKey: String {
+        case server, extensions
+        case proxy = "proxy-url"
+        case authority = "certificate-authority"
+        case authorityData = "certificate-authority-data"
+    }
+
+    private enum UserKey: String {
+        case token, tokenFile, exec
+        case certificate = "client-certificate"
+        case key = "client-key"
+    }
+
+    /// The kinds of named entry; a context refers to the other two by these keys.
+    private enum Kind: String { case context, cluster, user }
+
     private static let byteLimit = 1 << 20
     /// Settings that are refused, because ignoring them would change whom Rota trusts or acts as.
     private static let unsupported = [
@@ -37,23 +53,27 @@ struct Kubeconfig {
 
     /// Returns the server and the user of the context `name`, or of the current context.
     func access(in name: String?) throws(CredentialError) -> KubernetesAccess {
-        let context = try entry("context", named: name ?? document.text("current-context"))
-        let cluster = try entry("cluster", named: context.text("cluster"))
-        let user = try entry("user", named: context.text("user"))
-        guard cluster.text("server").hasPrefix("https://") else {
+        let context: KeyedMapping<Kind> = try entry(
+            .context,
+            named: name ?? document.text("current-context")
+        )
+        let cluster: KeyedMapping<ClusterKey> = try entry(.cluster, named: context.text(.cluster))
+        let user: KeyedMapping<UserKey> = try entry(.user, named: context.text(.user))
+        guard cluster.text(.server).hasPrefix("https://") else {
             throw error("needs a server that begins with https://")
         }
-        var access = KubernetesAccess(address: cluster.text("server"))
-        access.proxy = text("proxy-url", of: cluster)
-        access.identity.authorityText = try pem("certificate-authority", of: cluster)
-        access.identity.certificateText = try pem("client-certificate", of: user)
-        access.identity.keyText = try pem("client-key", of: user)
+        var access = KubernetesAccess(address: cluster.text(.server))
+        access.proxy = cluster.nonEmptyText(.proxy)
+        access.identity.authorityText = try pem(.authority, of: cluster)
+        access.identity.certificateText = try pem(.certificate, of: user)
+        access.identity.keyText = try pem(.key, of: user)
         guard (access.identity.certificateText == nil) == (access.identity.keyText == nil) else {
             throw error("needs both a client-certificate and a client-key, or neither")
         }
-        access.token = text("token", of: user)
-        if let file = text("tokenFile", of: user) { try access.readToken(from: absolute(file)) }
-        if let exec = user["exec"], let command = text("command", of: exec) {
+        access.token = user.nonEmptyText(.token)
+        if let file = user.nonEmptyText(.tokenFile) { try access.readToken(from: absolute(file)) }
+        let exec = KeyedMapping<CredentialPlugin.Key>(user[.exec] ?? .null)
+        if let command = exec.nonEmptyText(.command) {
             let program = command.contains("/") ? absolute(command) : command
             access.plugin = CredentialPlugin(
                 program,
@@ -66,9 +86,13 @@ struct Kubeconfig {
     }
 
     /// Returns the settings of the context, cluster or user `name`.
-    private func entry(_ kind: String, named name: String) throws(CredentialError) -> Value {
-        let entries = document.items(kind + "s")
-        guard let settings = entries.first(where: { $0.text("name") == name })?[kind] else {
+    private func entry<Key>(
+        _ kind: Kind,
+        named name: String
+    ) throws(CredentialError) -> KeyedMapping<Key> {
+        let entries = document.items(kind.rawValue + "s")
+        guard let settings = entries.first(where: { $0.text("name") == name })?[kind.rawValue]
+        else {
             let names = entries.map { $0.text("name") }.joined(separator: ", ")
             throw error("has no \(kind) \"\(name)\"" + (names.isEmpty ? "" : "; it has \(names)"))
         }
@@ -76,27 +100,26 @@ struct Kubeconfig {
         for key in Self.unsupported where !unset.contains(settings[key] ?? .null) {
             throw error("sets \(key) for the \(kind) \(name), which is not supported; remove it")
         }
-        return settings
+        return KeyedMapping(settings)
     }
 
     /// Returns the PEM text that is embedded under `KEY-data`, or is in the file that `key` names.
-    private func pem(_ key: String, of settings: Value) throws(CredentialError) -> String? {
-        if let data = text(key + "-data", of: settings) {
+    private func pem<Key>(
+        _ key: Key,
+        of settings: KeyedMapping<Key>
+    ) throws(CredentialError) -> String? {
+        if let data = settings.value[key.rawValue + "-data"]?.string, !data.isEmpty {
             guard let bytes = Base64Codec.bytes(ArraySlice(data.filter { !$0.isWhitespace }.utf8))
-            else { throw error("has \(key)-data that is not Base64") }
+            else { throw error("has \(key.rawValue)-data that is not Base64") }
             return String(decoding: bytes, as: UTF8.self)
         }
-        guard let file = text(key, of: settings) else { return nil }
+        guard let file = settings.nonEmptyText(key) else { return nil }
         do {
             return String(
                 decoding: try FileStore.read(absolute(file), limit: Self.byteLimit),
                 as: UTF8.self
             )
-        } catch { throw self.error("names a \(key) that cannot be read: \(error)") }
-    }
-
-    private func text(_ key: String, of settings: Value) -> String? {
-        settings[key]?.string.flatMap { $0.isEmpty ? nil : $0 }
+        } catch { throw self.error("names a \(key.rawValue) that cannot be read: \(error)") }
     }
 
     /// Resolves `file` against the kubeconfig's folder, as kubectl does.

@@ -76,8 +76,11 @@ actor PluginCredentials {
             }
             return .success(credential)
         } catch {
+            let words = plugin.installHint.split(whereSeparator: \.isWhitespace)
+            let hint = words.joined(separator: " ").sanitized.truncated(to: 400)
+            let why = "\(error)" + (error is SpawnError && !hint.isEmpty ? "; " + hint : "")
             return .failure(
-                CredentialError("the credential plugin \(plugin.program) has failed: \(error)")
+                CredentialError("the credential plugin \(plugin.program) has failed: \(why)")
             )
         }
     }
