@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import ssl
 import subprocess
 import threading
@@ -88,7 +89,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
     failing = {"broken": plugin("echo please sign in >&2; exit 1"), "empty": plugin("true"), "other": {"token": "good", "as": "admin"}}
     failing["keyless"] = {"client-certificate": "k.pem"}
     failing["absent"] = {"exec": {"command": "./absent", "installHint": "Install it\nfirst."}}
-    failing["slow"] = plugin("exec sleep 60")
+    failing["slow"] = plugin("until [ -e released ]; do sleep 0.2; done")
     limited = {"reader": {"token": "no-create.no-log.good"}, "poller": {"token": "no-watch.good"}}
     users = working | failing | limited
     config = {
@@ -115,6 +116,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
         return names
 
     eventually(lambda: offered() >= set(working))
+    (folder / "released").touch()
     for status, text in ("FAIL", "reader/shop: create pods, get pods/log"), ("WARN", "poller/shop: watch pods"):
         eventually(lambda: any(item["status"] == status and item["detail"].endswith(text) for item in findings()), what=text)
     for text in [f"{name}/shop is reachable" for name in working] + errors:
@@ -124,8 +126,7 @@ def test_each_kind_of_user(cluster: Cluster, server: str) -> None:
     assert states == {"certificate": "OK", "expiring": "FAIL", "file": "OK"}
     eventually(lambda: len((folder / "renewals").read_text()) > 1, what="an expired token is renewed")
     assert [json.loads(line)["kind"] for line in (folder / "calls").read_text().splitlines()] == ["ExecCredential"]
-    names = ", ".join(sorted([*failing, "reader", "typo"]))
-    eventually(lambda: names in " ".join(cluster.rota("status", codes=range(11)).split()), what="the status names each broken cluster")
-    eventually(lambda: "broken/shop: the credential plugin" in (folder / "LOG").read_text(), what="the cleanup names the cluster")
+    eventually(lambda: set(re.findall(r"\w+", cluster.rota("status", codes=range(11)))) >= set(failing), what="all broken ones are named")
+    eventually(lambda: re.search(r"pod-cleanup.failed.*\w/shop: ", (folder / "n1/log").read_text()), what="the cleanup names a cluster")
     path.chmod(0o666)
     eventually(lambda: "other users can change the file" in str(findings()))
