@@ -5,8 +5,8 @@ internal import Operations
 
 /// The writes for one message or incident, which are never split across commits.
 struct LedgerChange: Equatable {
-    /// `nil` for bookkeeping that concerns no tenant.
-    var tenant: String?
+    /// Empty for bookkeeping that concerns no tenant.
+    var tenant = ""
     var writes: [LedgerWrite] = []
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
