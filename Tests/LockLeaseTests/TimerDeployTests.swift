@@ -92,10 +92,10 @@ import Vocabulary
         #expect(try await failAttempt(on: 1) == 1)
     }
 
-    @Test(arguments: BackEnd.allCases, [true, false])
+    @Test(arguments: BackEnd.allCases, [TimerChange.Request?.none, .move(.after(.zero)), .retry])
     func `without retries goes to an older build only on request`(
         _ backEnd: BackEnd,
-        isReleased: Bool
+        request: TimerChange.Request?
     ) async throws {
         let timers = try await TimerBench(backEnd)
         func claim(on build: Int) async throws -> Int {
@@ -110,8 +110,19 @@ import Vocabulary
         #expect(try await timers.timer().failure?.label == "waits for build 2")
         #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
         timers.bench.advance(to: 55)
-        if isReleased { try await timers.change(.move(.after(.zero))) }
-        #expect(try await claim(on: isReleased ? 1 : 2) == 1)
+        if request == .retry {
+            timers.bench.advance(to: 70)
+            #expect(try await claim(on: 1) == 0)
+            #expect(try await timers.timer().failure?.label == "expired while waiting for build 2")
+        }
+        guard let request else {
+            #expect(try await claim(on: 2) == 1)
+            return
+        }
+        try await timers.change(request)
+        let first = try await timers.claim { $0.builds = workers([1], newest: 1) }.grants
+        try await timers.end(first, as: .returned)
+        #expect(try await [first.count, claim(on: 1)] == [1, 1])
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])

@@ -37,10 +37,9 @@ extension StoreModel {
             attempt.ledgerKeys = admission.usageKeys
             attempt.outageGrace = job.policy.flow?.outageGrace ?? .zero
             timer.begin(attempt)
-            if timer.buildFallback != .exhausted {
-                let isOlder = claim.builds != nil && lowestBuild < timer.plan.build
-                timer.buildFallback = isOlder ? .used : .allowed
-            }
+            timer.buildFallback.recordGrant(
+                toOlderBuild: claim.builds != nil && lowestBuild < timer.plan.build
+            )
             save(timer, &call)
             var grant = Grant(attempt, of: timer, digest: job.digest)
             grant.lowestBuild = lowestBuild

@@ -125,7 +125,8 @@ extension TimerRecord {
         retries = 0
         losses = 0
         firstDueTime = nil
-        buildFallback = .allowed
+        // A timer that expired while it waited for its build would otherwise expire again.
+        buildFallback = state == .expired && buildFallback == .exhausted ? .released : .allowed
         enter(.waiting, at: now)
         return .retried
     }
@@ -138,7 +139,7 @@ extension TimerRecord {
             firstDueTime = nil
         }
         // Without this, a timer of a build that was withdrawn could only be cancelled.
-        if buildFallback == .exhausted { buildFallback = .released }
+        if buildFallback == .exhausted, time <= now { buildFallback = .released }
         // A timer that is already due keeps its place in the queue.
         at = max(hasStarted ? time : plan.due, min(at, now))
         return .moved
@@ -178,7 +179,7 @@ extension TimerRecord {
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
         guard let policy, attempt.kill == nil else { return enter(.failed, at: now) }
-        if buildFallback == .used, completion.ending.isPayloadUnreadable {
+        if buildFallback.isOnOlderBuild, completion.ending.isPayloadUnreadable {
             buildFallback = .exhausted
             return enter(.waiting, at: now)
         }

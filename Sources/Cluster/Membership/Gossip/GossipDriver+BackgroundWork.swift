@@ -27,7 +27,7 @@ extension GossipDriver {
             await install(number, from: peer, above: above)
             outgoingStreams.release()
         case .catchUp: await catchUp()
-        case .upkeep: await pruneSchedule()
+        case .upkeep: await runUpkeep()
         case .serve(let socket):
             await serve(socket)
             incomingStreams.release()

@@ -43,7 +43,7 @@ extension GossipDriver {
         }
     }
 
-    func pruneSchedule() async {
+    func runUpkeep() async {
         defer { scheduleUpkeep() }
         guard let list = list as? any AuditedList else { return }
         let now = SystemClock.monotonic

@@ -12,8 +12,20 @@ package enum BuildFallback: String, Sendable {
     case used
     /// The timer waits for its own build: an older one cannot read it, or one attempt is left.
     case exhausted
-    /// A person has allowed any build to make the next attempt, even if it is the last.
+    /// A person has allowed an older build to make even the last attempt.
     case released
+
+    /// Whether the attempt in progress may be on an older build.
+    package var isOnOlderBuild: Bool { self == .used || self == .released }
+
+    /// Records that an attempt was granted, either to an older build or to the timer's own.
+    package mutating func recordGrant(toOlderBuild isOlder: Bool) {
+        switch self {
+        case .allowed, .used: self = isOlder ? .used : .allowed
+        case .released: self = isOlder ? .released : .allowed
+        case .exhausted: break
+        }
+    }
 }
 
 /// The builds of an app's workers, as the node that claims the app's timers knows them.
@@ -67,7 +79,7 @@ package struct AvailableBuilds: Equatable, Sendable {
     ) -> Bool {
         guard newestHere < build else { return false }
         // The timer has already waited before an earlier attempt.
-        if fallback == .released || newest < build && fallback != .allowed { return true }
+        if newest < build, fallback != .allowed { return true }
         let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
         return wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
     }

@@ -57,6 +57,8 @@ extension TimerRecord {
     package var failure: TimerFailure? {
         switch state {
         case .done, .cancelled: return nil
+        case .expired where buildFallback == .exhausted:
+            return TimerFailure("expired while waiting for build \(plan.build)")
         case .expired: return TimerFailure("expired")
         case .waiting, .running, .failed: break
         }
