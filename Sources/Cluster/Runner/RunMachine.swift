@@ -341,7 +341,7 @@ package struct RunMachine: Equatable, Sendable {
         let notes: [Reason?] = [
             unread == reason ? nil : unread,
             ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
-            state == .lost ? rules.lossAdvice : nil,
+            state == .lost && !isKilledOrTimedOut ? rules.lossAdvice : nil,
             remoteUnconfirmedEnd?.note,
             isLostInApp && stop != nil && hasHandlerStopped
                 ? Reasons.endings.handlerStopped() : nil,

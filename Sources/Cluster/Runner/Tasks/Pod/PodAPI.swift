@@ -108,15 +108,26 @@ package final class PodAPI: Sendable {
         let now = SystemClock.monotonic
         let confirmed = confirmedUntil.withLock(\.self)
         var missing: [PodPermission] = []
-        for permission in PodPermission.all where confirmed[permission, default: now] <= now {
-            let response = await send("POST", "", permission.review(in: namespace), as: .reviews)
+        let due = PodPermission.all.filter { confirmed[$0, default: now] <= now }
+        let responses = await withTaskGroup { group in
+            for permission in due {
+                group.addTask { [self] in
+                    (
+                        permission,
+                        await send("POST", "", permission.review(in: namespace), as: .reviews)
+                    )
+                }
+            }
+            return await group.reduce(into: []) { $0.append($1) }
+        }
+        for (permission, response) in responses {
             if PodPermission.isAllowed(by: try response.document()) {
                 confirmedUntil.withLock { $0[permission] = now + .seconds(300) }
             } else {
                 missing.append(permission)
             }
         }
-        return missing
+        return due.filter(missing.contains)
     }
 
     /// Lists the Pods created by any Rota cluster, with the version from which to watch them.
