@@ -308,6 +308,12 @@ package protocol LeaseStore: Sendable {
         through: Instant,
         limit: Int
     ) async throws(StoreError) -> [SkipRange]
+    /// The skip ranges of one job that end at or before `end`, newest first.
+    func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) async throws(StoreError) -> [SkipRange]
     /// The position after the newest event, from which ``events(after:limit:)`` can continue.
     func eventHead() async throws(StoreError) -> EventPosition
     /// Returns the run and skip events after `position`, each once and in commit order, for at most

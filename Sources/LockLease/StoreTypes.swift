@@ -369,6 +369,16 @@ package struct RunFilter: Equatable, Sendable {
     package var limit = 50
     /// Whether the result is only displayed, so that a store may use a faster, approximate search.
     package var isForDisplay = false
+    /// Whether to return the runs of the latest scheduled times, in any order within one time.
+    ///
+    /// It needs `job`, and can be combined only with `through` and `limit`.
+    package var isByScheduledTime = false
+
+    /// Whether `run` comes before `other` in the result.
+    package func orders(_ run: RunRecord, before other: RunRecord) -> Bool {
+        guard isByScheduledTime else { return run.id > other.id }
+        return (run.key.scheduledTime, run.id) > (other.key.scheduledTime, other.id)
+    }
 
     package init() {}
 }

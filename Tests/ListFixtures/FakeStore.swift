@@ -173,6 +173,14 @@ extension FakeStore {
     package func run(_: RunID) throws(StoreError) -> RunRecord? { throw nothing }
     package func runs(_: RunFilter) throws(StoreError) -> [RunRecord] { throw nothing }
     package func lastFailures(in _: String) throws(StoreError) -> [RunRecord] { throw nothing }
+    package func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) throws(StoreError) -> [SkipRange] {
+        throw nothing
+    }
+
     package func skips(
         of: UID,
         from: Instant,

@@ -74,7 +74,8 @@ struct `What a master says needs somebody` {
                 )
         }
         #expect(try await items(yard).keys.sorted() == ["lonely"])
-        #expect(try await items(yard)["lonely"]?["hint"] == "rota why lonely")
+        let lonely = try #require(try await items(yard)["lonely"])
+        #expect(lonely.text("hint") == "rota why lonely --at " + lonely.text("instant"))
         #expect(try await yard.ask("POST", "/v1/jobs/by-hand/runs").status == 201)
         #expect(try await items(yard).keys.sorted() == ["by-hand", "lonely"])
         await node.gossip.leave()

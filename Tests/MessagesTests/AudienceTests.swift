@@ -120,6 +120,25 @@ extension AlertMachine {
         #expect(incident.alertIDs(to: sent[1].address, count: 1) == [sent[1].id])
     }
 
+    @Test func `link to its scheduled time if it has no run`() {
+        let origin = AlertOrigin(name: nil, console: "https://r.example")
+        let words = AlertRenderer(language: nil, origin: origin)
+        let stored = "\(noon) was skipped (overlap); see rota why report"
+        var incident = Incident(
+            .init(.notStarted, "report", in: "acme"),
+            since: noon,
+            reason: stored
+        )
+        incident[.instant] = noon.description
+        #expect(incident.reason.text == stored + " --at \(noon)")
+        #expect(
+            words.document(of: incident, by: nil).links.first?.value.hasSuffix("&at=\(noon)")
+                == true
+        )
+        let page = "https://r.example/#/job/report?tenant=acme&at=\(noon)"
+        #expect(words.closingDocument(of: incident).links.map(\.value) == [page])
+    }
+
     @Test func `link to it while it is open, and else to its run`() throws {
         let words = AlertRenderer(
             language: nil,

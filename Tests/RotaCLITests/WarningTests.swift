@@ -28,6 +28,16 @@ import Testing
         #expect(fake.errors == "! job/pay: mind the quote\n")
     }
 
+    @Test func `is not given for a master that has no history route`() async {
+        let routes = [
+            "GET /v1/jobs/pay": Canned.json(Canned.job("pay")),
+            "GET /v1/jobs/pay/history": Canned.missing,
+        ]
+        let fake = FakeWorld(answer: Canned.routes(routes))
+        await fake.rota("job", "show", "pay")
+        #expect(fake.errors.isEmpty && fake.output.contains("pay"))
+    }
+
     @Test func `stands on the job's page`() async {
         let fake = system()
         await fake.rota("job", "show", "pay")

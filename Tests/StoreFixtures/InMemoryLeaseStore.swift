@@ -244,6 +244,11 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func lastFailures(in tenant: String) -> [RunRecord] { model.lastFailures(in: tenant) }
 
+    package func newestSkips(of job: UID, through end: Instant, limit: Int) -> [SkipRange] {
+        let all = model.skips(of: job, from: .startOfTime, through: end, limit: .max)
+        return all.filter { $0.through <= end }.suffix(max(0, limit)).reversed()
+    }
+
     package func skips(
         of job: UID,
         from: Instant,

@@ -15,7 +15,7 @@ extension StoreModel {
                 && (filter.before.map { $0 > run.id } ?? true)
                 && (filter.states.isEmpty || filter.states.contains(run.state))
         }
-        return Array(found.sorted { $0.id > $1.id }.prefix(max(0, filter.limit)))
+        return Array(found.sorted(by: filter.orders).prefix(max(0, filter.limit)))
     }
 
     func lastFailures(in tenant: String) -> [RunRecord] {

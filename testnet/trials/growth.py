@@ -44,6 +44,7 @@ COMMANDS = {
     "busy-job-runs": "run list --job second",
     "busy-job-failed-runs": "run list --job second --failed --since 1d",
     "busy-job-why": "why second",
+    "busy-job-history": "run list --job second --times",
     "busy-job-start": "job run second",
 }
 # For the others only the master is counted, which keeps the node's background work out of their figures.

@@ -110,6 +110,19 @@ package struct WhyFacts: Sendable {
 }
 
 extension WhyFacts {
+    /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.
+    package mutating func findOverlappingRun(among runs: some Sequence<RunRecord>) {
+        let (time, isPooled) = (at, job.spec.flow.pool != nil)
+        let unfinished = runs.filter { run in
+            run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
+        }.sorted { $0.id > $1.id }
+        overlappingRun =
+            unfinished.first { $0.claimedAt <= time }
+            ?? unfinished.first {
+                $0.claimedAt <= time + .seconds(60) || isPooled && $0.cause.isOfSchedule
+            }
+    }
+
     /// Initializes the facts that come from the job itself; the rest are filled in later.
     package init(
         of record: ObjectRecord,

@@ -1,5 +1,6 @@
 // Resolves which scheduled time a `rota why` query refers to.
 
+package import CronEval
 package import Operations
 package import Vocabulary
 
@@ -91,5 +92,26 @@ package struct WhyQuestion: Equatable, Sendable {
         if let due = due ?? timeline.instant(after: now) { return (due, .due) }
         let hasSchedule = timeline.span(at: now)?.period.schedule != nil
         return (now, hasSchedule ? .notDue : .noSchedule)
+    }
+}
+
+extension JobTimeline {
+    /// The schedule that was, is or will be in force at `time`.
+    package func scheduleInForce(
+        at time: Instant,
+        of job: Job,
+        in language: Language = .english
+    ) -> WhyFacts.EffectiveSchedule {
+        guard let span = span(at: time) else {
+            return WhyFacts.EffectiveSchedule(schedule: nil, zone: job.spec.timeZone, summary: "")
+        }
+        return WhyFacts.EffectiveSchedule(
+            schedule: span.period.schedule,
+            zone: span.period.timeZone,
+            summary: span.withoutCalendars?.summary(in: language) ?? "",
+            until: span.period.isPast ? span.period.through : nil,
+            isGuessed: span.period.through <= job.uncertainThrough ?? .startOfTime,
+            isPaused: span.period.isPaused
+        )
     }
 }

@@ -143,6 +143,11 @@ package final class WhyReasons: Catalogue {
         "not-claimed-yet",
         "due {age} ago and not claimed yet"
     )
+    package let waiting = Sentence<Reason>("time-waiting", "waiting {wait}")
+    package let nodeUnreachable = Sentence<NodeName>(
+        "run-node-unreachable",
+        "its node {node} is unreachable"
+    )
     package let prunedByAge = Sentence<Instant, Duration>(
         "pruned-by-age",
         "it ran or was skipped, but its record expired at about {at}, after {age} (keep.age)"

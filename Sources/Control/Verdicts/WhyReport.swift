@@ -17,6 +17,8 @@ package struct WhyReport: Equatable, Sendable {
     /// Suggested commands that change the behavior or catch up the run.
     package private(set) var remedies: [VerdictView.Remedy] = []
     package private(set) var entries: [VerdictView.Line] = []
+    /// The sentences that say why this very time has not run or not ended, for the history.
+    private(set) var causes: [Reason] = []
     /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
     private let resumeCommand: String
@@ -31,7 +33,9 @@ package struct WhyReport: Equatable, Sendable {
         if let pause = facts.job.pause(at: facts.now), !facts.isDeleted {
             add(.paused, Reasons.why.pausedSince(pause.since, pause.until, pause.summary))
         }
+        let introduction = entries.count
         decide(facts)
+        collectCauses(from: entries[introduction...], facts)
         if facts.job.isUndeclared, !facts.isDeleted {
             isUndeclared = true
             remedies = [facts.removing]
@@ -71,6 +75,32 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func add(_ topic: VerdictView.Line.Topic, _ reason: Reason) {
         entries.append(VerdictView.Line(topic, reason))
+    }
+
+    private mutating func collectCauses(from lines: ArraySlice<VerdictView.Line>, _ facts: WhyFacts)
+    {
+        let chain = facts.step?.reasons(under: facts.job.spec.flow) ?? []
+        for line in lines {
+            switch line.topic.known {
+            case .skipped, .missed:
+                // The history has the range of a skip in its own fields.
+                causes.append(
+                    facts.skip.map { SkipExplanation($0.reason, facts).reason } ?? line.reason
+                )
+            // The step names only those upstream jobs that have yet to end.
+            case .waiting where facts.step?.phase == .waiting && !chain.isEmpty: break
+            case .waiting: causes.append(Reasons.why.waiting(line.reason))
+            case .notRun, .pending, .approval: causes.append(line.reason)
+            case .place, .more:
+                let isUnplaced = verdict == .pending && facts.placement.eligible.isEmpty
+                if isUnplaced || verdict == .paused { causes.append(line.reason) }
+            default: break
+            }
+        }
+        if verdict == .pending, !facts.placement.eligible.isEmpty, let blocker = facts.blocker {
+            causes.append(Reasons.why.waiting(blocker.waitReason))
+        }
+        causes += chain.filter { !causes.contains($0) }
     }
 
     private static func due(_ facts: WhyFacts) -> Reason {
@@ -341,7 +371,8 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
-    private static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
+    /// Whether the run was lost, or is open on a node that is gone.
+    static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
         run.state == .lost
             || run.state.isOpen && !run.outlivesNode && !facts.liveSessions.contains(run.session)
     }

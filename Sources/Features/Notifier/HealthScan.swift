@@ -185,7 +185,7 @@ struct HealthScan {
                 ?? Reasons.incidents.noNodeMatches(due)
             found.append(job.incident(.noNode, reason, since: due, at: now))
         }
-        return found
+        return found.map { modified($0) { $0[.instant] = $0.since.description } }
     }
 
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.

@@ -377,6 +377,14 @@ extension WitnessedStore {
         try await readingNamed { try await $0.lastFailures(in: tenant) }
     }
 
+    package func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) async throws(StoreError) -> [SkipRange] {
+        try await reading { try await $0.newestSkips(of: job, through: end, limit: limit) }
+    }
+
     package func skips(
         of job: UID,
         from: Instant,

@@ -26,16 +26,24 @@ extension PostgresLeaseStore {
             conditions.append("\(condition)$\(values.count)")
         }
         require("tenant=", filter.tenant.map { .text($0) })
-        require("uid=", filter.job.map { .text($0) })
+        if filter.isByScheduledTime, let job = filter.job {
+            // As in `newestRuns(of:)`, a range leaves the planner only the index by job.
+            values += [.text(job), .instant(filter.through ?? .endOfTime)]
+            let (uid, end) = (values.count - 1, values.count)
+            conditions.append("uid>=$\(uid) AND (uid, instant)<=($\(uid), $\(end))")
+        } else {
+            require("uid=", filter.job.map { .text($0) })
+            require("instant<=", filter.through.map { .instant($0) })
+        }
         require("node=", filter.node.map { .text($0.text) })
         require("session=", filter.session.map { .integer($0) })
         require("instant>=", filter.from.map { .instant($0) })
-        require("instant<=", filter.through.map { .instant($0) })
         require("id<", filter.before.map { .text($0.text) })
         require("id>=", filter.lowestID.map { .text($0) })
         let columns = StoredRun.postgresColumns.names()
+        let key = filter.isByScheduledTime ? "uid DESC, instant" : "id"
         // No index matches `id || ''`, which makes the planner search by scheduled time instead.
-        let order = filter.isDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
+        let order = filter.isDistantPeriod(at: SystemClock.wall) ? "id || ''" : key
         let parts = Self.sources(of: filter.states).map { table, state in
             let wanted = (conditions + [state]).joined(separator: " AND ")
             return
@@ -43,7 +51,7 @@ extension PostgresLeaseStore {
         }
         let sql = """
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run
-            ORDER BY id DESC LIMIT $1
+            ORDER BY \(key) DESC LIMIT $1
             """
         return try client.read([.planByValues, .once(sql, values)])[1].runs().map(\.record)
     }
@@ -80,6 +88,20 @@ extension PostgresLeaseStore {
         ])
         let found = try (results[0].runs() + results[1].runs()).map(\.record)
         return RecentRuns(found, sessions: try results[2].all("a session") { $0.session() })
+    }
+
+    package func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) throws(StoreError) -> [SkipRange] {
+        try client.read(
+            """
+            SELECT DISTINCT ON (through) since, through, count, reason FROM skip
+            WHERE uid=$1 AND through<=$2 ORDER BY through DESC, at DESC LIMIT $3
+            """,
+            [.text(job), .instant(end), .integer(bounded(limit))]
+        ).all("a skip") { $0.skip() }
     }
 
     package func skips(

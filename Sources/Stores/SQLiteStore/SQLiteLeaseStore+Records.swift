@@ -32,22 +32,24 @@ extension SQLiteLeaseStore {
             conditions.append("state IN (\(placeholders))")
             values += filter.states.map { .text($0.rawValue) }
         }
+        let order = filter.isByScheduledTime ? "instant" : "id"
         let (file, limit) = (try file(), bounded(filter.limit))
         let found = try file.read {
             try Self.indexes(for: filter).map { index, part in
                 try file.storedRuns(
                     by: index,
                     where: (conditions + [part]).joined(separator: " AND ")
-                        + " ORDER BY id DESC LIMIT ?",
+                        + " ORDER BY \(order) DESC LIMIT ?",
                     values + [.integer(limit)]
                 )
             }
         }
-        return Array(found.joined().map(\.record).sorted { $0.id > $1.id }.prefix(limit))
+        return Array(found.joined().map(\.record).sorted(by: filter.orders).prefix(limit))
     }
 
     /// The indexes that hold all runs of `filter` and few others, each with its own condition.
     private static func indexes(for filter: RunFilter) -> [(name: String?, condition: String)] {
+        if filter.isByScheduledTime { return [("run_key", "1")] }
         let open = (name: Optional("run_open"), condition: "state='open'")
         if filter.states == [.open] { return [open] }
         if !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures) {
@@ -93,6 +95,19 @@ extension SQLiteLeaseStore {
             found,
             sessions: found.contains(where: \.state.isOpen) ? try sessions() : []
         )
+    }
+
+    package func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) throws(StoreError) -> [SkipRange] {
+        let sql = """
+            SELECT since, through, count, reason FROM skip
+            WHERE uid=? AND through<=? ORDER BY through DESC LIMIT ?
+            """
+        let values: [SQLValue] = [.text(job.text), .instant(end), .integer(bounded(limit))]
+        return try file().decodeAll("a skip", sql, values) { $0.skip($1) }
     }
 
     package func skips(

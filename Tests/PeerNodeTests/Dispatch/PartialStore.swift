@@ -110,6 +110,11 @@ extension PartialStore {
     func run(_: RunID) async throws(StoreError) -> RunRecord? { throw nothing }
     func runs(_: RunFilter) async throws(StoreError) -> [RunRecord] { throw nothing }
     func lastFailures(in _: String) async throws(StoreError) -> [RunRecord] { throw nothing }
+    func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) async throws(StoreError) -> [SkipRange] { throw nothing }
     func skips(
         of: UID,
         from: Instant,

@@ -185,7 +185,7 @@ def runs(api: API) -> None:
     api("POST /v1/runs/{id}:mark", {"state": "skipped", "reason": "not needed", "results": {"rows": "0"}}, id=run)
     api("POST /v1/runs/{id}:retry", id=run, again="true")
     api("POST /v1/runs", {"spec": {"shell": "true"}})
-    for part in "", "/next", "/runs", "/stats", "/versions", "/why":
+    for part in "", "/history", "/next", "/runs", "/stats", "/versions", "/why":
         api("GET /v1/jobs/{name}" + part, name="report")
     api("GET /v1/jobs/{name}", name="report", runs=5)
     nowhere = {"shell": "true", "where": {"tags": {"gpu": "yes"}}}

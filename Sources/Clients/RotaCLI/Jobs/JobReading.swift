@@ -53,6 +53,9 @@ struct JobReading: CommandHandler {
     func show() async throws(Failure) {
         let job = try await session.object(.job, given.value(RotaTable.jobName))
         ObjectNoun.print(job, beginningWith: facts(JobView(lenient: job.value)), session)
+        if format.isForPeople {
+            await ScheduledTimes(session: session).printRecent(of: job.head.name)
+        }
     }
 
     private func table(_ jobs: [JobView]) -> TextTable {

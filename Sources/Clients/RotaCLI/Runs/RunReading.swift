@@ -25,6 +25,9 @@ struct RunReading: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
+        if given.has(ScheduledTimes.option) {
+            return try await ScheduledTimes(session: session).list()
+        }
         let limit = given.number(RotaTable.limit) ?? 50
         guard !given.texts(Self.states).contains(TriggerView.waiting) else {
             return try await WaitingStarts(session: session).list()
@@ -61,6 +64,12 @@ struct RunReading: CommandHandler {
             format.isForPeople
         {
             session.printNote("To include runs that timed out or were lost, use --failed.")
+        }
+        if given.texts(Self.states).contains(RunState.skipped.word), format.isForPeople {
+            let job = given.texts(Self.jobs).first ?? "JOB"
+            session.printNote(
+                "A skipped scheduled time has no run. Try: rota run list --job \(job) --times"
+            )
         }
         for setting in retentionSettings.sorted() {
             let summary = setting.split(separator: "=").joined(separator: " is ")

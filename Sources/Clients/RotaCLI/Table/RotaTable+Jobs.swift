@@ -207,7 +207,7 @@ extension RotaTable {
             options: [
                 RunReading.jobs, RunReading.states, RunReading.failed, RunReading.nodes,
                 RunReading.since.option, RunReading.start.option, RunReading.end.option,
-                RunReading.eachShard,
+                RunReading.eachShard, ScheduledTimes.option,
             ],
             examples: [
                 Example(
@@ -215,6 +215,7 @@ extension RotaTable {
                     "List the failures of the last day."
                 ),
                 Example("rota run list --state failed,lost --job etl", "Combine several filters."),
+                Example("rota run list --job etl --times", "Include the times that were skipped."),
                 Example(
                     "rota run list --state waiting",
                     "List starts that no node has claimed yet."

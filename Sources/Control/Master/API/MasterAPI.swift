@@ -29,6 +29,7 @@ enum MasterAPI {
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,
             WhyRoutes(master: master).routes,
+            HistoryRoutes(master: master).routes,
             BackfillRoutes(master: master).routes.map(\.markedIdempotent),
             NextRoutes(master: master).routes,
             NodeRoutes(master: master).routes,

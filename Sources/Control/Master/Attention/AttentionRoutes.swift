@@ -4,6 +4,7 @@ internal import Messages
 internal import API
 internal import LockLease
 internal import MemberAPI
+internal import Operations
 internal import Vocabulary
 
 /// `GET /v1/attention`.
@@ -18,7 +19,14 @@ struct AttentionRoutes: RouteGroup {
             let call = request.call
             var details = IncidentDetails(master, of: call.listedTenant)
             let incidents = try await CurrentIncidents(master, of: call.listedTenant)
-            let items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
+            var items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
+            if let name = request.query.job {
+                let (record, job) = try await master.editor.job(name, tenant: call.tenant)
+                items =
+                    request.query.incident == nil
+                    ? incidents.items(of: record.key, app: job.spec.task.app)
+                    : items.filter { $0.job == record.key.name }
+            }
             var list = AttentionListView()
             list.items = try await addingDetails(
                 Array(items.prefix(request.query.limit ?? 50)),
@@ -31,7 +39,7 @@ struct AttentionRoutes: RouteGroup {
         }
     }
 
-    /// Adds the run, its last log line and the failure count to each failure in `items`.
+    /// Adds the cause keys, and to each failure its run, last log line and failure count.
     private func addingDetails(
         _ items: [AttentionView],
         from incidents: CurrentIncidents
@@ -47,10 +55,21 @@ struct AttentionRoutes: RouteGroup {
             $1
         }
         var items = items
+        var failureKeys: [String: String] = [:]
         for (index, run) in failures {
             items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }
             items[index].lastLine = .some(lines[run.id])
             items[index].lastRun = RunView(run)
+            guard let id = items[index].incident else { continue }
+            failureKeys[id] = CommonCause.key(
+                exit: run.exit,
+                reason: run.ending.reason,
+                lastLine: lines[run.id]
+            )
+        }
+        let keys = incidents.causeKeys(failures: failureKeys)
+        for index in items.indices {
+            items[index].causeKey = items[index].incident.flatMap { keys[$0] }
         }
         return items
     }

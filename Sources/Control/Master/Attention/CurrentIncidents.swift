@@ -211,6 +211,7 @@ extension CurrentIncidents.Entry {
             hint: incident.hint
         )
         view.run = incident[.run].map { RunID($0) }
+        view.scheduledTime = incident[.instant].flatMap(Instant.init(rfc3339:))
         if topic.kind.subject == .member, topic.subject != Incident.eventsSubject {
             view.member = NodeName(topic.subject)
         }
@@ -262,7 +263,7 @@ extension Incident {
         switch topic.kind.subject {
         case .job:
             guard let run = self[.run], topic.kind != .overdue else {
-                return "rota why \(topic.subject)"
+                return "rota why \(topic.subject)" + (self[.instant].map { " --at \($0)" } ?? "")
             }
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
         case .app where topic.kind == .declarationRefused: return "rota worker declarations"
@@ -317,6 +318,15 @@ extension CurrentIncidents {
             let kinds = (topic.job.flatMap { byJob[$0] } ?? []).map(\.incident.topic.kind)
             return entry.view(with: [topic.kind] + kinds.filter { $0 != topic.kind })
         }
+    }
+
+    /// The most significant problem of `job`, after the problems of the `app` that runs it.
+    func items(of job: ObjectKey, app: String?) -> [AttentionView] {
+        let ofApp = entries.filter {
+            let topic = $0.incident.topic
+            return topic.kind.subject == .app && topic.subject == app && topic.tenant == job.tenant
+        }
+        return (ofApp + (byJob[job] ?? []).prefix(1)).flatMap { items(of: $0.incident.id) }
     }
 
     /// The list shown to users, in which each job appears once, with its most significant problem.

@@ -56,7 +56,13 @@ struct UnstartableJobs: Sendable {
             let reason = Placement(of: record, job, among: listed).ineligibleSummary
             let name = record.key.name
             let what = Reasons.health.jobUnschedulable(since, reason)
-            var view = AttentionView(.homeless, job: name, what, hint: "rota why \(name)")
+            var view = AttentionView(
+                .homeless,
+                job: name,
+                what,
+                hint: "rota why \(name) --at \(since)"
+            )
+            view.scheduledTime = since
             view.ineligibility = reason?.text ?? ""
             var entry = CurrentIncidents.Entry(.init(.noNode, name, in: tenant), view, since: since)
             entry.ineligibility = reason

@@ -29,12 +29,7 @@ struct WhyRoutes: RouteGroup {
         let first = try await firstJob(of: record, job)
         let steps = try await stepTimes(of: first.record, first.job)
 
-        let timeline = JobTimeline(
-            record: first.record,
-            job: first.job,
-            calendars: try await master.calendars.all(of: first.job, in: request.tenant),
-            zones: master.zones
-        )
+        let timeline = try await timeline(of: first.record, first.job)
         let waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
         let question = try await question(
             request.query.at,
@@ -124,8 +119,14 @@ struct WhyRoutes: RouteGroup {
         return WhyQuestion(requested, at: now, along: timeline, besides: others)
     }
 
+    /// The job's schedules over time, with its calendars.
+    func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline {
+        let calendars = try await master.calendars.all(of: job, in: record.key.tenant)
+        return JobTimeline(record: record, job: job, calendars: calendars, zones: master.zones)
+    }
+
     /// The first job of the chain, whose scheduled times this job shares.
-    private func firstJob(
+    func firstJob(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
@@ -137,7 +138,7 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The scheduled times with stored progress, for a job in a chain or pool, or with shards.
-    private func stepTimes(
+    func stepTimes(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> [Instant] {
@@ -145,7 +146,8 @@ struct WhyRoutes: RouteGroup {
         return try await master.withStore { try await $0.stepInstants(of: record.uid) }
     }
 
-    private func podWaitReason(_ run: RunRecord) async -> Reason? {
+    /// Why the Pod of an open run has not started, if it has not.
+    func podWaitReason(_ run: RunRecord) async -> Reason? {
         guard !run.isUnwatched else { return Reasons.endings.podUnwatched() }
         let detail = await master.logs.facts(of: run)?.results[PodTask.waitResult]
         return detail.map { Reasons.waits.awaitsKubernetes($0) }
@@ -230,10 +232,9 @@ struct WhyRoutes: RouteGroup {
         let skips = try await master.withStore {
             try await $0.skips(of: uid, from: at, through: at, limit: 10)
         }
-        // A range of skipped times excludes its start.
-        facts.skip = skips.first { $0.from < at && at <= $0.through }
+        facts.skip = skips.first { $0.covers(at) }
         if facts.skip?.reason == .overlap {
-            facts.overlappingRun = try await overlappingRun(of: uid, facts)
+            facts.findOverlappingRun(among: try await runs(uid, in: (at - .seconds(86_400))...at))
         }
         facts.cursor = try await master.withStore { try await $0.cursors(of: [uid])[uid] }
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
@@ -273,45 +274,5 @@ struct WhyRoutes: RouteGroup {
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
         return count < filter.limit || filter.limit == kept ? count : nil
-    }
-
-    /// The earlier run because of which the time `facts.at` was skipped, if it is still stored.
-    ///
-    /// This is a run that was running at that time, or else one that was waiting to start.
-    private func overlappingRun(
-        of job: UID,
-        _ facts: WhyFacts
-    ) async throws(Problem) -> RunRecord? {
-        let time = facts.at
-        let day = time - .seconds(86_400)
-        let unfinished = try await runs(job, in: day...time).filter { run in
-            run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
-        }
-        return unfinished.first { $0.claimedAt <= time }
-            ?? unfinished.first {
-                $0.claimedAt <= time + .seconds(60)
-                    || facts.job.spec.flow.pool != nil && $0.cause.isOfSchedule
-            }
-    }
-}
-
-extension JobTimeline {
-    /// The schedule that was, is or will be in force at `time`.
-    func scheduleInForce(
-        at time: Instant,
-        of job: Job,
-        in language: Language = .english
-    ) -> WhyFacts.EffectiveSchedule {
-        guard let span = span(at: time) else {
-            return WhyFacts.EffectiveSchedule(schedule: nil, zone: job.spec.timeZone, summary: "")
-        }
-        return WhyFacts.EffectiveSchedule(
-            schedule: span.period.schedule,
-            zone: span.period.timeZone,
-            summary: span.withoutCalendars?.summary(in: language) ?? "",
-            until: span.period.isPast ? span.period.through : nil,
-            isGuessed: span.period.through <= job.uncertainThrough ?? .startOfTime,
-            isPaused: span.period.isPaused
-        )
     }
 }

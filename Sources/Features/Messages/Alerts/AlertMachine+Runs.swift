@@ -114,6 +114,7 @@ package struct SkippedTimes: Sendable {
     fileprivate func incident(_ kind: Incident.Kind, _ reason: String) -> Incident {
         var incident = Incident(.init(kind, of: name), since: time, reason: reason, job: job)
         incident.job = uid
+        incident[.instant] = range.through.description
         return incident
     }
 }

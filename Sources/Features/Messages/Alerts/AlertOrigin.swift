@@ -38,7 +38,7 @@ package struct AlertOrigin: Equatable, Sendable {
     /// The console URL of an open `incident`, with its job and run as a fallback once it closes.
     func link(toOpen incident: Incident) -> String? {
         let job = incident.topic.job.map { "&job=\($0.name)" } ?? ""
-        let run = incident[.run].map { "&run=\($0)" } ?? ""
+        let run = incident[.run].map { "&run=\($0)" } ?? timeParameter(of: incident)
         return link(to: "incident/\(incident.id)", of: incident.topic.tenant).map { $0 + job + run }
     }
 
@@ -46,11 +46,19 @@ package struct AlertOrigin: Equatable, Sendable {
     func link(to incident: Incident) -> String? {
         let topic = incident.topic
         if let run = incident[.run] { return link(to: "run/\(run)", of: topic.tenant) }
+        if topic.kind.isOfJob, incident[.instant] != nil {
+            let page = link(to: "job/\(topic.subject)", of: topic.tenant)
+            return page.map { $0 + timeParameter(of: incident) }
+        }
         return link(to: topic.kind.isOfJob ? "why/\(topic.subject)" : "", of: topic.tenant)
     }
 
     /// The URL of the console page that lists all problems in `tenant`.
     func overview(of tenant: String) -> String? { link(to: "", of: tenant) }
+
+    private func timeParameter(of incident: Incident) -> String {
+        incident[.instant].map { "&at=\($0)" } ?? ""
+    }
 
     private func link(to page: String, of tenant: String) -> String? {
         console.map { "\($0)/#/\(page)?tenant=\(tenant)" }

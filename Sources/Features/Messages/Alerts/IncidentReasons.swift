@@ -11,7 +11,7 @@ extension Reasons {
 package final class IncidentReasons: Catalogue {
     package let timeSkipped = Sentence<Instant, String, String>(
         "instant-skipped",
-        "{at} was skipped ({why}); see rota why {job}"
+        "{at} was skipped ({why}); see rota why {job} --at {at}"
     )
     package let chainPaused = Sentence<Instant>(
         "chain-cut",
@@ -23,7 +23,7 @@ package final class IncidentReasons: Catalogue {
     )
     package let startOverdue = Sentence<Instant, String>(
         "start-overdue",
-        "it was due at {due}; see rota why {job}"
+        "it was due at {due}; see rota why {job} --at {due}"
     )
     package let noNodeMatches = Sentence<Instant>(
         "start-homeless",
@@ -120,7 +120,9 @@ extension Incident {
     private static let reasons = StoredSentences(
         of: Reasons.incidents,
         formerly: [
-            "left-the-race": "it has left the race: its clock is off"
+            "left-the-race": "it has left the race: its clock is off",
+            "instant-skipped": "{at} was skipped ({why}); see rota why {job}",
+            "start-overdue": "it was due at {due}; see rota why {job}",
         ]
     )
 

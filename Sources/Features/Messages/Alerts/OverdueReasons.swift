@@ -12,28 +12,40 @@ package final class OverdueReasons: Catalogue {
         "overdue-start",
         """
         the job's run for {time} is due but has not started[[, because {cause}||, for no known \
-        reason]]; see rota why {job} and rota doctor
+        reason]]; see rota why {job} --at {time} and rota doctor
         """
     )
-    package let kill = Sentence<RunID, String>(
+    package let kill = Sentence<RunID, String, Instant?>(
         "overdue-kill",
-        "run {run} has still not ended after a kill request; see rota why {job}"
+        """
+        run {run} has still not ended after a kill request; \
+        see rota why {job}[[ --at {time}]]
+        """
     )
-    package let timeout = Sentence<RunID, String>(
+    package let timeout = Sentence<RunID, String, Instant?>(
         "overdue-timeout",
-        "run {run} is past the job's timeout, and has still not ended; see rota why {job}"
+        """
+        run {run} is past the job's timeout, and has still not ended; \
+        see rota why {job}[[ --at {time}]]
+        """
     )
     package let takeover = Sentence<RunID>(
         "overdue-takeover",
         "the node of run {run} is gone, and no other node has recorded its end; see rota doctor"
     )
-    package let podDeletion = Sentence<RunID, String, String>(
+    package let podDeletion = Sentence<RunID, String, String, Instant?>(
         "overdue-pod",
-        "the Pod of run {run} is stuck on the machine {machine}; see rota why {job}"
+        """
+        the Pod of run {run} is stuck on the machine {machine}; \
+        see rota why {job}[[ --at {time}]]
+        """
     )
-    package let podRequest = Sentence<RunID, String, String>(
+    package let podRequest = Sentence<RunID, String, String, Instant?>(
         "overdue-pod-request",
-        "requests to Kubernetes for run {run} keep failing ({why}); see rota why {job}"
+        """
+        requests to Kubernetes for run {run} keep failing ({why}); \
+        see rota why {job}[[ --at {time}]]
+        """
     )
     package let missingPing = PlainSentence(
         "overdue-ping",

@@ -33,6 +33,8 @@ package struct Obligation: Sendable {
     var cause: Reason?
     /// Whether the wait is intentional, which neither opens an incident nor closes an open one.
     package internal(set) var isExcused = false
+    /// The scheduled time that the work belongs to, if any.
+    private(set) var time: Instant?
 
     package init(_ work: Work, of job: ObjectKey, uid: UID, _ spec: JobSpec, cause: Reason? = nil) {
         self.work = work
@@ -40,6 +42,8 @@ package struct Obligation: Sendable {
         self.uid = uid
         self.spec = spec
         self.cause = cause
+        if case .scheduledTime(let key) = work { time = key.scheduledTime }
+        if case .start(let key) = work { time = key.scheduledTime }
     }
 
     /// Creates the obligation that the unfinished `run` had missed by `cutoff`, if any.
@@ -72,6 +76,7 @@ package struct Obligation: Sendable {
             return nil
         }
         self.init(work, of: run.name, uid: run.key.job, spec)
+        time = run.key.scheduledTime
     }
 
     var run: RunID? {
@@ -96,11 +101,11 @@ package struct Obligation: Sendable {
         return switch work {
         case .scheduledTime(let key), .start(let key):
             texts.start(key.scheduledTime, cause, job.name)
-        case .kill(let run): texts.kill(run, job.name)
-        case .timeout(let run): texts.timeout(run, job.name)
+        case .kill(let run): texts.kill(run, job.name, time)
+        case .timeout(let run): texts.timeout(run, job.name, time)
         case .takeover(let run): texts.takeover(run)
-        case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name)
-        case .podRequest(let run, let error): texts.podRequest(run, error, job.name)
+        case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name, time)
+        case .podRequest(let run, let error): texts.podRequest(run, error, job.name, time)
         case .missingPing: texts.missingPing()
         case .catchUp(let window): texts.catchUp(window, cause)
         }

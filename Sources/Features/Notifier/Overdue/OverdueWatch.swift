@@ -45,6 +45,7 @@ struct OverdueWatch {
             )
             incident.job = first.uid
             incident[.run] = first.run?.text
+            incident[.instant] = first.time?.description
             alerts.raise(incident, because: first.reason, causes: [first.reason.code], at: now)
         }
         // A new notifier keeps inherited incidents open until it has watched long enough to judge.

@@ -120,6 +120,8 @@ package struct AttentionView: PayloadStruct {
     package var notices: [Notice]?
     package var notRun = 0
     package var approval: RunView.Approval?
+    package var scheduledTime: Instant?
+    package var causeKey: String?
 
     package init() {}
 
@@ -220,6 +222,13 @@ package struct AttentionView: PayloadStruct {
                 as: 4
             ),
             .optional("approval", \.approval, "The approval that the job is waiting for, if any."),
+            .optional("instant", \.scheduledTime, "The scheduled time that the problem is about."),
+            .optional(
+                "cause_key",
+                \.causeKey,
+                "An opaque key that problems with the same cause share; only in `/v1/attention`.",
+                as: "9f3c1a"
+            ),
         ]
     )
 }
@@ -227,10 +236,12 @@ package struct AttentionView: PayloadStruct {
 /// The query parameters for listing the problems that need attention.
 package struct AttentionQuery: PayloadStruct {
     package var limit: Int?
+    package var job: String?
     package var incident: String?
 
     package static let table = FieldTable<Self>([
         .limit(\.limit, "The maximum number of items; 50 by default."),
+        .optional("job", \.job, "Return only the problems of this job and its app.", as: "report"),
         .optional(
             "incident",
             \.incident,

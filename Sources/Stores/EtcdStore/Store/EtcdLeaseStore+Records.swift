@@ -59,6 +59,11 @@ extension EtcdLeaseStore {
         guard filter.states != [.open] else {
             return Array(try await records(open, filter, at: revision).prefix(limit))
         }
+        if filter.isByScheduledTime {
+            let closed = try await latestScheduled(of: job, filter, limit, at: revision)
+            let runs = try await records(open + closed, filter, at: revision)
+            return Array(runs.sorted(by: filter.orders).prefix(limit))
+        }
         var found: [RunRecord] = []
         var examined = 0
         var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
@@ -91,6 +96,33 @@ extension EtcdLeaseStore {
         }
         if found.count < limit { found += try await records(open, filter, at: revision) }
         return Array(found.prefix(limit))
+    }
+
+    /// The `limit` closed runs of `job` with the latest scheduled times that `filter` allows.
+    ///
+    /// The index is ordered by claim, so this reads the entries of all runs claimed since then.
+    private func latestScheduled(
+        of job: UID,
+        _ filter: RunFilter,
+        _ limit: Int,
+        at revision: Int64
+    ) async throws(StoreError) -> [RunID] {
+        var latest: [(time: Instant, id: RunID)] = []
+        try await pages(under: keys.closed(of: job), at: revision, size: limit + 50) { entries in
+            for (id, summary) in try entries.map(closedRun)
+            where summary.scheduledTime <= filter.through ?? .endOfTime {
+                latest.append((summary.scheduledTime, id))
+            }
+            latest = Array(latest.sorted { $0 > $1 }.prefix(limit))
+            guard latest.count == limit, let oldest = latest.last, let last = entries.last else {
+                return true
+            }
+            // No run is claimed before it is due, except by the difference between two clocks.
+            let (id, summary) = try closedRun(last)
+            let earliest = max(.epoch, oldest.time - .seconds(60))
+            return id.text >= RunID.first(at: earliest) || summary.finishedAt >= oldest.time
+        }
+        return latest.map(\.id)
     }
 
     package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
@@ -172,6 +204,40 @@ extension EtcdLeaseStore {
         return wanted.compactMap { slice.model.runs[$0]?.record }.filter(filter.matches)
     }
 
+    /// Searches backward in periods that are short enough to read, since etcd pages upwards only.
+    package func newestSkips(
+        of job: UID,
+        through end: Instant,
+        limit: Int
+    ) async throws(StoreError) -> [SkipRange] {
+        try await ready()
+        let limit = bounded(limit)
+        var found: [SkipRange] = []
+        var (upper, width) = (end, Int64(limit) * 1_000)
+        // A time from which on there are more skips than are needed.
+        var lower: Instant?
+        while found.count < limit, lower ?? upper <= upper {
+            let start = lower.map {
+                upper - .milliseconds(min(width, $0.duration(to: upper).milliseconds / 2))
+            }
+            let range = KeyRange(
+                start: start.map { keys.skip(of: job, through: $0) } ?? keys.skips(of: job),
+                end: keys.skip(of: job, through: upper).successor.bytes,
+                limit: limit
+            )
+            let response = try await read([range]).responses[0]
+            let skips = try response.entries.map(skip).map(\.range)
+            if response.hasMore {
+                lower = skips.first?.through
+                continue
+            }
+            found += skips.reversed()
+            guard let start else { break }
+            (upper, width) = (start - .milliseconds(1), min(width, .max / 8) * 8)
+        }
+        return Array(found.prefix(limit))
+    }
+
     package func skips(
         of job: UID,
         from: Instant,
@@ -183,7 +249,8 @@ extension EtcdLeaseStore {
         var found: [SkipRange] = []
         guard limit > 0 else { return [] }
         let start = keys.skip(of: job, through: from)
-        try await pages(under: keys.skips(of: job), from: start) { entries in
+        let size = through == .endOfTime ? min(limit, settings.pageSize) : nil
+        try await pages(under: keys.skips(of: job), from: start, size: size) { entries in
             found += try entries.map { try skip($0).range }.filter { $0.from < through }
             return found.count < limit
         }

@@ -1,0 +1,219 @@
+// What became of each of a job's scheduled times.
+
+internal import API
+internal import Fields
+internal import LockLease
+internal import MemberAPI
+internal import Notifier
+internal import Operations
+internal import Verdicts
+internal import Vocabulary
+
+/// `GET /v1/jobs/{name}/history`: gathers the facts for ``JobHistory``.
+struct HistoryRoutes: RouteGroup {
+    /// The most entries of a page.
+    private static let pageLimit = 200
+    /// The most reads of runs for one page; a page of times with many runs is short.
+    private static let readLimit = 8
+    /// The most runs that are read of one scheduled time.
+    private static let shardLimit = 10_000
+    /// The most runs whose logs are asked for their last line, or for the state of their Pod.
+    private static let logLimit = 5
+    /// How far the clock that dated a record may be ahead of this master's.
+    private static let clockMargin = Duration.seconds(600)
+
+    let master: MasterContext
+
+    var routes: [Route] { Route(Endpoints.jobHistory, .role(.reader), history) }
+
+    private var why: WhyRoutes { WhyRoutes(master: master) }
+
+    private func history(
+        _ request: APIRequest<String, HistoryQuery, Nothing>
+    ) async throws(Problem) -> JobHistoryView {
+        let start = try start(of: request.query)
+        let limit = min(request.query.page.limit ?? 50, Self.pageLimit)
+        let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
+        let first = try await why.firstJob(of: record, job)
+        // Pending work is read before runs, so a start that is claimed meanwhile is not left out.
+        var facts = try await pendingWork(of: record, job, first: first)
+        try await addRuns(of: record.uid, through: start.time, limit: limit, to: &facts)
+        facts.skips = try await skips(of: record.uid, through: start.time, limit: limit, &facts)
+        if job.spec.isFollower {
+            let root = first.record.uid
+            facts.chainSkips = try await skips(of: root, through: start.time, limit: limit, &facts)
+        }
+        try await addSteps(of: record.uid, through: start.time, limit: limit, to: &facts)
+        facts.versions = try await versions(of: record.key.name, as: caller(request))
+
+        var history = JobHistory(facts, from: start, limit: limit)
+        for time in history.pausedTimes {
+            let held =
+                facts.timeline.span(at: time)?.period.isPaused == true ? first.record : record
+            facts.windows[time] = try await operations.windows.window(catchingUp: time, of: held)
+        }
+        if !facts.windows.isEmpty { history = JobHistory(facts, from: start, limit: limit) }
+        return await view(of: history, facts)
+    }
+
+    private func start(of query: HistoryQuery) throws(Problem) -> HistoryCursor {
+        var start = HistoryCursor(master.clock.now + Self.clockMargin)
+        if let end = query.to { start = min(start, HistoryCursor(end)) }
+        guard let text = query.page.cursor else { return start }
+        guard let cursor = HistoryCursor(text: text) else { throw .invalidCursor(text) }
+        return min(start, cursor)
+    }
+
+    /// The job's schedules, what it has yet to start, and what prevents that.
+    private func pendingWork(
+        of record: ObjectRecord,
+        _ job: Job,
+        first: (record: ObjectRecord, job: Job)
+    ) async throws(Problem) -> HistoryFacts {
+        let (now, root) = (master.clock.now, first.record.uid)
+        let timeline = try await why.timeline(of: first.record, first.job)
+        let schedule = timeline.scheduleInForce(at: now, of: job)
+        var common = WhyFacts(of: record, job, at: now, by: schedule, now: now)
+        common.cursor = try await master.withStore { try await $0.cursors(of: [root])[root] }
+        common.waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
+        common.placement = Placement(of: record, job, among: master.members)
+        if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
+        let unclaimed = common.cursor.flatMap(timeline.next(after:)) ?? .endOfTime
+        if !common.waiting.isEmpty || unclaimed <= now {
+            var finder = BlockerFinder(master)
+            common.blocker = try await finder.blocker(of: record.key)
+        }
+        var facts = HistoryFacts(common, along: timeline)
+        facts.chainTimes = Set(try await why.stepTimes(of: first.record, first.job))
+        return facts
+    }
+
+    /// Adds the runs of about `limit` scheduled times up to `end`.
+    private func addRuns(
+        of job: UID,
+        through end: Instant,
+        limit: Int,
+        to facts: inout HistoryFacts
+    ) async throws(Problem) {
+        var filter = RunFilter()
+        (filter.job, filter.through, filter.limit) = (job, end, max(limit, 50) + 2)
+        filter.isByScheduledTime = true
+        var count = 0
+        for read in 1...Self.readLimit {
+            let runs = try await master.runs(filter)
+            var times = Dictionary(grouping: runs, by: \.key.scheduledTime)
+            let isFull = runs.count == filter.limit
+            // The oldest time of a full read may have more runs.
+            if isFull, let last = runs.last {
+                times[last.key.scheduledTime] =
+                    times.count > 1 ? nil : try await completing(runs, of: last.key.unsharded)
+            }
+            facts.runs.merge(times) { $1 }
+            count += times.values.joined().count
+            guard isFull, let oldest = times.keys.min() else { break }
+            guard facts.runs.count < limit, read < Self.readLimit, count < Self.shardLimit else {
+                facts.markUnread(before: oldest)
+                break
+            }
+            filter.through = oldest - .milliseconds(1)
+            filter.limit = max(filter.limit, Self.pageLimit)
+        }
+        let open = facts.runs.values.joined().filter(\.state.isOpen).sorted { $0.id > $1.id }
+        if !open.isEmpty { facts.common.liveSessions = try await master.liveSessions() }
+        for run in open.filter(\.outlivesNode).prefix(Self.logLimit) {
+            facts.podWaits[run.key.scheduledTime] = await why.podWaitReason(run)
+        }
+    }
+
+    /// Adds the runs that decide the outcome to a `sample` of the runs of one scheduled time.
+    private func completing(
+        _ sample: [RunRecord],
+        of key: RunKey
+    ) async throws(Problem) -> [RunRecord] {
+        var filter = RunFilter()
+        (filter.job, filter.from, filter.through) = (key.job, key.scheduledTime, key.scheduledTime)
+        filter.isForDisplay = true
+        let step = try await master.withStore { try await $0.steps(of: [key])[0] }
+        guard let step, step.shards.count > 0 else {
+            filter.limit = Self.shardLimit
+            return try await master.runs(filter)
+        }
+        filter.states = [.open]
+        var more = step.isFinished ? [] : try await master.runs(filter)
+        let failed = try await master.withStore { try await $0.failedPart(of: step, key) }
+        if let failed { more.append(failed) }
+        var seen: Set<RunID> = []
+        return (more + sample).filter { seen.insert($0.id).inserted }
+    }
+
+    /// The newest skips up to `end`, including one that `end` falls into.
+    private func skips(
+        of job: UID,
+        through end: Instant,
+        limit: Int,
+        _ facts: inout HistoryFacts
+    ) async throws(Problem) -> [SkipRange] {
+        let older = try await master.withStore {
+            try await $0.newestSkips(of: job, through: end, limit: limit + 1)
+        }
+        if older.count > limit, let last = older.last {
+            facts.markUnread(before: min(last.through, last.from + .milliseconds(1)))
+        }
+        // Without an upper bound, the store stops at the first rows instead of searching on.
+        let newer = try await master.withStore {
+            try await $0.skips(of: job, from: end, through: .endOfTime, limit: 10)
+        }
+        return newer.filter { $0.through > end && $0.covers(end) } + older
+    }
+
+    private func addSteps(
+        of job: UID,
+        through end: Instant,
+        limit: Int,
+        to facts: inout HistoryFacts
+    ) async throws(Problem) {
+        guard JobFlow(facts.common.job) != nil else { return }
+        let all = facts.recordedTimes.union(facts.skips.map(\.through)).filter { $0 <= end }
+        let times = all.sorted(by: >).prefix(limit)
+        guard let oldest = times.last else { return }
+        if all.count > limit { facts.markUnread(before: oldest) }
+        let keys = times.map { RunKey(job: job, scheduledTime: $0) }
+        let steps = try await master.withStore { try await $0.steps(of: keys) }
+        for (time, step) in zip(times, steps) { facts.steps[time] = step }
+    }
+
+    /// The job's retained versions, whose number is limited, as `caller` may see them.
+    private func versions(
+        of name: String,
+        as caller: Caller
+    ) async throws(Problem) -> [JobVersionView] {
+        var found: [JobVersionView] = []
+        while true {
+            let before = found.last?.head.version ?? .max
+            let page = try await operations.jobs.versions(of: name, before: before, as: caller)
+            found += page.items.map(\.content)
+            if page.next == nil || page.items.isEmpty { return found }
+        }
+    }
+
+    /// The page, with open approvals and the last log lines of the newest failures.
+    private func view(of history: JobHistory, _ facts: HistoryFacts) async -> JobHistoryView {
+        let deciding = history.entries.map { entry in
+            facts.runs[entry.at]?.first { $0.id == entry.run }
+        }
+        let failures = deciding.compactMap(\.self).filter { RunState.failures.contains($0.state) }
+        let lines = await master.logs.lastLines(of: Array(failures.prefix(Self.logLimit)))
+        var page = JobHistoryView()
+        page.next = history.next?.text
+        for (var entry, run) in zip(history.entries, deciding) {
+            if let run, let index = entry.runs.firstIndex(where: { $0.id == run.id }) {
+                entry.runs[index].lastLine = lines[run.id]
+                if run.state.isOpen {
+                    entry.runs[index].approval = RunView.Approval(run, of: facts.common.job.spec)
+                }
+            }
+            page.items.append(Encoded(entry))
+        }
+        return page
+    }
+}

@@ -1,0 +1,104 @@
+// Shortens the `rota why` report of one scheduled time to an entry of the job's history.
+
+internal import API
+internal import Fields
+internal import LockLease
+internal import Vocabulary
+
+/// The outcome of one scheduled time, with its cause in the words of ``WhyReport``.
+struct TimeSummary {
+    private typealias Outcome = HistoryEntryView.Outcome
+
+    /// The most runs that an entry lists.
+    private static let runLimit = 10
+
+    private(set) var entry = HistoryEntryView()
+    /// Equal for times that may be shown as one line.
+    private(set) var cause: [String] = []
+
+    /// Returns `nil` if nothing was due, or if the time's records were pruned.
+    init?(_ all: WhyFacts) {
+        let deciding = Self.decidingRun(all)
+        var facts = all
+        facts.runs = Self.sample(of: all.runs, with: deciding)
+        let report = WhyReport(facts)
+        guard let outcome = deciding.map({ Self.outcome(of: $0, all) }) ?? Self.outcome(report)
+        else { return nil }
+        let ending = deciding.flatMap { Self.ending(of: $0, facts) }
+        let causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
+        let reasons = (ending.map { [$0] } ?? []) + causes
+        (entry.at, entry.count, entry.outcome) = (facts.at, 1, OpenEnum(outcome))
+        entry.reason = reasons.first.map { reasons.dropFirst().reduce($0) { $0.adding(note: $1) } }
+        entry.reasonText = entry.reason?.text
+        if report.verdict == .late { entry.lateMilliseconds = report.lateness?.milliseconds }
+        entry.runs = facts.runs.map { RunView($0, isLost: WhyReport.isLost($0, facts)) }
+        entry.runCount = max(all.runs.count, facts.step?.shards.ended ?? 0)
+        entry.run = deciding?.id
+        // The sentences about skips name times and runs, which differ although the cause does not.
+        let isByCode = facts.skip.map { $0.reason != .after } ?? false
+        cause = [outcome.word, report.verdict.word, ending?.text ?? ""]
+        cause += causes.map { isByCode ? $0.code : $0.text } + facts.runs.map(\.cause.word)
+    }
+
+    /// The last attempt; with shards, the last attempt of one that is running or has failed.
+    private static func decidingRun(_ facts: WhyFacts) -> RunRecord? {
+        let runs = facts.runs.sorted { $0.fence > $1.fence }
+        guard runs.first?.cause.isShard == true else { return runs.first }
+        var seen: Set<Shard> = []
+        let last = runs.filter { seen.insert($0.key.shard).inserted }
+        // In a sample, a failure may lack the retry that succeeded.
+        let failed = facts.step.map { Set($0.shards.failed) }
+        let unsuccessful = last.filter {
+            !$0.state.isSuccessful && failed?.contains($0.key.shard.index) != false
+        }
+        let failure = unsuccessful.first { RunState.failures.contains($0.state) }
+        let success = last.first(where: \.state.isSuccessful)
+        return [
+            last.first(where: \.state.isOpen), failure, unsuccessful.first, success, last.first,
+        ]
+        .compactMap(\.self).first
+    }
+
+    /// Keeps the first run and the deciding one, and of the others prefers recent failures.
+    private static func sample(of runs: [RunRecord], with deciding: RunRecord?) -> [RunRecord] {
+        func priority(_ index: Int) -> (Int, Int) {
+            let isNeeded = index == 0 || runs[index].id == deciding?.id
+            return (isNeeded ? 2 : runs[index].state.isSuccessful ? 0 : 1, index)
+        }
+        let chosen = runs.indices.sorted { priority($0) > priority($1) }.prefix(runLimit)
+        return chosen.sorted().map { runs[$0] }
+    }
+
+    private static func outcome(of run: RunRecord, _ facts: WhyFacts) -> Outcome {
+        var state = WhyReport.isLost(run, facts) ? .lost : run.state
+        if !state.isOpen, facts.waiting.contains(where: { $0.key.scheduledTime == facts.at }) {
+            return .waiting
+        }
+        if run.cause.isShard, let step = facts.step { state = step.isFinished ? step.state : .open }
+        return switch state {
+        case .open: .running
+        case .succeeded, .skipped: .succeeded
+        case .failed, .timedOut, .lost: .failed
+        case .killed, .returned: .killed
+        }
+    }
+
+    /// The outcome of a time without runs.
+    private static func outcome(_ report: WhyReport) -> Outcome? {
+        switch report.verdict {
+        case .skipped, .paused: .skipped
+        case .missed: .missed
+        case .waiting, .pending: .waiting
+        case .ran, .late, .lost, .toCome, .calendar, .notDue, .unborn, .deleted, .pruned: nil
+        }
+    }
+
+    /// How `run` ended, unless it simply succeeded.
+    private static func ending(of run: RunRecord, _ facts: WhyFacts) -> Reason? {
+        if run.state.isOpen {
+            return WhyReport.isLost(run, facts) ? Reasons.why.nodeUnreachable(run.node) : nil
+        }
+        guard run.state != .succeeded else { return nil }
+        return run.ending.reason ?? run.exit.map { .relaying($0.description) }
+    }
+}

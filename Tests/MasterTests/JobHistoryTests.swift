@@ -1,0 +1,166 @@
+import API
+import CronEval
+import Fields
+import Manifests
+import Operations
+import Platform
+import Testing
+import Vocabulary
+
+@testable import LockLease
+@testable import Master
+@testable import Verdicts
+
+/// A job that is due every second; times are in seconds since it was created.
+@Suite struct `A job's history` {
+    private static let origin: Int64 = 1_767_225_600
+    private let name = ObjectKey(tenant: "t", kind: .job, name: "j")
+
+    private func at(_ second: Int64) -> Instant { Instant(unixSeconds: Self.origin + second) }
+
+    private func facts(now: Int64 = 10, handled: Int64 = 10) -> HistoryFacts {
+        let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "x")), schedule: "* * * * * *"))
+        let record = ObjectRecord(
+            key: name,
+            uid: UID("u"),
+            version: Version(1),
+            revision: .zero,
+            isDeleted: false,
+            body: [],
+            digest: .zero,
+            createdAt: at(0),
+            updatedAt: at(0),
+            author: "li"
+        )
+        let zones = ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
+        let timeline = JobTimeline(record: record, job: job, zones: zones)
+        let schedule = timeline.scheduleInForce(at: at(now), of: job)
+        var common = WhyFacts(of: record, job, at: at(now), by: schedule, now: at(now))
+        (common.cursor, common.liveSessions) = (at(handled), [SessionID(1)])
+        return HistoryFacts(common, along: timeline)
+    }
+
+    private func runs(
+        _ states: [RunState],
+        at second: Int64,
+        areShards: Bool = false
+    ) -> [RunRecord] {
+        zip(1..., states).map { number, state in
+            let shard = areShards ? Shard(index: number, of: states.count) : .whole
+            let key = RunKey(
+                job: UID("u"),
+                scheduledTime: at(second),
+                shard: shard,
+                attempt: areShards ? 1 : number
+            )
+            return RunRecord(
+                id: RunID("\(second)-\(number)"),
+                key: key,
+                name: name,
+                cause: areShards ? .shard(on: nil) : .schedule,
+                fence: FencingToken(Int64(number)),
+                revision: .zero,
+                node: NodeName("n1"),
+                session: SessionID(1),
+                state: state,
+                claimedAt: at(second)
+            )
+        }
+    }
+
+    private func entries(_ facts: HistoryFacts) -> [HistoryEntryView] {
+        JobHistory(facts, from: HistoryCursor(facts.common.now), limit: 50).entries
+    }
+
+    private func line(_ entry: HistoryEntryView) -> String {
+        "\(entry.at.unixSeconds - Self.origin) \(entry.outcome?.text ?? entry.kind.text) \(entry.count)"
+    }
+
+    @Test(arguments: [
+        ([RunState.failed, .succeeded], false, "succeeded"), ([.failed, .open], false, "running"),
+        ([.failed, .timedOut], false, "failed"), ([.killed], false, "killed"),
+        ([.failed, .succeeded], true, "failed"), ([.open, .failed], true, "running"),
+    ])
+    func `has one outcome for all runs of a time`(
+        states: [RunState],
+        areShards: Bool,
+        outcome: String
+    ) {
+        var facts = facts()
+        facts.runs[at(5)] = runs(states, at: 5, areShards: areShards)
+        #expect(entries(facts).map(line) == ["5 \(outcome) 1"])
+    }
+
+    @Test func `lists the failed one of 10,000 shards`() throws {
+        var facts = facts()
+        let states = (1...10_000).map { $0 == 77 ? RunState.failed : .succeeded }
+        facts.runs[at(5)] = runs(states, at: 5, areShards: true)
+        let entry = try #require(entries(facts).first)
+        #expect(entry.runCount == 10_000 && entry.runs.count == 10)
+        #expect(entry.run == RunID("5-77") && entry.runs.contains { $0.id == entry.run })
+    }
+
+    @Test(arguments: SkipReason.allCases)
+    func `explains a skip as rota why does`(reason: SkipReason) throws {
+        var facts = facts()
+        facts.skips = [SkipRange(from: at(2), through: at(6), count: 4, reason: reason)]
+        let report = WhyReport(facts.facts(at: at(6)))
+        #expect(entries(facts).map(line) == ["6 \(report.verdict.word) 4"])
+        let text = try #require(entries(facts).first?.reasonText)
+        #expect(report.lines.contains { $0.contains(text) })
+    }
+
+    @Test func `has one entry for a month of unclaimed times`() throws {
+        let found = entries(facts(now: 2_592_000))
+        #expect(found.map(line) == ["2592000 waiting 1000"])
+        let entry = try #require(found.first)
+        #expect(entry.isCountCapped && entry.first == at(11))
+        #expect(entry.reasonText?.hasSuffix("no nodes are known") == true)
+    }
+
+    @Test func `leaves out the pruned times of a chain`() {
+        var facts = facts()
+        facts.common.chainRoot = ("first", false)
+        facts.common.job.spec.flow.after = ["first": .succeeded]
+        facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: .misfire)]
+        facts.chainTimes = [at(10)]
+        #expect(entries(facts).map(line) == ["10 waiting 1", "9 skipped 2"])
+    }
+
+    @Test(arguments: [1, 2, 3, 50], [Int64?.none, 4])
+    func `has every entry once, however it is paged`(limit: Int, readFrom: Int64?) {
+        var all = facts(handled: 8)
+        all.skips = [SkipRange(from: at(1), through: at(8), count: 7, reason: .paused)]
+        all.runs[at(4)] = runs([.succeeded], at: 4)
+        let pause = Pause(reason: "disk", since: at(1), until: at(8))
+        all.versions = [3, 2, 1].map { (number: Int64) in
+            JobVersionView { version in
+                (version.head.version, version.head.updated) = (number, at(min(number - 1, 1)))
+                version.pause = number > 1 ? pause.encoded : nil
+            }
+        }
+        var found: [String] = []
+        var cursor = Optional(HistoryCursor(at(10)))
+        while let start = cursor, found.count < 20 {
+            var facts = all
+            if let readFrom, start.time >= at(readFrom) { facts.markUnread(before: at(readFrom)) }
+            let page = JobHistory(facts, from: start, limit: limit)
+            found += page.entries.map(line)
+            cursor = page.next.flatMap { HistoryCursor(text: $0.text) }
+        }
+        let expected = [
+            "10 waiting 2", "8 resume 0", "8 skipped 4", "4 succeeded 1", "3 skipped 2", "1 edit 0",
+            "1 pause 0", "0 edit 0",
+        ]
+        #expect(found == expected)
+    }
+
+    @Test func `is grouped with others by the last line, but not by a bare exit code`() {
+        func key(_ line: String?) -> String? {
+            CommonCause.key(exit: .code(1), reason: .relaying("exit 1"), lastLine: line)
+        }
+        #expect(key(nil) == nil && key("12:00") == nil)
+        #expect(key("12:00 disk full") == key("12:07 disk full"))
+        #expect(key("disk full") != key("access denied"))
+    }
+}

@@ -1,0 +1,93 @@
+"""A job's history has every scheduled time once, and agrees with `rota why`."""
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from cluster import STORES, Cluster, eventually
+
+Entry = dict[str, Any]
+VERDICTS = {"skipped": {"skipped", "paused"}, "missed": {"missed"}, "waiting": {"waiting", "pending"}}
+
+
+@pytest.fixture(scope="module", params=STORES)
+def cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
+    with Cluster(request.param) as cluster:
+        yield cluster
+
+
+def times(cluster: Cluster, job: str, outcome: str) -> list[Entry]:
+    return [entry for entry in cluster.all(f"jobs/{job}/history") if entry.get("outcome") == outcome]
+
+
+def checked(cluster: Cluster, job: str, **query: str) -> list[Entry]:
+    """The history, once it has been compared with pages of one entry and with `rota why`."""
+    entries = list(cluster.all(f"jobs/{job}/history", **query))
+    paged, cursor = [], ""
+    while cursor is not None:
+        page = cluster.ask("GET", f"jobs/{job}/history", limit=1, cursor=cursor, **query)
+        paged += page["items"]
+        cursor = page["next"]
+    for field in "kind", "at", "count", "outcome":
+        assert [entry.get(field) for entry in paged] == [entry.get(field) for entry in entries]
+    for entry in entries:
+        if entry["kind"] == "time":
+            why = cluster.ask("GET", f"jobs/{job}/why", at=entry["at"])
+            assert why["verdict"] in VERDICTS.get(entry["outcome"], {"ran", "late"}), (entry, why)
+            assert ("late_ms" in entry) == (why["verdict"] == "late")
+    return entries
+
+
+def test_a_skip_names_the_run_that_caused_it(cluster: Cluster) -> None:
+    cluster.add({"slow": {"schedule": "@every 1s", "shell": "sleep 600"}})
+    skip = eventually(lambda: times(cluster, "slow", "skipped")[2:])[0]
+    assert times(cluster, "slow", "running")[0]["run"] in skip["reason"]
+    checked(cluster, "slow", to=times(cluster, "slow", "skipped")[0]["at"])
+    (problem,) = eventually(lambda: cluster.ask("GET", "attention", job="slow")["items"])
+    assert problem["job"] == "slow"
+    cluster.rota("job", "pause", "slow", "--reason", "disk")
+    shown = cluster.rota("job", "show", "slow")
+    assert "OUTCOME" in shown and "skipped" in shown
+    assert [entry["reason"] for entry in cluster.all("jobs/slow/history") if entry["kind"] == "pause"] == ["disk"]
+    listed = cluster.rota("run", "list", "--job", "slow", "--times", "--filter", "outcome:skipped", "-o", "json")
+    assert json.dumps(skip["at"]) in listed and '"running"' not in listed
+    cluster.rota("run", "list", "--job", "slow", "--state", "skipped")
+    assert "rota run list --job slow --times" in cluster.notes
+
+
+def test_unclaimed_times_name_the_obstacle(cluster: Cluster) -> None:
+    spec = {"schedule": "@every 1s", "shell": "true", "where": {"tags": {"gpu": "yes"}}}
+    cluster.add({"train": spec, "render": spec})
+    keys = set()
+    for job in "train", "render":
+        (problem,) = eventually(lambda: cluster.ask("GET", "attention", job=job)["items"])
+        assert problem["hint"] == f"rota why {job} --at {problem['instant']}"
+        assert "gpu=yes" in checked(cluster, job, to=problem["instant"])[0]["reason"]
+        keys.add(problem["cause_key"])
+    assert len(keys) == 1
+
+
+def test_a_chain_names_the_job_that_failed(cluster: Cluster) -> None:
+    cluster.add({"extract": {"shell": "echo no disk; exit 3"}, "load": {"after": "extract", "shell": "true"}})
+    cluster.ask("POST", "jobs/extract/runs")
+    eventually(lambda: times(cluster, "load", "skipped"))
+    assert "extract ended as failed" in checked(cluster, "load")[0]["reason"]
+    eventually(lambda: checked(cluster, "extract")[0]["runs"][0].get("said") == "no disk")
+
+
+def test_more_shards_than_one_read_returns_are_one_entry(cluster: Cluster) -> None:
+    cluster.add({"wide": {"shards": 60, "shell": "true"}})
+    cluster.ask("POST", "jobs/wide/runs")
+    eventually(lambda: times(cluster, "wide", "succeeded"))
+    assert [entry["run_count"] for entry in checked(cluster, "wide")] == [60, 0]
+
+
+def test_backfills_are_in_the_order_of_their_times_after_a_rename(cluster: Cluster) -> None:
+    cluster.add({"yearly": {"schedule": "0 0 1 1 *", "shell": "true"}})
+    for count, year in enumerate([2021, 2019, 2020], 1):
+        cluster.ask("POST", "jobs/yearly:backfill", {"from": f"{year - 1}-06-01T00:00:00Z", "to": f"{year}-06-01T00:00:00Z"})
+        eventually(lambda: len(times(cluster, "yearly", "succeeded")) == count)
+    cluster.ask("POST", "jobs/yearly:rename", {"name": "annual"})
+    assert [entry.get("version", entry["at"][:4]) for entry in checked(cluster, "annual")] == [2, 1, "2021", "2020", "2019"]
