@@ -73,7 +73,8 @@ import Vocabulary
     }
 
     private func line(_ entry: HistoryEntryView) -> String {
-        "\(entry.at.unixSeconds - Self.origin) \(entry.outcome?.text ?? entry.kind.text) \(entry.count)"
+        let word = entry.outcome?.text ?? entry.kind.text
+        return "\(entry.at.unixSeconds - Self.origin) \(word) \(entry.count)"
     }
 
     @Test(arguments: [
