@@ -24,10 +24,12 @@ package struct RunFacts: Equatable, Sendable {
     package var progress: Progress?
     /// Values by name, at most ``ProgressLine/resultLimit``.
     package var results: [String: String] = [:]
+    /// The build of the worker that started the run, which releases before 0.4.0 ignore.
+    package var build: Int?
 
     package init() {}
 
-    package var isEmpty: Bool { progress == nil && results.isEmpty }
+    package var isEmpty: Bool { progress == nil && results.isEmpty && build == nil }
 
     /// Applies the lines that a ``ProgressReader`` has parsed.
     package mutating func update(with lines: [ProgressLine]) {
@@ -40,17 +42,19 @@ package struct RunFacts: Equatable, Sendable {
         }
     }
 
-    /// A document with `progress` and `results`, each omitted if empty.
+    /// A document with `progress`, `results` and `build`, each omitted if empty.
     package var value: Value {
         var members: [String: Value] = [:]
         if let progress { members["progress"] = progress.value }
         if !results.isEmpty { members["results"] = .object(results.mapValues { .string($0) }) }
+        if let build { members["build"] = .integer(Int64(build)) }
         return .object(members)
     }
 
     /// Parses the output of ``value``; returns `nil` for anything else.
     package init?(_ value: Value) {
         guard value.object != nil else { return nil }
+        build = value["build"]?.integer.map { Int($0) }
         if let member = value["progress"] {
             guard let percent = member["percent"]?.integer, (0...100).contains(percent),
                 let text = member["text"]?.string, text.utf8.count <= ProgressLine.textLimit

@@ -42,11 +42,47 @@ import Testing
         let long = try await cluster.document(of: "run diff load")
         let lines = (long["lines"] as? [[String: Any]])?.map { $0["l"] as? String }
         #expect(lines == (39_951...40_000).map { "wrong\($0)" })
+        let first = (long["first_lines"] as? [[String: Any]])?.map { $0["l"] as? String }
+        #expect(first == (1...10).map { "wrong\($0)" })
         #expect(long["lines_complete"] as? Bool == false)
 
         try await run("seq -f row%g 400000")
         let cut = try await cluster.rota("run", "search", "row200000")
         #expect(cut.err.contains("1 log could be searched only in part"))
+    }
+
+    @Test func `are compared by why, which names a changed secret but no value`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        for (value, script) in [
+            ("hunter-one", "true"), ("hunter-two", "echo denied $DB; echo ::set key=$DB; exit 3"),
+        ] {
+            try await cluster.output(of: "secret set db", input: value)
+            try await cluster.output(
+                of: "apply -f -",
+                input: """
+                    name: load
+                    spec:
+                      shell: '\(script)'
+                      secrets: {DB: 'secret:db'}
+                      parameters: {key: {default: '\(script == "true" ? "none" : "secret:db")'}}
+                    """
+            )
+            _ = try await cluster.rota("job", "run", "load", "--wait")
+            _ = try await cluster.rota("run", "logs", "load", "--follow")
+        }
+        let why = try await cluster.output(of: "why load")
+        for part in [
+            "db: version 2, changed", "version 2 by", "key: none → secret:db", "  denied ",
+        ] {
+            #expect(why.contains(part))
+        }
+        #expect(!why.contains("after both runs"))
+        for command in ["why load", "why load -o json", "run diff load", "run diff load -o json"] {
+            let text = try await cluster.output(of: command)
+            #expect(text.contains("denied") && !text.contains("hunter"))
+        }
+        try await cluster.output(of: "secret set db", input: "hunter-three")
+        #expect(try await cluster.output(of: "why load").contains("after both runs"))
     }
 
     @Test func `are compared where a timer has gone well without a word`() async throws {
@@ -56,7 +92,7 @@ import Testing
             input: "name: due\nspec: {timers: {}, shell: '! echo $ROTA_TIMER | grep bad'}"
         )
         var runs: [String] = []
-        for (key, end) in [("bad", "failed"), ("good", "done")] {
+        for (key, end) in [("bad", "failed"), ("good", "done"), ("bad2", "failed")] {
             try await cluster.output(of: "timer set due \(key) --in 1s")
             try await eventually("the timer has ended") {
                 try await cluster.document(of: "timer show due \(key)")["state"] as? String == end
@@ -66,6 +102,7 @@ import Testing
         }
         _ = try await cluster.rota("run", "logs", runs[0], "--follow")
         #expect(try await cluster.output(of: "run diff \(runs[0]) \(runs[1])").hasSuffix("+ bad\n"))
+        #expect(try await cluster.output(of: "run diff \(runs[2])").contains(runs[1]))
         #expect(try await cluster.rota("job", "stats", "due").err.contains("rota timer list due"))
     }
 }

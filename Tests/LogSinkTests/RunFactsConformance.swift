@@ -16,6 +16,7 @@ import Vocabulary
 
     private static func facts(_ percent: Int, _ text: String, rows: String) -> RunFacts {
         var facts = RunFacts()
+        facts.build = 417
         facts.update(with: [
             .progress(percent: percent, text: text), .result(name: "rows", value: rows),
             .result(name: "odd", value: "\u{0}\"\\ é"),

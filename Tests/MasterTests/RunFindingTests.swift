@@ -80,6 +80,36 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                 diff["changes"] == [["kind": "version", "name": "", "before": "1", "after": "4"]]
             )
             #expect(diff["edits"] == [#"timeout: (default) → "20m""#])
+            #expect(diff["edited"]?.array?.map { $0["version"] } == [4])
+            #expect(diff["edited"]?.array?.first?.text("author").isEmpty == false)
+        }
+    }
+
+    @Test func `shows nothing of another app, and no other tenant's secret`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("secret", "db", ["value": "our-value"])
+            try await desk.save("job", "bill/a", plain.with(["secrets": ["DB": "secret:db"]]))
+            try await desk.save("job", "shop/a", plain)
+            let own = try await desk.runs(2, of: "bill/a", ending: .succeeded)[1]
+            let foreign = try await desk.runs(2, of: "shop/a", ending: .succeeded)[1]
+            let before = try await desk.get("runs/\(own)/diff")
+            try await desk.yard.make("a", tenant: "shop")
+            desk.state.withLock { $0.input = Array("their-value".utf8) }
+            await desk.done("secret set db --tenant shop")
+            #expect(try await desk.get("runs/\(own)/diff") == before)
+            let token = await desk.done("token add app --app bill --role reader").output.trimmed
+            try await desk.catchUp()
+            for (path, status) in [
+                ("\(own)/diff", 200), ("\(foreign)/diff", 404),
+                ("\(own)/diff?with=\(foreign)", 404),
+            ] {
+                let response = try await desk.yard.ask(
+                    "GET",
+                    "/v1/runs/\(path)",
+                    token: String(token)
+                )
+                #expect(response.status == status)
+            }
         }
     }
 

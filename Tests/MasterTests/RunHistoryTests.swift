@@ -98,6 +98,21 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(places == (differs ? [1] : []))
     }
 
+    @Test(
+        arguments: [
+            (10, 9_000, nil), (60_000, 119_000, nil), (60_000, 120_000, "2m"), (30_000, 40, "40ms"),
+        ] as [(Int64, Int64, String?)]
+    )
+    func `differ in duration only notably`(before: Int64, after: Int64, shown: String?) {
+        var old = RunView(run(.succeeded, on: 0))
+        var new = old
+        old.durationMilliseconds = before
+        new.durationMilliseconds = after
+        #expect(RunDifference.duration(from: old, to: new)?.after == shown)
+        new.isLost = true
+        #expect(RunDifference.duration(from: old, to: new) == nil)
+    }
+
     @Test func `differ in the values that one lacks or has otherwise`() {
         var old = RunView(run(.succeeded, on: 0))
         old.parameters = ["day": "mon", "same": "1"]

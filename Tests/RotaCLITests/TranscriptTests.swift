@@ -357,6 +357,21 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "overview.txt")
     }
 
+    @Test(arguments: [true, false])
+    func `why answers with or without a comparison`(isCompared: Bool) async {
+        let diff = #"{"other":{"id":"R0"},"first_lines":[{"l":"\u001b[31mfull"}]}"#
+        let fake = fake([
+            "GET /v1/jobs/etl/why": Canned.json(
+                #"{"text":["It failed."],"runs":[{"id":"R1","state":"failed"}]}"#
+            ),
+            "GET /v1/runs/R1/diff": isCompared ? Canned.json(diff) : Canned.problem(500, "Broken"),
+        ])
+        #expect(await fake.rota("why", "etl") == .done)
+        let text = fake.transcript
+        #expect(text.contains("It failed.") && text.contains("rota run diff R1"))
+        #expect(text.contains("full") == isCompared && !text.contains("\u{1B}"))
+    }
+
     private static let upcoming = """
         {"items":[{"job":"hello","instant":"2026-11-20T12:00:45Z","words":"every 5 minutes",\
         "time_zone":"UTC","node":"n2","nodes":["n2","n1"],"not":""},\

@@ -49,6 +49,18 @@ import Workers
         #expect(fixture.reports.map(\.state) == [.succeeded])
     }
 
+    @Test func `records the build that started it`() async throws {
+        let run = order.grant.run
+        for state: Value in ["started", "succeeded"] {
+            let item: Value = ["run": .string(run.text), "fence": 41, "state": state]
+            let report: Value = ["app": "billing", "worker": "w/1/x", "build": 417, "runs": [item]]
+            _ = await fixture.manager.handleReport(try WorkReport(report, tenant: "default"))
+        }
+        #expect(try await fixture.report(of: order).results.isEmpty)
+        _ = try await fixture.log(of: order)
+        #expect(try await fixture.sink.facts(of: run).build == 417)
+    }
+
     @Test func `is not offered with a payload that filling makes too large`() {
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(String(repeating: "{{parameters.a}}", count: 300))

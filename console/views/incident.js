@@ -5,6 +5,7 @@ import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
+import { liveComparison } from '../parts/comparison.js';
 import { card, heading, jobLink, linkButton, loaded } from '../parts/elements.js';
 import { troubleActions, troubleIcon, troubleStory } from '../parts/inbox.js';
 import { icon } from '../parts/states.js';
@@ -23,6 +24,7 @@ const over = () => [
 /** @type {View} */
 export function incident(id) {
   let run = '';
+  const comparison = liveComparison();
   const tail = new Live(async () => (run ? lastLines(run) : undefined));
   const found = new Live(
     async () => {
@@ -47,13 +49,14 @@ export function incident(id) {
               h('h1', trouble.job ? jobLink(trouble.job) : trouble.name || t`Incident`),
             ),
             h('.card', troubleStory(trouble), troubleActions(trouble)),
+            comparison(run),
             run &&
               card(
                 t`Last log lines`,
                 loaded(tail, lines => excerpt(run, lines ?? [])),
               ),
           ]
-        : over(),
+        : [over(), comparison(choice('run'))],
     ),
   ];
 }

@@ -11,6 +11,7 @@ import { allFields } from '../editor/fields.js';
 import { specFacts } from '../editor/form.js';
 import { lastAttempts } from '../logic/shards.js';
 import { chainCard } from '../parts/chain.js';
+import { comparisonCard } from '../parts/comparison.js';
 import {
   button,
   card,
@@ -27,7 +28,7 @@ import {
 import { Log } from '../parts/log.js';
 import { messageTable } from '../parts/messages.js';
 import { ask } from '../parts/overlays.js';
-import { differenceCard, partsCard } from '../parts/run-cards.js';
+import { partsCard } from '../parts/run-cards.js';
 import { causeText, icon, outcomeText, partsText, runState, runTable, tone } from '../parts/states.js';
 import { answerButtons, startAgain } from '../parts/steering.js';
 
@@ -213,7 +214,7 @@ function details({ id, job, instant, claimed, state, shard, cause }) {
         h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
       course(run, spec && (spec.time_zone ?? 'UTC')),
       !run.approval && log.draw(),
-      compared?.value && differenceCard(run, compared.value),
+      comparisonCard(compared?.value),
       parts.length > 0 && partsCard(run, parts),
       chainCard(tree.value, job),
       attempts.length > 1 && card(t`Attempts`, runTable(attempts, false)),

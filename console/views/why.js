@@ -8,6 +8,7 @@ import { said } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { fromWall, lengthText, wall } from '../core/time.js';
 import { resume } from '../parts/actions.js';
+import { liveComparison } from '../parts/comparison.js';
 import {
   button,
   card,
@@ -21,7 +22,7 @@ import {
   time,
 } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
-import { icon, runTable } from '../parts/states.js';
+import { icon, runTable, tone } from '../parts/states.js';
 
 /** @typedef {API.Verdict} Verdict */
 
@@ -125,9 +126,21 @@ function report(why) {
   ];
 }
 
+/**
+ * The last failed attempt that no successful attempt follows.
+ * @param {Verdict} why
+ */
+const failure = ({ runs }) =>
+  runs.findLast(
+    run =>
+      tone(run.state) === 'bad' &&
+      !['succeeded', 'skipped'].includes(runs.findLast(({ shard }) => shard === run.shard).state),
+  );
+
 /** @type {View} */
 export function why(name) {
   const verdict = new Live(() => get(path`jobs/${name}/why`, { at: choice('at'), language }), ['run', 'skip', 'job']);
+  const comparison = liveComparison();
   const step = (/** @type {string} */ label, /** @type {string} */ at) =>
     button(label, () => narrow(verdict, { at }), '', { disabled: !at });
   return () => [
@@ -146,6 +159,6 @@ export function why(name) {
       }),
       step(t`Later`, verdict.value?.after),
     ),
-    loaded(verdict, report),
+    loaded(verdict, value => [report(value), comparison(failure(value)?.id)]),
   ];
 }

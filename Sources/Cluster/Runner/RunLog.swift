@@ -132,6 +132,13 @@ struct RunLog {
         hasNewFacts = true
     }
 
+    /// Records the build of the worker that started the run, unless it has no build number.
+    mutating func record(build: Int) {
+        guard build > 0 else { return }
+        facts.build = build
+        hasNewFacts = true
+    }
+
     /// The lengths of secrets that are also masked in their base64 form.
     ///
     /// Longer ones are not, because the three possible alignments take four times the space.

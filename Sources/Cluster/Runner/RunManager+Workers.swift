@@ -51,6 +51,7 @@ extension RunManager {
         var response = WorkResponse()
         for item in report.items {
             let run = item.run
+            let wasUnstarted = runs[run]?.lease?.isUnstarted == true
             let isNew = runs[run]?.lease?.owner == nil
             guard let entry = runs[run], !isNew || isTrusted(entry.order),
                 case let lease = leaseLength(for: entry.order),
@@ -60,6 +61,8 @@ extension RunManager {
                 continue
             }
             if isNew, let owner = entry.lease?.owner {
+                // The facts of an inherited run are already stored, and must not be replaced.
+                if wasUnstarted { logs[run]?.record(build: owner.build) }
                 addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }

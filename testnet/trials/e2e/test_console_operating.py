@@ -392,7 +392,7 @@ def test_leave_a_tenant_while_a_plan_is_on_its_way(tab: Tab, team: Tenant) -> No
 
 
 def test_find_a_run_by_its_id_and_see_what_differs(tab: Tab, team: Tenant) -> None:
-    shell = "echo began as $$; [ $region = eu ] || { echo no such region; exit 1; }"
+    shell = "echo began as $$; [ $region = eu ] || { echo '<b>no such region</b>'; exit 1; }"
     team.add({"load": {"shell": shell, "parameters": {"region": {}}}, "mail": {"after": "load", "shell": "true"}})
     team.finish("load", region="eu")
     run = team.finish("load", region="mars")
@@ -400,7 +400,10 @@ def test_find_a_run_by_its_id_and_see_what_differs(tab: Tab, team: Tenant) -> No
     tab.page.keyboard.press("Control+k")
     tab.type("Find", run, "Enter")
     tab.sees("Parameter regioneu → mars")
-    expect(tab.page.locator(".excerpt a")).to_have_text(["no such region"])
+    expect(tab.page.locator(".excerpt a")).to_have_text(["<b>no such region</b>"])
+    for address in (team.page("why/load"), team.page("incident/closed") + f"&run={run}"):
+        tab.open(address)
+        tab.sees("Parameter regioneu → mars")
     tab.open(team.page("runs"))
     tab.press("Select this page", "checkbox")
     tab.press("Retry 1 run")

@@ -56,9 +56,18 @@ struct Upcoming: CommandHandler {
         var query = WhyQuery()
         query.at = try session.time(Self.dueTime)
         let verdict = try await api.get(Endpoints.why(name, query: query))
-        if !session.printDocument(verdict.value, as: ["job/\(name)"]) {
+        let comparer = RunDiffCommand(session: session)
+        let titles = ["job/\(name)"]
+        let isText = format.text(of: verdict.value, as: titles) == nil
+        // The verdict is printed first, since the comparison may have to wait for a node.
+        if isText {
             let lines = verdict.lines.map { times.localized($0.sanitized) + "\n" }
             session.printWrapped(lines.joined(), indent: 10)
+        }
+        let diff = await comparer.comparison(ofFailureIn: verdict.runs)
+        let document = diff.map { verdict.value.with(["comparison": $0.value]) } ?? verdict.value
+        if !session.printDocument(document, as: titles), let diff {
+            session.print(comparer.summary(of: diff.content))
         }
     }
 

@@ -35,6 +35,24 @@ extension LogProxy {
         }
     }
 
+    /// The lines in at most about the first `bytes` of a log; `nil` if not read within 5 s.
+    package func firstLines(
+        of run: RunRecord,
+        bytes: Int
+    ) async -> [(offset: Int64, line: LogLine)]? {
+        await Self.withTimeout {
+            await locator.tryRead(at: run, ifEmpty: LogTail()) {
+                let page = try await $0.fetchPage(
+                    run.id,
+                    from: 0,
+                    limit: bytes,
+                    timeout: Self.timeout
+                )
+                return LogTail(lines: page.lines, isWhole: false)
+            }
+        }?.lines
+    }
+
     /// The last log line of each of `runs` that has one and whose node responds within 5 s.
     package func lastLines(of runs: some Sequence<RunRecord>) async -> [RunID: String] {
         await runs.concurrentResults { run in await Self.withTimeout { await lastLine(of: run) } }

@@ -11,7 +11,8 @@ internal import Vocabulary
 struct RunDiffRoutes: RouteGroup {
     /// The most log lines returned of those that the other run's log lacks.
     private static let lineLimit = 50
-    /// The number of bytes read from the end of the run's log.
+    private static let firstLineLimit = 10
+    /// The number of bytes read from each end of the run's log.
     ///
     /// Four times as many are read for the run it is compared with, since a successful run goes on
     /// writing past the point where a failed one stops.
@@ -32,22 +33,15 @@ struct RunDiffRoutes: RouteGroup {
             if let id = request.query.other {
                 try await operations.runs.run(RunID(id.text.uppercased()), of: caller(request))
             } else { try await lastSuccess(before: run) }
-        var view = RunDiffView()
-        guard let other else { return view }
+        guard let other else { return RunDiffView { $0.run = run.id } }
         guard other.name == run.name else {
             throw Problems.routes.runsOfTwoJobs(run.name.name, other.name.name)
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
         async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
-        if let edits = try await operations.jobs.edits(from: other, to: run) {
-            view.changes = [
-                .init(.version, from: edits.before?.description, to: edits.after?.description)
-            ]
-            view.edits = edits.lines
-        }
-        let (old, new) = try await views(of: other, run)
-        view.other = old
-        view.changes += RunDifference.changes(from: old, to: new)
+        var view = try await operations.jobs.definitionChanges(from: other, to: run)
+        view.run = run.id
+        try await addValues(from: other, to: run, in: &view)
         view.hasAllLines = false
         guard let ours = await ours, let theirs = await theirs else { return view }
         let indexes = RunDifference.newLines(
@@ -59,23 +53,71 @@ struct RunDiffRoutes: RouteGroup {
         }
         view.hasAllLines =
             !run.state.isOpen && ours.isWhole && theirs.isWhole && indexes.count <= Self.lineLimit
+        async let ourStart = lines(before: ours, of: run, bytes: Self.logBytes)
+        async let theirStart = lines(before: theirs, of: other, bytes: 4 * Self.logBytes)
+        guard let ourStart = await ourStart, let theirStart = await theirStart else { return view }
+        let candidates = (ourStart + indexes.map { ours.lines[$0] }).filter {
+            $0.line.stream != .note
+        }
+        let first = RunDifference.newLines(
+            candidates.map(\.line.text),
+            beside: (theirStart + (ourStart.isEmpty ? [] : theirs.lines)).map(\.line.text)
+        )
+        view.firstLines = first.prefix(Self.firstLineLimit).map { candidates[$0] }.map {
+            Encoded(reading: $0.line.value(at: $0.offset))
+        }
         return view
+    }
+
+    /// The first lines of a log that are not in its `tail`; `nil` if they cannot be read.
+    private func lines(
+        before tail: LogTail,
+        of run: RunRecord,
+        bytes: Int
+    ) async -> [(offset: Int64, line: LogLine)]? {
+        guard let start = tail.lines.first?.offset, start > 0 else { return [] }
+        return await master.logs.firstLines(of: run, bytes: bytes)?.filter { $0.offset < start }
+    }
+
+    /// A run of one of the job's timers that succeeded shortly before `run` ended.
+    ///
+    /// Timers are listed only from oldest to newest, so this reads one short page from each of a
+    /// few increasingly early times.
+    private func recentTimerSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
+        let end = run.finishedAt ?? run.claimedAt
+        let starts: [TimerPosition?] = [10, 300, 3_600, 86_400].map { (seconds: Int) in
+            TimerPosition(at: end - .seconds(seconds), keyHash: TimerHash(0))
+        }
+        for start in starts + [nil] {
+            let query = TimerQuery.page(run.key.job, .done, after: start, limit: 50)
+            let page = try await master.withStore {
+                try await $0.timerPage(query, bytes: 256 << 10)
+            }
+            let runs = page.timers.filter { $0.at <= end }.compactMap { timer in
+                timer.attempts.last.map { timer.record(of: $0) }
+            }
+            let found = runs.last {
+                $0.state == .succeeded && $0.id != run.id && $0.name == run.name
+            }
+            if let found { return found }
+        }
+        return nil
     }
 
     /// The last earlier run that really ran and succeeded, from the same shard if possible.
     ///
-    /// Returns `nil` for a timer's run.
+    /// Reads at most 5,000 runs. No store has an index of successes, so a filter by state would
+    /// scan the whole history of a job that always fails.
     private func lastSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
-        guard run.cause.timer == nil else { return nil }
+        guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
         var filter = RunFilter()
         filter.job = run.key.job
-        filter.states = [.succeeded]
         filter.before = run.id
         var other: RunRecord?
-        for limit in [20, 1_000, 1_000] {
+        for limit in [20, 180, 800, 1_000, 1_000, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)
-            let real = runs.filter { !$0.values.isMarkedOutcome }
+            let real = runs.filter { $0.state == .succeeded && !$0.values.isMarkedOutcome }
             if let same = real.first(where: run.isSameShard) { return same }
             other = other ?? real.first { $0.key.scheduledTime != run.key.scheduledTime }
             guard runs.count == limit else { break }
@@ -84,10 +126,11 @@ struct RunDiffRoutes: RouteGroup {
         return other
     }
 
-    private func views(
-        of old: RunRecord,
-        _ new: RunRecord
-    ) async throws(Problem) -> (RunView, RunView) {
+    private func addValues(
+        from old: RunRecord,
+        to new: RunRecord,
+        in view: inout RunDiffView
+    ) async throws(Problem) {
         async let before = master.logs.facts(of: old)
         async let after = master.logs.facts(of: new)
         let viewer = RunViewer(master: master)
@@ -96,10 +139,17 @@ struct RunDiffRoutes: RouteGroup {
         if let before = await before, let after = await after {
             views[0].results = before.results
             views[1].results = after.results
+            if let former = before.build, let latter = after.build, former != latter {
+                view.changes.append(.init(.build, from: "\(former)", to: "\(latter)"))
+            }
         }
         try await viewer.addValues(of: old, to: &views[0])
         try await viewer.addValues(of: new, to: &views[1])
-        return (views[0], views[1])
+        view.other = views[0]
+        view.changes += RunDifference.changes(from: views[0], to: views[1])
+        if let duration = RunDifference.duration(from: views[0], to: views[1]) {
+            view.changes.append(duration)
+        }
     }
 }
 

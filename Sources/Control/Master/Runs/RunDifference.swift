@@ -25,6 +25,19 @@ enum RunDifference {
         }
     }
 
+    /// The two durations, if one is at least twice the other and 10 s longer.
+    ///
+    /// A lost run is not compared, since its end is only the time at which the loss was noticed.
+    static func duration(from old: RunView, to new: RunView) -> RunDiffView.Change? {
+        guard let before = old.durationMilliseconds, let after = new.durationMilliseconds,
+            !old.isLost, !new.isLost, abs(after - before) >= max(10_000, min(before, after))
+        else { return nil }
+        func text(_ length: Int64) -> String {
+            DurationText.format(length < 1_000 ? .milliseconds(length) : .seconds(length / 1_000))
+        }
+        return RunDiffView.Change(.duration, from: text(before), to: text(after))
+    }
+
     /// The indexes of the `lines` that resemble none of `others`.
     static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]]) -> [Int] {
         let known = Set(others.map(normalized))

@@ -72,38 +72,6 @@ extension JobService {
         return edits
     }
 
-    /// The job's version numbers at the time of two runs, and the diff between those specs.
-    ///
-    /// A version that is no longer retained has a `nil` number, and the diff is then empty.
-    ///
-    /// - Returns: `nil` if both are known to have run the same spec.
-    package func edits(
-        from old: RunRecord,
-        to new: RunRecord
-    ) async throws(Problem) -> (before: Int64?, after: Int64?, lines: [String])? {
-        guard old.revision != new.revision else { return nil }
-        let before = try await version(of: old)
-        let after = try await version(of: new)
-        var lines: [String] = []
-        if let former = before?.spec, let latter = after?.spec {
-            guard former != latter else { return nil }
-            lines = SpecDiff.lines(from: former.value, to: latter.value)
-        }
-        return (before?.head.version, after?.head.version, lines)
-    }
-
-    /// The job version that `run` was claimed under, without redaction.
-    private func version(of run: RunRecord) async throws(Problem) -> JobVersionView? {
-        if let record = try await editor.current(run.name), record.revision == run.revision {
-            return JobVersionView(lenient: ObjectDocument.value(of: record))
-        }
-        var found: Value?
-        try await editor.formerVersions(of: run.key.job).forEach { version in
-            if version.text("rev") == run.revision.description { found = version }
-        }
-        return found.map(JobVersionView.init(lenient:))
-    }
-
     /// The version `number` of the job `name`; throws if it is not retained or is a deletion.
     package func version(
         _ number: String,

@@ -28,7 +28,9 @@ package struct RunDiffView: PayloadStruct {
     /// One value that differs.
     package struct Change: PayloadStruct {
         /// The kind of value; `given` is a result received from an upstream job.
-        package enum Kind: String, WireEnum { case version, node, parameter, given, result }
+        package enum Kind: String, WireEnum {
+            case version, node, parameter, given, result, build, duration
+        }
 
         package var kind = OpenEnum(Kind.version)
         package var name = ""
@@ -40,8 +42,7 @@ package struct RunDiffView: PayloadStruct {
             .always(
                 "name",
                 \.name,
-                "The name of the parameter or result that differs; empty if `kind` is "
-                    + "`version` or `node`.",
+                "The name of the parameter or result that differs; empty for other kinds.",
                 as: "day"
             ),
             .always(
@@ -59,13 +60,50 @@ package struct RunDiffView: PayloadStruct {
         ])
     }
 
+    /// An edit of the job's spec between the two runs.
+    package struct Edit: PayloadStruct {
+        package var version: Int64 = 0
+        package var author = ""
+        package var at = Instant.epoch
+
+        package static let table = FieldTable<Self>([
+            .always("version", \.version, "The job's version after the edit.", as: 4),
+            .always("author", \.author, "Who made the edit.", as: "ada"),
+            .always("at", \.at, "When the edit was made."),
+        ])
+    }
+
+    /// A stored secret whose value was set after the earlier run began.
+    package struct Secret: PayloadStruct {
+        package var name = ""
+        package var version: Int64 = 0
+        package var at = Instant.epoch
+        package var isAfterBoth = false
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "The secret's name.", as: "db"),
+            .always("version", \.version, "The secret's current version.", as: 2),
+            .always("at", \.at, "When its value was last changed."),
+            .always(
+                "after_both",
+                \.isAfterBoth,
+                "True if that was after both runs began, so they may have had the same value."
+            ),
+        ])
+    }
+
+    package var run = RunID("")
     package var other: RunView?
     package var changes: [Change] = []
     package var edits: [String] = []
+    package var editHistory: [Edit] = []
+    package var secrets: [Secret] = []
+    package var firstLines: [Encoded<LogLineView>] = []
     package var lines: [Encoded<LogLineView>] = []
     package var hasAllLines = true
 
     package static let table = FieldTable<Self>([
+        .always("run", \.run, "The run that is compared."),
         .always("other", \.other, "The run used for comparison; null if there is none."),
         .always("changes", \.changes, "The differences in the runs' inputs and results."),
         .always(
@@ -73,6 +111,13 @@ package struct RunDiffView: PayloadStruct {
             \.edits,
             "The differences between the runs' job specs.",
             as: ["timeout: 10m → 20m"]
+        ),
+        .always("edited", \.editHistory, "The retained edits between the runs, oldest first."),
+        .always("secrets", \.secrets, "The job's secrets that changed since the earlier run."),
+        .always(
+            "first_lines",
+            \.firstLines,
+            "The first 10 lines of the task's output that the other run's log lacks."
         ),
         .always(
             "lines",

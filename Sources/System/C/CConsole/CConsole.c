@@ -121,6 +121,9 @@ static const struct {
     {"parts/chain.js", (text){
 #embed "../../../../console/parts/chain.js" suffix(, 0)
     }},
+    {"parts/comparison.js", (text){
+#embed "../../../../console/parts/comparison.js" suffix(, 0)
+    }},
     {"parts/durations.js", (text){
 #embed "../../../../console/parts/durations.js" suffix(, 0)
     }},
