@@ -94,8 +94,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let foreign = try await desk.runs(2, of: "shop/a", ending: .succeeded)[1]
             let before = try await desk.get("runs/\(own)/diff")
             try await desk.yard.make("a", tenant: "shop")
-            desk.state.withLock { $0.input = Array("their-value".utf8) }
-            await desk.done("secret set db --tenant shop")
+            try await desk.save("secret", "db", ["value": "their-value"], in: "shop")
             #expect(try await desk.get("runs/\(own)/diff") == before)
             let token = await desk.done("token add app --app bill --role reader").output.trimmed
             try await desk.catchUp()

@@ -130,12 +130,11 @@ function report(why) {
  * The last failed attempt that no successful attempt follows.
  * @param {Verdict} why
  */
-const failure = ({ runs }) =>
-  runs.findLast(
-    run =>
-      tone(run.state) === 'bad' &&
-      !['succeeded', 'skipped'].includes(runs.findLast(({ shard }) => shard === run.shard).state),
-  );
+function failure({ runs }) {
+  const lastStates = new Map(runs.map(run => [run.shard, run.state]));
+  const failed = runs.filter(run => tone(run.state) === 'bad');
+  return failed.filter(run => !['succeeded', 'skipped'].includes(lastStates.get(run.shard) ?? '')).pop();
+}
 
 /** @type {View} */
 export function why(name) {
