@@ -155,7 +155,7 @@ bench-api: packages ; ./testnet/trials/run jobs_page
 # rota status with 100,000 jobs and a million timers, beside the programs in ROTA_OTHER_BUILD=FOLDER.
 bench-status: packages ; ./testnet/trials/run status_figures
 # How fast the console is, beside its goals.
-bench-console: packages ; ./testnet/trials/run console_figures
+bench-console: packages ; ./testnet/trials/run console_figures && ./testnet/trials/run job_page_figures
 # Plain jobs beside 12 and 50 chains and beside none, with etcd and PostgreSQL 5 ms away.
 bench-far-store: packages ; ./testnet/trials/run far_store
 # How soon SQL tasks begin, beside the programs in ROTA_OTHER_BUILD=FOLDER.

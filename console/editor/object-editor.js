@@ -141,7 +141,7 @@ export function objectPage(name, editing) {
   return () => [
     heading(
       name || editing.newTitle,
-      source.value && may('editor') && button(t`Delete`, () => deleteObject(editing.plural, name)),
+      source.value && may('editor') && button(t`Delete`, () => deleteObject(editing.plural, name), '.destructive'),
     ),
     loaded(source, found => (drawEditor ??= objectEditor(editing, found ?? undefined))()),
   ];

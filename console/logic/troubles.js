@@ -7,7 +7,7 @@
 const rank = ({ troubles, job, silence }) => (troubles?.includes('approval') ? 0 : silence ? 3 : job ? 2 : 1);
 
 /**
- * The rows of the inbox. Failures with the same last line share one, since they mostly have one cause.
+ * The rows of the inbox. Problems with the same cause share one, unless only some of them are acknowledged.
  * @param {Trouble[]} troubles
  */
 export function inboxRows(troubles) {
@@ -16,7 +16,8 @@ export function inboxRows(troubles) {
   for (const trouble of [...troubles].sort(
     (one, other) => rank(one) - rank(other) || one.job.localeCompare(other.job),
   )) {
-    const key = trouble.said && rank(trouble) > 0 ? `${rank(trouble)} ${trouble.said}` : trouble;
+    const cause = trouble.cause_key ?? trouble.said;
+    const key = cause && rank(trouble) > 0 ? `${Boolean(trouble.silence)} ${cause}` : trouble;
     rows.set(key, [...(rows.get(key) ?? []), trouble]);
   }
   return [...rows.values()];

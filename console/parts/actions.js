@@ -296,6 +296,6 @@ export const bulkButtons = (jobs, removed) => [
   may('editor') && [
     button(t`Label`, () => label(jobs)),
     button(t`Move`, () => move(jobs)),
-    button(t`Delete`, () => remove(jobs, removed), '.bad'),
+    button(t`Delete`, () => remove(jobs, removed), '.destructive'),
   ],
 ];

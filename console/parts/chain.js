@@ -6,9 +6,9 @@ import { address, may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
 import { commonPrefix, edgePath } from '../logic/graph.js';
-import { button, card, linkButton, namesText, sentence, time } from './elements.js';
+import { button, card, link, linkButton, namesText, sentence, time } from './elements.js';
 import { ask } from './overlays.js';
-import { icon, lengthOf, partsText, runState, stateText, wentWrong } from './states.js';
+import { icon, lengthOf, outcomeText, partsText, runState, stateText, tone, wentWrong } from './states.js';
 import { planLines } from './steering.js';
 
 /** @typedef {API.GraphStep} Step */
@@ -31,6 +31,12 @@ export const fitsIn = (steps, share = 1) =>
 
 /** @param {Step} step */
 export const stepState = ({ run, state }) => (run?.approval ? runState(run) : (state ?? 'new'));
+/**
+ * The steps that have failed, the earliest first.
+ * @param {API.Graph} [graph]
+ */
+export const failedSteps = graph =>
+  (graph?.items ?? []).filter(step => tone(stepState(step)) === 'bad').sort((one, other) => one.column - other.column);
 /** @param {Step} step */
 export const stepNote = ({ note, note_coded }) => note_coded?.map(sentence).join('; ') ?? sentence(note ?? '');
 
@@ -65,6 +71,7 @@ export function graphPicture(steps, propsOf) {
       {
         key: step.name,
         title: stepNote(step) || step.name,
+        'data-failed': tone(stepState(step)) === 'bad',
         style: { '--column': step.column, '--row': step.row },
         ...props,
       },
@@ -142,4 +149,17 @@ export function chainCard(graph, current) {
     chainButtons(graph),
     linkButton(t`Open the chain`, 'chain', current, { at }),
   );
+}
+
+/**
+ * A banner that names the first failed step of the chain, unless that is the job `current`.
+ * @param {API.Graph | undefined} graph
+ * @param {string} current
+ */
+export function failedStepBanner(graph, current) {
+  const [step] = failedSteps(graph);
+  if (!step?.run || step.name === current) return null;
+  const { name, run, parts } = step;
+  const outcome = parts ? partsText(parts) : outcomeText(run);
+  return h('p.banner.line', icon('failed'), link(t`This chain failed at ${name}: ${outcome}`, 'run', run.id));
 }

@@ -7,6 +7,9 @@ import { t } from '../core/texts.js';
 import { card, facts, link, time } from './elements.js';
 import { excerpt } from './tail.js';
 
+/** A job may fail every second, and each comparison reads two logs. */
+const RENEWAL_MS = 10_000;
+
 /** @param {API.RunDiffChange} change */
 const changeLabel = ({ kind, name }) =>
   ({
@@ -57,12 +60,20 @@ export function comparisonCard(diff) {
 
 /** Returns a function that draws the card for a run's id. It loads separately, so the view never waits for it. */
 export function liveComparison() {
-  let wanted = '';
+  let [wanted, requestedAt] = ['', -Infinity];
+  const load = async () => {
+    if (!wanted) return undefined;
+    requestedAt = performance.now();
+    return get(path`runs/${wanted}/diff`);
+  };
   /** @type {Live<API.RunDiff | undefined>} */
-  const diff = new Live(async () => (wanted ? get(path`runs/${wanted}/diff`) : undefined), [], 60_000);
-  return (id = '') => {
-    if (id !== wanted) diff.reload();
-    wanted = id;
-    return diff.value?.run === id && comparisonCard(diff.value);
+  const diff = new Live(load, [], 60_000);
+  // With `isNewest`, the previous failure stays on the page, and is replaced only now and then.
+  return (id = '', { isNewest = false } = {}) => {
+    if (id !== wanted && (!isNewest || performance.now() - requestedAt > RENEWAL_MS)) {
+      wanted = id;
+      diff.reload();
+    }
+    return id && (isNewest || diff.value?.run === id) && comparisonCard(diff.value);
   };
 }

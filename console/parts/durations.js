@@ -4,6 +4,7 @@ import { h } from '../core/dom.js';
 import { address } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
+import { daysWithData } from '../logic/history.js';
 
 /** @param {NonNullable<API.JobStats['trend']>} trend */
 function trendText({ version, percent }) {
@@ -21,8 +22,9 @@ function trendText({ version, percent }) {
  * @param {string} job
  * @param {API.JobStats} stats
  */
-export function durationChart(job, { days, edits, usual_ms: usual, trend, omits_timers }) {
-  const runs = days.reduce((sum, day) => sum + day.runs, 0);
+export function durationChart(job, { days: period, edits, usual_ms: usual, trend, omits_timers }) {
+  const days = daysWithData(period);
+  const runs = period.reduce((sum, day) => sum + day.runs, 0);
   const omission = omits_timers && h('p.quiet', t`Timer runs are not included.`);
   if (!runs) return omission || h('p.quiet', t`No finished runs in this period.`);
   const top = Math.max(1, ...days.map(day => day.duration_ms.max));
@@ -43,15 +45,17 @@ export function durationChart(job, { days, edits, usual_ms: usual, trend, omits_
       style: { '--mean': `${(100 * mean) / top}%`, '--longest': `${(100 * max) / top}%` },
     });
   };
+  const summary = h(
+    'p',
+    usual !== null && t`Usually takes ${lengthText(usual)}.`,
+    ' ',
+    trend && h('b', trendText(trend)),
+    ' ',
+    h('span.quiet', t`${period.reduce((sum, day) => sum + day.failures, 0)} of ${runs} runs failed`),
+  );
+  if (!days.length) return [summary, omission];
   return [
-    h(
-      'p',
-      usual !== null && t`Usually takes ${lengthText(usual)}.`,
-      ' ',
-      trend && h('b', trendText(trend)),
-      ' ',
-      h('span.quiet', t`${days.reduce((sum, day) => sum + day.failures, 0)} of ${runs} runs failed`),
-    ),
+    summary,
     h(
       '.durations',
       { 'aria-hidden': true },

@@ -38,6 +38,32 @@ export const linkButton = (label, ...where) => h('a.button', { href: address(...
  */
 export const primaryLink = (label, ...where) => h('a.button.primary', { href: address(...where) }, label);
 /**
+ * A button that opens a list of further `actions`; nothing if there are none.
+ * @param {Child[]} actions
+ */
+export function actionMenu(...actions) {
+  const close = (/** @type {any} */ { currentTarget: menu }) => {
+    // A dialog that the action opens later returns the focus to this place.
+    menu.querySelector('summary').focus();
+    menu.open = false;
+  };
+  const mounted = (/** @type {any} */ menu) => {
+    menu.addEventListener('click', (/** @type {any} */ event) => event.target.closest('a, button') && close(event), true);
+    menu.addEventListener('keydown', (/** @type {any} */ event) => event.key === 'Escape' && close(event));
+    menu.addEventListener('focusout', (/** @type {any} */ event) => (menu.open &&= menu.contains(event.relatedTarget)));
+  };
+  return (
+    actions.flat(2).some(Boolean) &&
+    h(
+      'details.menu',
+      { mounted },
+      h('summary.button', { 'aria-label': t`More actions`, title: t`More actions` }, '⋯'),
+      // Safari does not focus a button that is clicked, so the list itself takes the focus.
+      h('div', { tabindex: -1 }, actions),
+    )
+  );
+}
+/**
  * A name that leads to its page; on a narrow screen it breaks after its slashes.
  * @param {string} view
  * @param {string} name
@@ -155,8 +181,9 @@ export const switcher = (options, chosen, pick) =>
  * @param {Row[]} rows
  * @param {(false | [Child, (row: Row) => Child, string?])[]} wanted Title, cell and classes; `.wide` needs a wide
  *   screen.
+ * @param {(row: Row, index: number) => Child} [titleAbove] The title of the group that begins with a row, if any.
  */
-export function table(rows, wanted) {
+export function table(rows, wanted, titleAbove) {
   const columns = wanted.flatMap(column => (column ? [column] : []));
   return h(
     'table',
@@ -169,13 +196,17 @@ export function table(rows, wanted) {
     ),
     h(
       'tbody',
-      rows.map(row =>
-        h(
-          'tr',
-          { key: row.id ?? row.name },
-          columns.map(([, cell, look = '']) => h(`td${look}`, cell(row))),
-        ),
-      ),
+      rows.flatMap((row, index) => {
+        const [key, title] = [row.id ?? row.name, titleAbove?.(row, index)];
+        return [
+          title && h('tr.group', { key }, h('th', { colspan: columns.length, scope: 'colgroup' }, title)),
+          h(
+            'tr',
+            { key },
+            columns.map(([, cell, look = '']) => h(`td${look}`, cell(row))),
+          ),
+        ];
+      }),
     ),
   );
 }

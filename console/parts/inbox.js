@@ -7,7 +7,9 @@ import { address, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { distanceText, timeText } from '../core/time.js';
 import { inboxRows } from '../logic/troubles.js';
+import { channelErrors } from './channel-errors.js';
 import {
+  actionMenu,
   button,
   distance,
   input,
@@ -113,6 +115,7 @@ export function troubleStory(trouble) {
         ),
       notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`No one has been notified`,
     ),
+    channelErrors(notices?.map(({ channel }) => channel) ?? []),
   ];
 }
 
@@ -120,36 +123,37 @@ export function troubleStory(trouble) {
  * A link or command for investigating or fixing the problem.
  * @param {Trouble} trouble
  */
-function lead({ kind, job, run, hint }) {
+function lead({ kind, job, run, hint, instant }) {
   if (kind === 'restore' || kind === 'sealed') return h('code', hint);
   if (kind === 'messages') return linkButton(t`Channels`, 'channels');
   if (kind === 'worker') return linkButton(t`Workers`, 'workers');
   if (kind === 'timers') return linkButton(t`Timers`, 'timers', job);
   if (run) return linkButton(kind === 'approval' ? t`Details` : t`Log`, 'run', run);
-  return job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes');
+  return job ? linkButton(t`Why?`, 'why', job, { at: instant }) : linkButton(t`Nodes`, 'nodes');
 }
 
-/** @param {Trouble} trouble */
-export function troubleActions(trouble) {
+/**
+ * The buttons for a problem. With `isCompact`, all but the main action are in a menu.
+ * @param {Trouble} trouble
+ */
+export function troubleActions(trouble, isCompact = false) {
   const { kind, job, name, run, last, incident, silence: quiet } = trouble;
   const subject = job || name;
   // A job is listed as failed even while its next run awaits approval; a retry would only queue behind that run.
   const isAsking = kind !== 'approval' && trouble.troubles?.includes('approval');
-  const steering = () =>
-    kind === 'approval' && run
-      ? answerButtons(run)
-      : [
-          last && !isAsking && button(t`Retry`, () => startAgain(last)),
-          quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
-          !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
-          !quiet && subject && button(t`Silence`, () => silence(subject)),
-        ];
-  return h(
-    '.row.actions',
-    lead(trouble),
-    may('operator') && steering(),
-    isAsking && primaryLink(t`Awaiting approval`, 'job', job),
-  );
+  const answers = kind === 'approval' && run && may('operator') && answerButtons(run);
+  const decision = answers || (isAsking && primaryLink(t`Awaiting approval`, 'job', job));
+  const others = [
+    decision && lead(trouble),
+    may('operator') &&
+      !answers && [
+        last && !isAsking && button(t`Retry`, () => startAgain(last)),
+        quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
+        !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
+        !quiet && subject && button(t`Silence`, () => silence(subject)),
+      ],
+  ];
+  return h('.row.actions', decision || lead(trouble), isCompact ? actionMenu(others) : others);
 }
 
 /** @param {Trouble} trouble */
@@ -163,29 +167,42 @@ export const lastLine = said =>
     pieces(said).map(piece => piece.text),
   );
 
-/** @param {Trouble} trouble */
-const troubleRow = (trouble, hasLine = true) =>
+/**
+ * A problem as a row. On its job's own page, it omits the job's name and shows all buttons.
+ * @param {Trouble} trouble
+ */
+export const troubleRow = (trouble, { hasLine = true, isOnJobPage = false } = {}) =>
   h(
     'li',
     { key: trouble.incident ?? trouble.what, 'data-taken': Boolean(trouble.silence) },
     troubleIcon(trouble),
     h(
       '.grow',
-      trouble.job ? jobLink(trouble.job) : h('b', trouble.name),
+      trouble.job ? !isOnJobPage && jobLink(trouble.job) : h('b', trouble.name),
       hasLine && lastLine(trouble.said),
       troubleStory(trouble),
     ),
-    troubleActions(trouble),
+    troubleActions(trouble, !isOnJobPage),
   );
 
-/** @param {Trouble[]} troubles All with the same last log line. */
+/** @param {Trouble[]} troubles All with the same cause. */
 function foldedRow(troubles) {
   const [first] = troubles;
+  const hasOneLine = troubles.every(({ said }) => said && said === first.said);
   return h(
     'li.folded',
-    { key: `${Boolean(first.silence)} ${first.said}`, 'data-taken': Boolean(first.silence) },
+    { key: `${Boolean(first.silence)} ${first.cause_key ?? first.said}`, 'data-taken': Boolean(first.silence) },
     troubleIcon(first),
-    h('.grow', h('b', t`${troubles.length} jobs failed with the same last log line`), lastLine(first.said)),
+    h(
+      '.grow',
+      h(
+        'b',
+        hasOneLine
+          ? t`${troubles.length} jobs failed with the same last log line`
+          : t`${troubles.length} problems have the same cause`,
+      ),
+      lastLine(first.said) || h('p.quiet', summary(first)),
+    ),
     may('operator') &&
       !first.silence &&
       h(
@@ -194,10 +211,10 @@ function foldedRow(troubles) {
       ),
     h(
       'details',
-      h('summary', namesText(troubles.map(({ job }) => job))),
+      h('summary', namesText(troubles.map(({ job, name = '' }) => job || name).filter(Boolean))),
       h(
         'ul',
-        troubles.map(trouble => troubleRow(trouble, false)),
+        troubles.map(trouble => troubleRow(trouble, { hasLine: !hasOneLine })),
       ),
     ),
   );

@@ -28,6 +28,10 @@ const STATES = {
   cancelled: ['quiet', 'M5 11l6-6', () => t`Cancelled`],
   expired: ['bad', 'M8 4v4.5h3.5', () => t`Expired`],
   warning: ['held', 'M8 4v4.5M8 11.5v.1', () => t`Warning`],
+  late: ['held', 'M8 4v4.5h3.5', () => t`Late`],
+  'not-started': ['held', 'M5 11l6-6', () => t`Skipped`],
+  edited: ['quiet', 'M5 11l.5-2 4-4 1.5 1.5-4 4z', () => t`Edited`],
+  resumed: ['quiet', 'M6.5 5v6l4.5-3z', () => t`Resumed`],
   new: ['quiet', 'M8 8v.1', () => t`Not run yet`],
 };
 

@@ -8,18 +8,25 @@ import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { MINUTE, iso, lengthText, now, offset, timeText, wall } from '../core/time.js';
 import { card, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
+import { troubleIcon } from './inbox.js';
 import { briefText, icon, lengthOf, runMark, runState, stateLegend } from './states.js';
 
-/** @typedef {{ name: string, runs: Run[], starts: number[] }} Row */
+/** @typedef {{ name: string, runs: Run[], starts: number[], trouble?: Trouble }} Row */
 
 const [ROWS, RUNS, STARTS] = [12, 150, 100];
+/** Each row costs two requests, so further jobs that need attention show only their failed run. */
+const LOADED_TROUBLES = 24;
+const LEAST_ACTIVE = 4;
 const SPANS = [6, 60, 360, 1440];
 /** How much of the width is the past. */
 const PAST = 0.65;
 const span = () => (SPANS.find(minutes => minutes === Number(choice('minutes'))) ?? 60) * MINUTE;
 
-/** @returns {Promise<Row[]>} */
-async function load() {
+/**
+ * @param {string[]} troubled The jobs that need attention, which come first.
+ * @returns {Promise<Row[]>}
+ */
+async function load(troubled) {
   const lists = await Promise.all(
     [
       { filter: 'state:running', limit: 4 },
@@ -27,7 +34,9 @@ async function load() {
       { sort: '-last', limit: ROWS },
     ].map(query => get('jobs', { ...query, fields: 'name' })),
   );
-  const names = [...new Set(lists.flatMap(list => list.items).map(job => job.name))].slice(0, ROWS).sort();
+  const active = lists.flatMap(list => list.items).map(job => job.name);
+  const first = troubled.slice(0, LOADED_TROUBLES);
+  const names = [...new Set([...first, ...active])].slice(0, Math.max(ROWS, first.length + LEAST_ACTIVE)).sort();
   const rows = await Promise.allSettled(
     names.map(async name => {
       const [past, coming] = await Promise.all([
@@ -44,6 +53,24 @@ async function load() {
   );
   return rows.flatMap(row => (row.status === 'fulfilled' ? [row.value] : []));
 }
+
+/** @param {Row} row */
+const rowIcon = ({ trouble, runs: [run] }) =>
+  trouble ? troubleIcon(trouble) : icon(run && (run.parts?.state ?? runState(run)));
+
+/**
+ * A row for every job that needs attention, followed by the other rows.
+ * @param {Row[]} rows
+ * @param {Map<string, Trouble>} troubles By job.
+ * @returns {Row[]}
+ */
+const troubledFirst = (rows, troubles) => [
+  ...[...troubles].map(([name, trouble]) => ({
+    ...(rows.find(row => row.name === name) ?? { name, runs: trouble.last ? [trouble.last] : [], starts: [] }),
+    trouble,
+  })),
+  ...rows.filter(({ name }) => !troubles.has(name)),
+];
 
 /** @param {Row[]} rows */
 function chart(rows) {
@@ -80,7 +107,7 @@ function chart(rows) {
       h(
         '.lane',
         { key: row.name },
-        h('.line', icon(row.runs[0] && (row.runs[0].parts?.state ?? runState(row.runs[0]))), jobLink(row.name)),
+        h('.line', rowIcon(row), jobLink(row.name)),
         track(row),
       ),
     ),
@@ -94,13 +121,15 @@ export function timeline() {
    * @type {Map<string, Run>}
    */
   const recent = new Map();
+  /** @type {Map<string, Trouble>} */
+  let troubles = new Map();
   const put = (/** @type {Row[]} */ rows, /** @type {Run} */ run) => {
     const row = rows.find(({ name }) => name === run.job);
     if (row) row.runs = [run, ...row.runs.filter(({ id }) => id !== run.id)].slice(0, RUNS);
   };
   const rows = new Live(async () => {
     recent.clear();
-    const fresh = await load();
+    const fresh = await load([...troubles.keys()]);
     for (const run of recent.values()) put(fresh, run);
     return fresh;
   }, ['job']);
@@ -113,17 +142,23 @@ export function timeline() {
       '.row.legend',
       stateLegend(['succeeded', 'failed', 'killed', 'running']),
       h('span', h('i.coming'), t`Upcoming`),
-      h('span', t`Running, upcoming and recent jobs`),
+      h('span', t`Jobs that need attention, then running, upcoming and recent ones`),
       link(t`All runs`, 'runs'),
     );
-  return () =>
-    card(
+  return (/** @type {Trouble[]} */ current) => {
+    const ofJobs = current.filter(({ job }) => job).sort((one, other) => one.job.localeCompare(other.job));
+    if (ofJobs.some(({ job }) => !troubles.has(job))) rows.reload();
+    troubles = new Map(ofJobs.map(trouble => [trouble.job, trouble]));
+    return card(
       t`Timeline`,
-      loaded(rows, value => (value.length ? [chart(value), legend()] : empty(t`There are no jobs yet.`))),
+      loaded(rows, value =>
+        value.length ? [chart(troubledFirst(value, troubles)), legend()] : empty(t`There are no jobs yet.`),
+      ),
       switcher(
         SPANS.map(minutes => [String(minutes), lengthText(minutes * MINUTE)]),
         String(span() / MINUTE),
         minutes => narrow(rows, { minutes }),
       ),
     );
+  };
 }

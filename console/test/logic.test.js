@@ -12,6 +12,8 @@ import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
 import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
+import { languageOf, tokens } from '../logic/highlight.js';
+import { daysWithData, historyRows } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -21,12 +23,13 @@ test('the inbox has approvals, the cluster, jobs and what somebody has; equal la
     { job: 'd', said: null },
     { job: 'c', said: null },
     { job: 'b', said: 'full' },
-    { job: '' },
+    { job: '', cause_key: 'n2' },
+    { job: 'f', cause_key: 'n2' },
     { job: 'z', troubles: ['failed', 'approval'] },
   ]);
   deepEqual(
     rows.map(row => row.map(({ job }) => job).join()),
-    ['z', '', 'b,e', 'c', 'd', 'a'],
+    ['z', ',f', 'b,e', 'c', 'd', 'a'],
   );
 });
 
@@ -260,4 +263,33 @@ test('a number that the browser would round is found', () => {
   for (const number of ['9007199254740993', '-12345678901234567.89', '1e-999'])
     equal(inexactNumber(`{"a\\"":[1,${number}]}`), number);
   equal(inexactNumber('[0,100.0,1e-07,0.1,true,"9007199254740993"]'), undefined);
+});
+
+test('three or more equal entries of a history share a row, but the newest has its own', () => {
+  for (const [entries, sizes] of Object.entries({ 'a===': '13', 'a==': '111', 'ab==c=': '1311', '====': '13' })) {
+    const rows = historyRows([...entries].map(letter => ({ continues: letter === '=' })));
+    deepEqual(rows.map(row => row.length).join(''), sizes, entries);
+  }
+});
+
+test('a chart begins with the first day that has a run, and needs two days', () => {
+  for (const [days, shown] of Object.entries({ '000': '', '001': '', '0102': '102', 10: '10' })) {
+    const found = daysWithData([...days].map(runs => ({ runs: Number(runs) })));
+    deepEqual(found.map(day => day.runs).join(''), shown);
+  }
+});
+
+test('the tokens of a script add up to the script', () => {
+  const cases = [
+    ['if a#b "#" $x \\" # done', 'keyword string variable comment'],
+    ['cp /in/x "open', 'string'],
+    ["#!/usr/bin/python3\nimport os; 'a\\'b'", 'comment keyword string'],
+    ['#!/usr/bin/perl\nif', ''],
+    ['SELECT $1 -- x', 'keyword variable comment', 'sql'],
+  ];
+  for (const [script, kinds, language = languageOf(script)] of cases) {
+    const found = tokens(script, language);
+    deepEqual(found.map(({ text }) => text).join(''), script);
+    deepEqual(found.flatMap(({ kind }) => kind ?? []).join(' '), kinds);
+  }
 });

@@ -135,7 +135,7 @@ function editUser(user) {
           reveal(t`Send this link to ${user.name}`, (await send('POST', `${route}:link`)).link),
         ),
         button(t`Sign out everywhere`, () => send('DELETE', `${route}/sessions`).then(dismiss)),
-        button(t`Delete`, () => removeUser(user, route), '.bad'),
+        button(t`Delete`, () => removeUser(user, route), '.destructive'),
       ),
     ],
     t`Save`,

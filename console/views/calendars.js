@@ -162,7 +162,7 @@ export function calendar(name) {
           button(t`Add holidays`, () => addHolidays((draft ?? saved.value).spec, change)),
           draft
             ? [button(t`Cancel`, () => change(undefined)), button(t`Save`, save, '.primary')]
-            : !saved.value.status.job_count && button(t`Delete`, remove),
+            : !saved.value.status.job_count && button(t`Delete`, remove, '.destructive'),
         ],
     ),
     loaded(saved, ({ spec, status }) =>

@@ -10,7 +10,7 @@ import { timeText } from '../core/time.js';
 import { followersOf } from '../logic/graph.js';
 import { lastAttempts } from '../logic/shards.js';
 import { chainBars, chainGrid } from '../parts/chain-charts.js';
-import { chainButtons, fitsIn, graphPicture, stepNote, stepState, stepText } from '../parts/chain.js';
+import { chainButtons, failedSteps, fitsIn, graphPicture, stepNote, stepState, stepText } from '../parts/chain.js';
 import {
   button,
   card,
@@ -128,10 +128,12 @@ export function chain(name) {
   /** @type {Repair | undefined} */
   let repair;
   const { signal } = place.visit;
-  const chosen = () => choice('step') || name;
+  let firstFailed = '';
+  const chosen = () => choice('step') || firstFailed || name;
   const state = new Live(
     async () => {
       const value = await loadChain(name);
+      firstFailed ||= failedSteps(value.graph)[0]?.name ?? '';
       const run = value.graph.items.find(step => step.name === chosen())?.run;
       // An unavailable log must not hide the chain.
       const lines = run && !run.approval && (await lastLines(run.id).catch(problemOf));

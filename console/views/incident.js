@@ -18,7 +18,12 @@ const over = () => [
     icon('skipped'),
     h('div', choice('job') && jobLink(choice('job')), h('h1', t`This incident is not open`)),
   ),
-  h('.row.actions', choice('run') && linkButton(t`Log`, 'run', choice('run')), linkButton(t`Overview`, '')),
+  h(
+    '.row.actions',
+    choice('run') && linkButton(t`Log`, 'run', choice('run')),
+    choice('job') && choice('at') && linkButton(t`Why?`, 'why', choice('job'), { at: choice('at') }),
+    linkButton(t`Overview`, ''),
+  ),
 ];
 
 /** @type {View} */
@@ -48,8 +53,8 @@ export function incident(id) {
               troubleIcon(trouble),
               h('h1', trouble.job ? jobLink(trouble.job) : trouble.name || t`Incident`),
             ),
-            h('.card', troubleStory(trouble), troubleActions(trouble)),
-            comparison(run),
+            h('.card', troubleStory(trouble), troubleActions({ ...trouble, instant: choice('at') || trouble.instant })),
+            comparison(run, { isNewest: true }),
             run &&
               card(
                 t`Last log lines`,

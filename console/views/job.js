@@ -1,4 +1,4 @@
-// A job's page: its runs, next starts, definition and history.
+// A job's page: its problems, what happened at each scheduled time, and its definition.
 
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -10,38 +10,44 @@ import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { lengthText, now, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
-import { difference, specFacts } from '../editor/form.js';
+import { difference } from '../editor/form.js';
 import { changes, expanded } from '../editor/spec.js';
 import { pauseReasons } from '../logic/agenda.js';
 import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
-import { foldedParts } from '../logic/shards.js';
 import { pauseButtons, remove, rename, start } from '../parts/actions.js';
 import { backfill, backfillCard } from '../parts/backfills.js';
-import { chainCard } from '../parts/chain.js';
+import { chainCard, failedStepBanner } from '../parts/chain.js';
+import { channelErrors } from '../parts/channel-errors.js';
+import { liveComparison } from '../parts/comparison.js';
+import { scriptCard, settingsCard } from '../parts/definition.js';
 import { durationChart } from '../parts/durations.js';
 import {
+  actionMenu,
   button,
   card,
   distance,
-  empty,
   heading,
   link,
   linkButton,
   loaded,
   narrow,
+  pager,
+  refusal,
   sentence,
   switcher,
   table,
   time,
   warnings,
 } from '../parts/elements.js';
+import { historyList, historyStrip } from '../parts/history.js';
+import { troubleIcon, troubleRow } from '../parts/inbox.js';
 import { ask } from '../parts/overlays.js';
-import { icon, jobState, runTable, scheduleText, stateText } from '../parts/states.js';
+import { icon, jobState, scheduleText, stateText } from '../parts/states.js';
 import { answerButtons } from '../parts/steering.js';
 
 const shownVersions = 10;
-const shownRuns = 8;
+const shownRows = 8;
 
 /**
  * Translates the `hidden` marker that replaces a ping UUID which the user may not see.
@@ -53,7 +59,7 @@ const shown = spec => (spec.ping?.uuid === 'hidden' ? { ...spec, ping: { ...spec
  * @param {Job} job
  * @param {Mapping[]} versions
  */
-function history(job, versions) {
+function versionTable(job, versions) {
   const since = (/** @type {Mapping} */ old) => changes(expanded(job.spec ?? {}), expanded(old.spec ?? job.spec ?? {}));
   const restore = (/** @type {Mapping} */ old) =>
     ask(
@@ -103,17 +109,16 @@ const actions = job => [
   linkButton(t`Why not?`, 'why', job.name),
   (job.spec?.timers || job.spec?.hook) && linkButton(t`Timers`, 'timers', job.name),
   job.spec?.hook && linkButton(t`Deliveries`, 'deliveries', job.name),
-  may('editor') && [
-    linkButton(t`Edit`, 'edit', job.name),
-    linkButton(t`Copy`, 'edit', '', { copy: job.name }),
-    button(t`Rename`, () => rename(job)),
-    button(t`Delete`, () => remove([job], () => go('jobs'))),
-  ],
-  may('operator') && [
-    job.spec?.schedule && button(t`Backfill`, () => backfill(job.name)),
-    pauseButtons([job]),
-    !job.spec?.ping && button(t`Start now`, () => start(job), '.primary'),
-  ],
+  may('editor') && linkButton(t`Edit`, 'edit', job.name),
+  may('operator') && [pauseButtons([job]), !job.spec?.ping && button(t`Start now`, () => start(job), '.primary')],
+  actionMenu(
+    may('operator') && job.spec?.schedule && button(t`Backfill`, () => backfill(job.name)),
+    may('editor') && [
+      linkButton(t`Copy`, 'edit', '', { copy: job.name }),
+      button(t`Rename`, () => rename(job)),
+      button(t`Delete`, () => remove([job], () => go('jobs')), '.destructive'),
+    ],
+  ),
 ];
 
 /** @param {API.Audience} audience */
@@ -130,18 +135,20 @@ function audienceLine({ items }) {
 
 /**
  * @param {Job} job
+ * @param {Trouble[]} troubles
  * @param {API.Audience} [audience]
  */
-function introduction(job, audience) {
+function introduction(job, [trouble], audience) {
   const { paused, planned_pauses: planned = [] } = job.status;
   return [
     job.spec?.description && h('p', job.spec.description),
     h(
       '.row.summary',
-      h('span.line', icon(jobState(job), stateText(jobState(job))), scheduleText(job)),
+      h('span.line', trouble ? troubleIcon(trouble) : icon(jobState(job), stateText(jobState(job))), scheduleText(job)),
       job.spec?.owner && h('span', t`Owned by ${job.spec.owner}`),
       audience && h('span', t`If it fails:`, ' ', audienceLine(audience)),
     ),
+    channelErrors(audience?.items.map(({ channel }) => channel) ?? []),
     job.unreadable && h('.refusal', job.unreadable),
     warnings(job.status),
     job.set && h('p.quiet', t`Applied from files in set ${job.set}`),
@@ -190,17 +197,28 @@ const approvalBanner = ({ id, approval }) =>
     may('operator') && h('.row', answerButtons(id)),
   );
 
+/** @param {Trouble[]} troubles */
+const troubleCard = troubles =>
+  troubles.length > 0 &&
+  card(
+    t`Needs attention`,
+    h(
+      'ul.troubles.own',
+      troubles.map(trouble => troubleRow(trouble, { isOnJobPage: true })),
+    ),
+  );
+
 /** @param {string} name */
 async function loadJob(name) {
   /** @type {[Job, Page<Run>, Page<Mapping>]} */
   const [job, runs, triggers] = await Promise.all([
     get(path`jobs/${name}`, { language }),
-    get(path`jobs/${name}/runs`),
+    get(path`jobs/${name}/runs`, { state: 'running', limit: 10 }),
     get('triggers', { job: name, limit: 10 }),
   ]);
   /** @type {Member[] | undefined} */
   const members = job.spec?.ping && (await getAll('nodes'));
-  return { job, members, runs: foldedParts(runs.items).slice(0, shownRuns), triggers: triggers.items };
+  return { job, members, running: runs.items, triggers: triggers.items };
 }
 
 /**
@@ -225,6 +243,37 @@ function durations(name) {
     );
 }
 
+/**
+ * Returns a renderer for the card of a job's scheduled times.
+ * @param {string} name
+ * @param {Live<API.JobHistory>} history
+ */
+function historyCard(name, history) {
+  const pages = pager(history);
+  let isExpanded = false;
+  /** @type {(job: Job, page: API.JobHistory) => Child} */
+  const content = (job, { items }) => {
+    const rows = historyList(name, items);
+    const isCut = !isExpanded && rows.length > shownRows;
+    const hasTimers = job.spec?.timers || job.spec?.hook;
+    return [
+      historyStrip(name, items),
+      hasTimers
+        ? link(t`See Timers for this job's runs`, 'timers', name)
+        : !job.status.last && !items.some(({ kind }) => kind === 'time') && h('p.quiet', t`Not run yet`),
+      h('ol.history', isCut ? rows.slice(0, shownRows) : rows),
+      isCut ? h('.row.end', button(t`Show earlier`, () => (isExpanded = true))) : pages(),
+    ];
+  };
+  return (/** @type {Job} */ job) =>
+    card(
+      t`History`,
+      loaded(history, page => content(job, page)),
+      choice('at') && button(t`Show the newest`, () => narrow(history, { at: '' })),
+      link(t`All runs`, 'runs', '', { job: name }),
+    );
+}
+
 /** @type {View} */
 export function job(name) {
   const route = path`jobs/${name}`;
@@ -243,7 +292,18 @@ export function job(name) {
       ),
     ['job'],
   );
-  const chart = durations(name);
+  /** @type {Live<API.AttentionList>} */
+  const attention = new Live(() => get('attention', { job: name }), ['job', 'run', 'skip'], 10_000);
+  /** @type {Live<API.JobHistory>} */
+  const history = new Live(
+    () => get(`${route}/history`, { to: choice('at'), cursor: choice('cursor') }),
+    ['job', 'run', 'skip'],
+    10_000,
+  );
+  const [chart, times, compared] = [durations(name), historyCard(name, history), liveComparison()];
+  const troubles = () => attention.value?.items ?? [];
+  const recentFailure = () =>
+    history.value?.items.slice(0, shownRows).find(({ outcome }) => outcome === 'failed')?.run ?? troubles()[0]?.last?.id;
   const starts = (/** @type {API.Instants} */ { items, time_zone }) =>
     h(
       'ol.starts',
@@ -251,36 +311,31 @@ export function job(name) {
     );
   return () => [
     heading(name, state.value && actions(state.value.job)),
-    loaded(state, ({ job, members, runs, triggers }) => [
-      introduction(job, audience.value),
+    loaded(state, ({ job, members, running, triggers }) => [
+      introduction(job, troubles(), audience.value),
+      running.map(approvalBanner),
+      attention.problem && refusal(attention.problem),
+      troubleCard(troubles().filter(({ kind }) => kind !== 'approval')),
+      failedStepBanner(graph.value, name),
       members && pingCard(job, members),
-      runs.map(approvalBanner),
-      chainCard(graph.value, name),
       h(
         '.columns',
+        h('.stack', times(job), waitingStarts(triggers), backfillCard(backfills.value?.items ?? [])),
         h(
           '.stack',
-          runs.length > 0 && chart(),
-          card(
-            t`Recent runs`,
-            runs.length
-              ? runTable(runs)
-              : empty(
-                  job.spec?.timers ? link(t`See Timers for this job's runs`, 'timers', name) : t`Not run yet`,
-                ),
-            link(t`All runs`, 'runs', '', { job: name }),
-          ),
-          waitingStarts(triggers),
-          backfillCard(backfills.value?.items ?? []),
-        ),
-        h(
-          '.stack',
+          compared(recentFailure(), { isNewest: true }),
           job.status.next && card(t`Next starts`, loaded(next, starts)),
-          job.spec && card(t`Definition`, specFacts(allFields(), shown(job.spec))),
-          card(
-            t`History`,
-            loaded(versions, items => history(job, items)),
-          ),
+          job.status.last && chart(),
+        ),
+      ),
+      chainCard(graph.value, name),
+      job.spec && scriptCard(allFields(), job.spec),
+      h(
+        '.columns.even',
+        job.spec && settingsCard(t`Definition`, allFields(), shown(job.spec)),
+        card(
+          t`Versions`,
+          loaded(versions, items => versionTable(job, items)),
         ),
       ),
     ]),

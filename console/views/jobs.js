@@ -20,6 +20,7 @@ import {
   heading,
   jobLink,
   jobsText,
+  link,
   loaded,
   narrow,
   pager,
@@ -47,7 +48,18 @@ function jobTable(jobs, chosen, filterBy) {
     });
   const chip = (/** @type {string} */ label) =>
     button(label, () => filterBy(`label:${label.includes(' ') ? `"${label}"` : label}`), '.chip');
-  return table(jobs, [
+  const groupOf = (/** @type {Job | undefined} */ job) => (job?.name.includes('/') ? job.name.split('/')[0] : '');
+  // Only in the order of names do the jobs of a group stand together.
+  const isGrouped = !choice('sort') && jobs.some(groupOf);
+  const rows = isGrouped ? [...jobs.filter(job => !groupOf(job)), ...jobs.filter(groupOf)] : jobs;
+  const groupTitle = (/** @type {Job} */ job, /** @type {number} */ index) => {
+    const group = groupOf(job);
+    if (!isGrouped || group === groupOf(rows[index - 1])) return undefined;
+    const members = rows.filter(other => groupOf(other) === group);
+    return h('.line', may('operator') && box(t`Select group ${group}`, members), `${group}/`);
+  };
+  /** @type {(false | [Child, (job: Job) => Child, string?])[]} */
+  const columns = [
     may('operator') && [
       [box(t`Select this page`, jobs), h('span.unseen', t`Selection`)],
       job => box(t`Select ${job.name}`, [job]),
@@ -64,6 +76,7 @@ function jobTable(jobs, chosen, filterBy) {
     ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],
     [t`Recent runs`, job => bars(foldedBriefs(job.status)), '.wide'],
+    [t`Last run`, ({ status: { last } }) => (last ? link(distance(last.claimed), 'run', last.id) : '–')],
     [
       t`Next start`,
       ({ status: { next, paused } }) =>
@@ -74,7 +87,8 @@ function jobTable(jobs, chosen, filterBy) {
             : '–',
       '.fixed',
     ],
-  ]);
+  ];
+  return table(rows, columns, groupTitle);
 }
 
 /** @type {View} */

@@ -6,6 +6,7 @@ import { Live } from '../core/live.js';
 import { choice, go, may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { addressText } from '../logic/alerting.js';
+import { channelErrors } from '../parts/channel-errors.js';
 import {
   TYPING_MS,
   button,
@@ -90,7 +91,7 @@ function delivery(found) {
     facts([
       [t`State`, deliveryLine(found)],
       [t`Next attempt`, state === 'waiting' && due && time(due)],
-      [t`Channel`, link(channel, 'channel', channel)],
+      [t`Channel`, [link(channel, 'channel', channel), channelErrors([channel])]],
       [t`Recipients`, to],
       [t`Created`, time(created)],
       [t`Job`, job && jobLink(job)],

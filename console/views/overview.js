@@ -16,6 +16,10 @@ import { timeline } from '../parts/timeline.js';
 
 /** @typedef {{ members: Member[], troubles: Page<Trouble> & { elsewhere?: Record<string, number> }, jobs: number, running: number }} Standing */
 
+/** With more rows of problems, the timeline would be pushed off the screen. */
+const ROWS = 4;
+const PAGE_SIZE = 100;
+
 /**
  * @param {number} limit
  * @returns {Promise<Standing>}
@@ -76,13 +80,14 @@ const tenantRow = ([name, count]) =>
 
 /** @type {View} */
 export function overview() {
-  let limit = 20;
+  let limit = PAGE_SIZE;
+  let isExpanded = false;
   const standing = new Live(() => load(limit), ['run', 'job', 'node'], 10_000);
   const day = new Live(() => get('load', { from: iso(now() - (now() % (HOUR / 4))) }), ['job', 'calendar'], 300_000);
   const around = timeline();
   const strip = loadStrip((from, to) => go('schedule', '', { from, to }));
   const showMore = () => {
-    limit = Math.min(1000, limit + 50);
+    limit = Math.min(1000, limit + PAGE_SIZE);
     standing.reload();
   };
   return () => [
@@ -90,16 +95,21 @@ export function overview() {
     loaded(standing, value => {
       const { items, total = 0, elsewhere = {} } = value.troubles;
       const others = Object.entries(elsewhere);
+      const rows = [...inbox(items), ...others.map(tenantRow)];
+      const toggle = () => (isExpanded = !isExpanded);
       return [
         verdict(value, !feed.lostAt && !standing.problem),
         total + others.length > 0 &&
           card(
             t`Needs attention`,
-            h('ul.troubles', inbox(items), others.map(tenantRow)),
-            total > items.length && button(t`${total - items.length} more`, showMore),
+            h('ul.troubles', isExpanded ? rows : rows.slice(0, ROWS)),
+            rows.length > ROWS && button(isExpanded ? t`Show fewer` : t`Show all ${total + others.length}`, toggle),
+            total > items.length &&
+              (isExpanded || rows.length <= ROWS) &&
+              button(t`${total - items.length} more`, showMore),
           ),
         value.jobs
-          ? [around(), card(t`Next 24 hours`, loaded(day, strip), link(t`Agenda`, 'schedule'))]
+          ? [around(items), card(t`Next 24 hours`, loaded(day, strip), link(t`Agenda`, 'schedule'))]
           : firstSteps(),
       ];
     }),

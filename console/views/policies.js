@@ -8,6 +8,7 @@ import { t } from '../core/texts.js';
 import described from '../editor/described-objects.js';
 import { objectPage } from '../editor/object-editor.js';
 import { policyTexts } from '../logic/alerting.js';
+import { channelErrors } from '../parts/channel-errors.js';
 import { card, heading, listCard, loaded, nameLink, namesText, primaryLink } from '../parts/elements.js';
 import { icon } from '../parts/states.js';
 
@@ -19,7 +20,7 @@ function policyWords(spec = {}) {
     ...level,
   }));
   const { sentence, conditions } = policyTexts({ ...spec, escalate });
-  return h('p', sentence, h('small', conditions));
+  return h('p', sentence, h('small', conditions), channelErrors([spec, ...escalate].map(({ channel }) => channel)));
 }
 
 /** @param {Live<API.Simulation | null>} simulation */
@@ -37,6 +38,7 @@ const simulationCard = simulation =>
               ? t`${channel} would have received 1 message`
               : t`${channel} would have received ${messages} messages`,
             alerts > messages && h('small', t`Grouped from ${alerts} alerts.`),
+            channelErrors([channel]),
           ),
         ),
         !items.length && h('p', t`Nothing would have been sent.`),

@@ -8,10 +8,10 @@ import { choice, may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
-import { specFacts } from '../editor/form.js';
 import { lastAttempts } from '../logic/shards.js';
-import { chainCard } from '../parts/chain.js';
+import { chainCard, failedStepBanner } from '../parts/chain.js';
 import { comparisonCard } from '../parts/comparison.js';
+import { scriptCard, settingsCard } from '../parts/definition.js';
 import {
   button,
   card,
@@ -110,7 +110,7 @@ function course(run, zone) {
 }
 
 /** @param {Run} run */
-function runValues({ parameters, given, results, dropped, trace_id, pod }) {
+function runValues({ parameters, given, results, dropped }) {
   const pairs = (/** @type {Record<string, string>} */ values = {}) =>
     Object.keys(values).length > 0 &&
     h(
@@ -125,10 +125,16 @@ function runValues({ parameters, given, results, dropped, trace_id, pod }) {
       t`Dropped results`,
       dropped?.map(lost => h('p.held', h('code', lost.name), ' ', sentence(lost.why_coded ?? lost.why))),
     ],
+  ]);
+}
+
+/** @param {Run} run */
+const identifiers = ({ id, pod, trace_id }) =>
+  facts([
+    [t`Run ID`, h('code', id)],
     [t`Pod`, pod && h('code', pod)],
     [t`Trace ID`, trace_id && h('code', trace_id)],
   ]);
-}
 
 /**
  * @param {Run} run
@@ -206,20 +212,21 @@ function details({ id, job, instant, claimed, state, shard, cause }) {
     return [
       runHeading(run, stats.value?.usual_ms, versions.value?.[0].deleted),
       doubt(run),
-      runValues(run),
+      failedStepBanner(tree.value, job),
       approval(run),
       wholeInstant(run),
       run.state === 'running' &&
         run.progress &&
         h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
-      course(run, spec && (spec.time_zone ?? 'UTC')),
       !run.approval && log.draw(),
       comparisonCard(compared?.value),
+      card(t`Details`, [course(run, spec && (spec.time_zone ?? 'UTC')), runValues(run)]),
       parts.length > 0 && partsCard(run, parts),
       chainCard(tree.value, job),
       attempts.length > 1 && card(t`Attempts`, runTable(attempts, false)),
       messages.value?.items.length > 0 && card(t`Recent messages`, messageTable(messages.value.items, false)),
-      spec && !spec.approval && card(t`Task and limits`, specFacts(taskFields(), spec)),
+      spec && !spec.approval && [scriptCard(taskFields(), spec), settingsCard(t`Task and limits`, taskFields(), spec)],
+      identifiers(run),
     ];
   };
 }

@@ -52,7 +52,7 @@ export function secrets() {
           h(
             '.row.end',
             button(t`Replace`, () => setSecret(secret)),
-            button(t`Delete`, () => deleteObject('secrets', secret.name)),
+            button(t`Delete`, () => deleteObject('secrets', secret.name), '.destructive'),
           ),
         '.fixed',
       ],

@@ -90,13 +90,16 @@ const tenantCard = ({ name, spec, status: { used } }) =>
     (mayOnCluster('admin') || place.me.roles[name] === 'admin') && button(t`Edit`, () => edit(name, spec)),
     mayOnCluster('admin') &&
       !used.jobs &&
-      button(t`Delete`, () =>
-        ask(
-          t`Delete ${name}`,
-          () => [h('p', removalText(name)), h('p', t`This cannot be undone.`)],
-          t`Delete`,
-          () => send('DELETE', path`tenants/${name}`),
-        ),
+      button(
+        t`Delete`,
+        () =>
+          ask(
+            t`Delete ${name}`,
+            () => [h('p', removalText(name)), h('p', t`This cannot be undone.`)],
+            t`Delete`,
+            () => send('DELETE', path`tenants/${name}`),
+          ),
+        '.destructive',
       ),
   );
 

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from urllib.parse import urlsplit
 
 from axe_core_python.sync_playwright import Axe
-from playwright.sync_api import ConsoleMessage, expect, sync_playwright
+from playwright.sync_api import ConsoleMessage, Locator, expect, sync_playwright
 
 from cluster import ROOT, eventually
 
@@ -102,6 +102,12 @@ class Tab:
     def press(self, name, role="button", within=None):
         self.reach((within or self.front()).get_by_role(role, name=name, exact=True).first)
         self.page.keyboard.press("Space" if role in ("checkbox", "radio") else "Enter")
+
+    def choose(self, name: str, role: str = "button", within: Locator | None = None) -> None:
+        """Opens a menu of further actions with the keyboard, and chooses one."""
+        self.reach((within or self.page).get_by_label("More actions").first)
+        self.page.keyboard.press("Enter")
+        self.press(name, role, within)
 
     def type(self, label, text, then=None):
         self.reach(self.front().get_by_label(re.compile(f"^{label}")).and_(self.page.locator("input, textarea")).first)

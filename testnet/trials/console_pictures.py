@@ -1,18 +1,20 @@
-"""Makes the pictures in docs/pictures, of a cluster that has worked for four minutes."""
+"""Makes the pictures in docs/pictures, of a cluster with a month of history; this takes a quarter of an hour."""
 
+import past_month
 import showcase
 from browser import Tab, chromium
-from cluster import Cluster, eventually
+from cluster import eventually
 from providers import Providers
 
-with Cluster(nodes=3) as cluster, chromium("chromium-headless-shell") as browser:
+with past_month.cluster_with_a_past() as cluster, chromium("chromium-headless-shell") as browser:
     failed = showcase.fill(cluster)
-    showcase.fill_the_rest(cluster, Providers())
+    showcase.fill_the_rest(cluster, Providers(), count=21)
     eventually(lambda: cluster.ask("GET", "runs", job="shop/stock", limit=15)["next"], 300)
     with Tab(browser, cluster) as tab:
         for name, address, theme, sign in (
             ("overview", "?minutes=6", "light", ".load"),
             ("jobs", "jobs", "light", ".bars"),
+            ("job", f"job/{past_month.JOB}", "light", ".excerpt"),
             ("run", f"run/{failed}", "dark", ".ansi1"),
             ("editor", "edit/backup/pictures", "light", ".starts"),
             ("chain", "chain/dw/index", "light", ".excerpt"),

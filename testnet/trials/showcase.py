@@ -74,8 +74,8 @@ def finish_chain(cluster: Cluster, name: str, **parameters: str) -> None:
     eventually(lambda: cluster.ask("GET", f"runs/{run}/tree")["over"], 120)
 
 
-def fill_the_rest(cluster: Cluster, providers: Providers) -> None:
-    """Brings the shop to 150 jobs, with a chain that has failed, an approval, timers, a pool and alerts."""
+def fill_the_rest(cluster: Cluster, providers: Providers, count: int = 150) -> None:
+    """Brings the shop to `count` jobs, with a chain that has failed, an approval, timers, a pool and alerts."""
     policy = {"when": "failed", "jobs": "dw/*", "channel": "ops", "group": "0s", "escalate": [{"after": "8h", "channel": "pager"}]}
     template = {"title": "{{state}} {{job}}", "text": "{{reason}}", "fields": {"Node": "{{node}}"}}
     objects = [
@@ -91,7 +91,7 @@ def fill_the_rest(cluster: Cluster, providers: Providers) -> None:
         "shop/release": {"approval": {}, "description": "Ship 4.2.1?"},
         "shop/cancel-order": {"timers": {}, "shell": "true"},
     }
-    for number in range(150 - len(JOBS) - len(jobs)):
+    for number in range(count - len(JOBS) - len(jobs)):
         jobs[f"stores/{number:03}/sync"] = {"schedule": f"{number * 7 % 60} {number % 5 + 1} * * {number % 7}", "shell": "true"}
     cluster.add(jobs)
     timers = [{"key": f"order-{4711 + hours}", "in": f"{hours * 5}h"} for hours in range(4)]

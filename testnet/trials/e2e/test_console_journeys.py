@@ -57,7 +57,7 @@ def test_from_a_sentence_to_the_first_run(tab: Tab, cluster: Cluster) -> None:
     run = cluster.ask("GET", "runs", job="greet")["items"][0]["id"]
     # The page may ask for the old name once more.
     tab.expect_refusal(404)
-    tab.press("Rename")
+    tab.choose("Rename")
     tab.type("New name", "salute", "Enter")
     tab.sees("greet → salute", "dialog")
     tab.examine("job-rename")
@@ -157,7 +157,7 @@ def test_change_many_and_undo(tab: Tab, cluster: Cluster) -> None:
     tab.open("jobs")
     tab.type("Filter", "many/5")
     tab.sees(re.compile("^5 jobs"), "main [role=status]")
-    expect(tab.page.locator("tbody tr")).to_have_count(5)
+    expect(tab.page.locator("tbody tr:not(.group)")).to_have_count(5)
     tab.press("Select this page", "checkbox")
     tab.examine("jobs-selected")
     changes = ("Pause", "Reason", "disk", "state:paused"), ("Label", "Add", "x", "label:x"), ("Move", "Nodes", "n2", "node:n2")
@@ -179,7 +179,7 @@ def test_change_many_and_undo(tab: Tab, cluster: Cluster) -> None:
     tab.sees("Undone for 5 jobs")
     tab.type("Filter", "many/")
     tab.page.get_by_text("Next page").press("Enter")
-    expect(tab.page.locator("tbody tr")).to_have_count(5)
+    expect(tab.page.locator("tbody tr:not(.group)")).to_have_count(5)
     tab.press("Select all 55")
     tab.sees("55 selected")
     tab.press("Delete")

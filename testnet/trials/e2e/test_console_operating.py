@@ -360,7 +360,7 @@ def test_backfill_a_week_and_find_a_word_in_its_logs(tab: Tab, team: Tenant) -> 
     shell = f"case $ROTA_SCHEDULED_AT in {recent}*|{old}*) echo Deadlock on $ROTA_SCHEDULED_AT;; *) echo fine;; esac"
     team.add({"sync": {"schedule": f"0 12 {','.join(str((today - timedelta(days)).day) for days in (3, 5, 9))} * *", "shell": shell}})
     tab.open(team.page("job/sync"))
-    tab.press("Backfill")
+    tab.choose("Backfill")
     tab.page.get_by_label("Start time").fill(f"{old}T00:00")
     tab.press("Show what will run")
     confirm(tab, "3 of 3 scheduled times will run", "Start")
@@ -380,7 +380,7 @@ def test_leave_a_tenant_while_a_plan_is_on_its_way(tab: Tab, team: Tenant) -> No
     held: list[Route] = []
     tab.page.route(re.compile(":backfill"), lambda route: held.append(route))
     tab.open(team.page("job/sync"))
-    tab.press("Backfill")
+    tab.choose("Backfill")
     tab.press("Show what will run")
     tab.open("jobs")
     eventually(lambda: tab.page.title() and held)
@@ -474,7 +474,7 @@ def test_copy_a_job_with_the_names_that_are_offered(tab: Tab, team: Tenant) -> N
     team.add({name: {"shell": "true"} for name in ("extract", "rates")})
     tab.expect_refusal(422)
     tab.open(team.page("job/rates"))
-    tab.press("Copy", "link")
+    tab.choose("Copy", "link")
     tab.type("Name", "load")
     tab.type("Schedule", "now and then")
     tab.sees("is not understood")

@@ -103,6 +103,12 @@ static const struct {
     {"logic/graph.js", (text){
 #embed "../../../../console/logic/graph.js" suffix(, 0)
     }},
+    {"logic/highlight.js", (text){
+#embed "../../../../console/logic/highlight.js" suffix(, 0)
+    }},
+    {"logic/history.js", (text){
+#embed "../../../../console/logic/history.js" suffix(, 0)
+    }},
     {"logic/shards.js", (text){
 #embed "../../../../console/logic/shards.js" suffix(, 0)
     }},
@@ -121,8 +127,14 @@ static const struct {
     {"parts/chain.js", (text){
 #embed "../../../../console/parts/chain.js" suffix(, 0)
     }},
+    {"parts/channel-errors.js", (text){
+#embed "../../../../console/parts/channel-errors.js" suffix(, 0)
+    }},
     {"parts/comparison.js", (text){
 #embed "../../../../console/parts/comparison.js" suffix(, 0)
+    }},
+    {"parts/definition.js", (text){
+#embed "../../../../console/parts/definition.js" suffix(, 0)
     }},
     {"parts/durations.js", (text){
 #embed "../../../../console/parts/durations.js" suffix(, 0)
@@ -132,6 +144,9 @@ static const struct {
     }},
     {"parts/first-job.js", (text){
 #embed "../../../../console/parts/first-job.js" suffix(, 0)
+    }},
+    {"parts/history.js", (text){
+#embed "../../../../console/parts/history.js" suffix(, 0)
     }},
     {"parts/inbox.js", (text){
 #embed "../../../../console/parts/inbox.js" suffix(, 0)

@@ -1,0 +1,31 @@
+// Groups the entries of a job's history, and chooses the days of its chart; pure.
+
+/** Fewer equal entries than this are not worth a click to unfold. */
+const LEAST_FOLDED = 3;
+const LEAST_DAYS = 2;
+
+/**
+ * Divides entries into rows. Consecutive entries with the same outcome and cause share a row.
+ * @template {{ continues?: boolean }} Entry
+ * @param {Entry[]} entries Newest first. The first always has its own row.
+ * @returns {Entry[][]}
+ */
+export function historyRows(entries) {
+  /** @type {Entry[][]} */
+  const groups = [];
+  entries.forEach((entry, index) => {
+    if (entry.continues && index > 1) groups[groups.length - 1].push(entry);
+    else groups.push([entry]);
+  });
+  return groups.flatMap(group => (group.length < LEAST_FOLDED ? group.map(entry => [entry]) : [group]));
+}
+
+/**
+ * The days from the first one with a run onwards; none if they are too few for a chart.
+ * @template {{ runs: number }} Day
+ * @param {Day[]} days
+ */
+export function daysWithData(days) {
+  const first = days.findIndex(day => day.runs > 0);
+  return first < 0 || days.length - first < LEAST_DAYS ? [] : days.slice(first);
+}

@@ -1,0 +1,91 @@
+"""A job's page tells by itself what is wrong with the job, and the overview stays calm with many such jobs."""
+
+import re
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import expect
+
+import broken_jobs
+import showcase
+from browser import Tab
+from cluster import Cluster, eventually
+from providers import Providers
+
+pytestmark = [pytest.mark.xdist_group("job-page")]
+# What each page has to show without a click, and where.
+CAUSES = {
+    "ops/reindex": {".history": "Skipped.*overlap"},
+    "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
+    "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
+    "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
+    "ops/publish": {".history": "Waiting.*ops/fetch"},
+    "ops/remind": {".troubles": "the mail server is down"},
+}
+
+
+@pytest.fixture(scope="module")
+def cluster() -> Iterator[Cluster]:
+    with Cluster(nodes=2) as cluster:
+        broken_jobs.add(cluster)
+        yield cluster
+
+
+def test_each_page_tells_the_cause(tab: Tab) -> None:
+    for job, places in CAUSES.items():
+        tab.open(f"job/{job}")
+        for place, words in places.items():
+            expect(tab.page.locator(place).first).to_contain_text(re.compile(words, re.S), use_inner_text=True)
+        tab.examine(job.replace("/", "-"))
+
+
+def test_a_link_leads_to_its_scheduled_time(tab: Tab, cluster: Cluster) -> None:
+    (success,) = cluster.all("runs", job="ops/export", state="succeeded")
+    tab.open(f"job/ops/export?at={success['instant']}")
+    tab.sees("Succeeded", ".history [aria-current]")
+    tab.press("Show the newest")
+    tab.sees("Failed", ".history li")
+
+
+def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:
+    failing = {f"many/{word}": {"shell": f"echo no {word}; exit 1"} for word in "disk route table host user key file port".split()}
+    cluster.add(failing | {"ops/tune": broken_jobs.JOBS["ops/train"]})
+    for job in failing:
+        showcase.finish(cluster, job)
+    tab.page.reload()
+    for job in *failing, "ops/export", "ops/train", "ops/tune", "ops/remind":
+        tab.sees(job, ".timeline")
+    expect(tab.page.locator(".lane").first).to_be_in_viewport()
+    row = tab.page.locator(".troubles > li", has_text="many/disk")
+    expect(row.locator(".button:visible, button:visible")).to_have_text(["Log", "⋯"])
+    tab.page.get_by_role("button", name="Show all").click()
+    tab.sees(re.compile("2 problems have the same cause.*ops/train, ops/tune"), ".troubles")
+    tab.choose("Acknowledge", within=row)
+    tab.press("Acknowledge")
+    expect(row).to_contain_text("Acknowledged by admin")
+
+
+def test_the_list_groups_jobs_and_a_failed_step_comes_first(tab: Tab, cluster: Cluster) -> None:
+    cluster.add({"chain/first": {"shell": "true"}, "chain/second": {"after": "chain/first", "shell": "echo broken; exit 5"}})
+    showcase.finish_chain(cluster, "chain/first")
+    tab.open("jobs")
+    tab.press("Select group chain", "checkbox")
+    tab.sees("2 selected")
+    tab.page.locator("tr", has_text="chain/first").locator("a time").click()
+    tab.sees("This chain failed at chain/second", ".banner")
+    tab.sees("Trace ID", "main > :last-child")
+    tab.open("chain/chain/first")
+    tab.sees("second", ".box[data-failed][aria-current]")
+    tab.sees("broken", ".excerpt")
+
+
+def test_a_channel_shows_its_error_where_it_is_named(tab: Tab, cluster: Cluster) -> None:
+    providers = Providers()
+    providers.before["chat"] = lambda: 404
+    policy = {"kind": "policy", "name": "all", "spec": {"when": "failed", "jobs": "unheard", "channel": "chat", "group": "0s"}}
+    cluster.ask("POST", "apply", {"items": [providers.channel("slack", "chat"), policy, {"name": "unheard", "spec": {"shell": "false"}}]})
+    showcase.finish(cluster, "unheard")
+    eventually(lambda: any(item.get("channel") for item in cluster.ask("GET", "attention")["items"]))
+    for address in "job/unheard", "policies", "policy/all", "channels", "alerts":
+        tab.open(address)
+        tab.sees("404", "small.bad")
