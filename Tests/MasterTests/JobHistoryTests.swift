@@ -128,6 +128,41 @@ import Vocabulary
         #expect(entries(facts).map(line) == ["10 waiting 1", "9 skipped 2"])
     }
 
+    @Test func `waits for an upstream job that no node has claimed`() {
+        var facts = facts(handled: 7)
+        facts.common.chainRoot = ("extract", false)
+        facts.common.job.spec.flow.after = ["extract": .succeeded]
+        #expect(entries(facts).map(line) == ["10 waiting 3"])
+        #expect(entries(facts).first?.reasonText?.hasPrefix("waiting for extract") == true)
+    }
+
+    @Test func `reports unrecorded times as missed unless they may have been pruned`() {
+        var facts = facts()
+        facts.common.job.spec.keep.age = .seconds(4)
+        #expect(
+            JobHistory(facts, from: HistoryCursor(at(10)), limit: 50).unrecordedTimes == [at(10)]
+        )
+        facts.newerRuns[at(10)] = 0
+        #expect(entries(facts).map(line) == ["10 missed 4"])
+    }
+
+    @Test(arguments: [false, true])
+    func `has a planned pause once it has begun`(isEditedMeanwhile: Bool) {
+        var facts = facts()
+        let pause = Pause(reason: "disk", since: at(3), until: at(6))
+        let future = Pause(reason: "move", since: at(30), until: at(60))
+        var version = JobVersionView()
+        (version.head.version, version.head.updated) = (1, at(0))
+        version.plannedPauses = [pause.encoded, future.encoded]
+        facts.versions = [version]
+        (version.head.version, version.head.updated) = (2, at(4))
+        (version.pause, version.plannedPauses) = (pause.activated.encoded, nil)
+        if isEditedMeanwhile { facts.versions.insert(version, at: 0) }
+        let found = entries(facts).filter { $0.kind != .edit }
+        #expect(found.map(\.kind.text) == ["resume", "pause"])
+        #expect(found.last?.at == at(3) && found.last?.reasonText == "disk")
+    }
+
     @Test(arguments: [1, 2, 3, 50], [Int64?.none, 4])
     func `has every entry once, however it is paged`(limit: Int, readFrom: Int64?) {
         var all = facts(handled: 8)

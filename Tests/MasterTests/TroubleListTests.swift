@@ -264,6 +264,8 @@ import Vocabulary
             let topic = Incident.Topic(.channelTrouble, "ops", in: "default")
             try await store(Incident(topic, since: .epoch, reason: reason), desk)
             #expect(await desk.done("channel list").errors.contains(reason))
+            let items = try await desk.yard.ask("GET", "/v1/attention").document.items("items")
+            #expect(items.compactMap { $0["channel"]?.string } == ["ops"])
             for command in ["status", "doctor"] {
                 #expect(await desk.rota(command).output.contains(reason), "\(command)")
             }

@@ -43,7 +43,7 @@ package struct HistoryFacts: Sendable {
     package var runs: [Instant: [RunRecord]] = [:]
     package var skips: [SkipRange] = []
     package var steps: [Instant: FlowStep] = [:]
-    /// The scheduled times that the chain's first job has begun.
+    /// The scheduled times that the chain's first job has begun or is waiting to start.
     package var chainTimes: Set<Instant> = []
     /// For a downstream job, the skips of the chain's first job.
     package var chainSkips: [SkipRange] = []
@@ -52,6 +52,8 @@ package struct HistoryFacts: Sendable {
     /// The maintenance windows that will catch up paused times.
     package var windows: [Instant: String] = [:]
     package var podWaits: [Instant: Reason] = [:]
+    /// The number of runs after each of ``JobHistory/unrecordedTimes``.
+    package var newerRuns: [Instant: Int] = [:]
     /// The oldest time for which every record was read; `nil` if there are no older records.
     package private(set) var completeFrom: Instant?
 
@@ -70,6 +72,11 @@ package struct HistoryFacts: Sendable {
         chainTimes.union(runs.keys).union(common.waiting.map(\.key.scheduledTime))
     }
 
+    /// The time up to which records may have been pruned because of their age.
+    var expiredThrough: Instant {
+        common.now - min(common.job.spec.keep.age, StoreRetention().skips)
+    }
+
     /// The facts from which `rota why` would explain `time`.
     func facts(at time: Instant) -> WhyFacts {
         var facts = common
@@ -81,7 +88,9 @@ package struct HistoryFacts: Sendable {
         facts.skip = skips.filter { $0.covers(time) }.min { $0.through < $1.through }
         if facts.skip?.reason == .overlap { facts.findOverlappingRun(among: runs.values.joined()) }
         (facts.step, facts.window, facts.podWait) = (steps[time], windows[time], podWaits[time])
-        facts.chainRoot?.hasBegun = chainTimes.contains(time)
+        let isExpected = chainTimes.contains(time) || facts.isUnclaimed(after: common.cursor)
+        facts.chainRoot?.isExpected = isExpected
+        facts.newerRuns = newerRuns[time]
         return facts
     }
 }

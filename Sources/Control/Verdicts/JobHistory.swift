@@ -16,6 +16,8 @@ package struct JobHistory: Sendable {
     package private(set) var next: HistoryCursor?
     /// The times of the entries that a pause kept from running.
     package private(set) var pausedTimes: [Instant] = []
+    /// The newest time of each recent period without records, which was either pruned or missed.
+    package private(set) var unrecordedTimes: [Instant] = []
     private var lastCause: [String]?
 
     /// Builds the page of at most `limit` entries below `start`.
@@ -46,6 +48,9 @@ package struct JobHistory: Sendable {
             } else {
                 let bound = single.contains(time) ? nil : bounds.filter { $0 < time }.max()
                 position = HistoryCursor(bound ?? time - Self.tick)
+                if facts.newerRuns[time] != nil {
+                    position = max(position, HistoryCursor(facts.expiredThrough))
+                }
                 addTimes(after: position.time, through: time, facts)
             }
         }
@@ -57,6 +62,9 @@ package struct JobHistory: Sendable {
         let facts = all.facts(at: time)
         guard !all.isPrunedFromChain(facts), let summary = TimeSummary(facts) else {
             lastCause = nil
+            if facts.chainRoot == nil, facts.dueStatus == .due, time > all.expiredThrough {
+                unrecordedTimes.append(time)
+            }
             return
         }
         var entry = summary.entry
@@ -113,29 +121,61 @@ extension HistoryFacts {
         var found: [Change] = []
         for (index, version) in versions.enumerated() where !version.isDeleted {
             let (head, older) = (version.head, versions.dropFirst(index + 1).first)
-            let pause = version.pause.map(Pause.init(lenient:))
-            let former = older?.pause.map(Pause.init(lenient:))
-            func add(_ kind: HistoryEntryView.Kind, order: Int64, expiry: Instant? = nil) {
+            // The rank depends only on the version, so that it is the same for every page.
+            func add(
+                _ kind: HistoryEntryView.Kind,
+                _ order: Int,
+                at time: Instant,
+                _ text: String = ""
+            ) {
                 var entry = HistoryEntryView()
-                (entry.kind, entry.at) = (OpenEnum(kind), expiry ?? head.updated)
-                if expiry == nil { (entry.author, entry.version) = (head.author, head.version) }
+                (entry.kind, entry.at) = (OpenEnum(kind), time)
+                if order <= 2 { (entry.author, entry.version) = (head.author, head.version) }
                 if kind == .edit { entry.edits = version.diff }
-                if kind == .pause, let text = pause?.summary, !text.isEmpty {
-                    (entry.reasonText, entry.reason) = (text, .relaying(text))
-                }
-                found.append((HistoryCursor(entry.at, rank: head.version * 3 + order), entry))
+                if !text.isEmpty { (entry.reasonText, entry.reason) = (text, .relaying(text)) }
+                // A planned pause begins and ends before a run that is due at the same time.
+                let place = order > 3 ? time - .milliseconds(1) : time
+                found.append((HistoryCursor(place, rank: head.version * 100 + Int64(order)), entry))
             }
-            let pauses = pause != former && pause?.end ?? .startOfTime >= head.updated
-            let resumes = pause == nil && former?.end ?? .startOfTime >= head.updated
+            let present = version.pauses(at: head.updated)
+            let former = older?.pauses(at: head.updated).flatMap(\.parts) ?? []
+            let added = present.first { !$0.parts.allSatisfy(former.contains) }
+            let resumes = present.isEmpty && !former.isEmpty
             let isEdited =
                 version.spec?.value != older?.spec?.value || head.name != older?.head.name
-            if isEdited || !(pauses || resumes) { add(.edit, order: 1) }
-            if pauses || resumes { add(pauses ? .pause : .resume, order: 2) }
+            if isEdited || added == nil && !resumes { add(.edit, 1, at: head.updated) }
+            if let added { add(.pause, 2, at: head.updated, added.summary) }
+            if resumes { add(.resume, 2, at: head.updated) }
+
             let replaced = index == 0 ? common.now : versions[index - 1].head.updated
-            if let end = pause?.until, head.updated <= end, end < replaced {
-                add(.resume, order: 3, expiry: end)
+            var ends: Set<Instant> = []
+            func isResumed(after end: Instant) -> Bool {
+                head.updated <= end && end < replaced && ends.insert(end).inserted
+                    && version.pauses(at: end + .milliseconds(1)).isEmpty
+            }
+            if let end = version.pause.map(Pause.init(lenient:))?.until, isResumed(after: end) {
+                add(.resume, 3, at: end)
+            }
+            for (number, pause) in zip(2..., version.planned) where pause.since <= replaced {
+                if pause.since > head.updated {
+                    add(.pause, number * 2, at: pause.since, pause.summary)
+                }
+                if isResumed(after: pause.activated.end) {
+                    add(.resume, number * 2 + 1, at: pause.end)
+                }
             }
         }
         return found.sorted { $0.position > $1.position }
+    }
+}
+
+extension JobVersionView {
+    fileprivate var planned: [Pause] { (plannedPauses?.array ?? []).map(Pause.init(lenient:)) }
+
+    /// The pauses that this version has in force at `time`.
+    fileprivate func pauses(at time: Instant) -> [Pause] {
+        let present = pause.map { [Pause(lenient: $0)] } ?? []
+        let begun = planned.filter { $0.since <= time }.map(\.activated)
+        return (present + begun).filter { time <= $0.end }
     }
 }

@@ -92,8 +92,8 @@ package struct WhyFacts: Sendable {
     package var liveSessions: Set<SessionID> = []
     /// The tenant's current run quotas, with their usage.
     package var quotas: [Reason] = []
-    /// For a downstream job, its chain's first job and whether that has begun this scheduled time.
-    package var chainRoot: (name: String, hasBegun: Bool)?
+    /// For a downstream job, its chain's first job, and whether that ran or will run this time.
+    package var chainRoot: (name: String, isExpected: Bool)?
     /// The job's progress in its chain for this scheduled time.
     package var step: FlowStep?
     /// The reason why the open run's Pod is waiting.
@@ -110,6 +110,11 @@ package struct WhyFacts: Sendable {
 }
 
 extension WhyFacts {
+    /// Whether a job that has handled its times up to `cursor` has yet to claim this one.
+    package func isUnclaimed(after cursor: Instant?) -> Bool {
+        dueStatus == .due && !effective.isPaused && at > cursor ?? .startOfTime
+    }
+
     /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.
     package mutating func findOverlappingRun(among runs: some Sequence<RunRecord>) {
         let (time, isPooled) = (at, job.spec.flow.pool != nil)

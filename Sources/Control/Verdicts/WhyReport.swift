@@ -211,11 +211,11 @@ package struct WhyReport: Equatable, Sendable {
         guard let first = facts.chainRoot,
             facts.step != nil
                 || facts.createdAt < facts.at && facts.at <= facts.now
-                    && (first.hasBegun || facts.dueStatus == .due)
+                    && (first.isExpected || facts.dueStatus == .due)
         else { return false }
         if facts.step?.isFinished == true {
             explainPruned(facts)
-        } else if first.hasBegun || facts.step != nil {
+        } else if first.isExpected || facts.step != nil {
             verdict = .waiting
             add(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil))
             if facts.updatedAt > facts.at {

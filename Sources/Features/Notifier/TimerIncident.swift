@@ -15,6 +15,8 @@ package import Vocabulary
 package struct TimerIncident: Equatable, Sendable {
     package let reason: Reason
     package let since: Instant
+    /// The last run of the failed timer that `reason` describes.
+    package let failedRun: RunID?
     /// The codes of the individual reasons combined in `reason`.
     let causes: [String]
 
@@ -81,6 +83,7 @@ package struct TimerIncident: Equatable, Sendable {
             (reasons + [refusal].compactMap(\.self)).map(\.code)
             + (failure.map { [$0.exit?.description ?? $0.ending.reason?.code ?? $0.state.rawValue] }
                 ?? [])
+        failedRun = refusal == nil ? failure?.run : nil
         since = found.first { $0.reason != nil }?.since ?? now
     }
 }

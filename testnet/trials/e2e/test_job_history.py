@@ -82,6 +82,8 @@ def test_more_shards_than_one_read_returns_are_one_entry(cluster: Cluster) -> No
     cluster.ask("POST", "jobs/wide/runs")
     eventually(lambda: times(cluster, "wide", "succeeded"))
     assert [entry["run_count"] for entry in checked(cluster, "wide")] == [60, 0]
+    (entry,) = times(cluster, "wide", "succeeded")
+    assert [run["parts"]["state"] for run in entry["runs"] if run["id"] == entry["run"]] == ["succeeded"]
 
 
 def test_backfills_are_in_the_order_of_their_times_after_a_rename(cluster: Cluster) -> None:
@@ -91,3 +93,51 @@ def test_backfills_are_in_the_order_of_their_times_after_a_rename(cluster: Clust
         eventually(lambda: len(times(cluster, "yearly", "succeeded")) == count)
     cluster.ask("POST", "jobs/yearly:rename", {"name": "annual"})
     assert [entry.get("version", entry["at"][:4]) for entry in checked(cluster, "annual")] == [2, 1, "2021", "2020", "2019"]
+
+
+@pytest.mark.parametrize(
+    "first, spec, outcome",
+    [
+        ("unclaimed", {"shell": "true", "where": {"tags": {"gpu": "yes"}}}, "waiting"),
+        ("busy", {"shell": "sleep 600"}, "running"),
+        ("gate", {"approval": {}}, "running"),
+    ],
+)
+def test_a_follower_waits_for_its_upstream_job(cluster: Cluster, first: str, spec: Entry, outcome: str) -> None:
+    cluster.add({first: spec, f"{first}-next": {"after": first, "shell": "true"}})
+    cluster.ask("POST", f"jobs/{first}/runs")
+    eventually(lambda: times(cluster, first, outcome))
+    (entry,) = [entry for entry in checked(cluster, f"{first}-next") if entry["kind"] == "time"]
+    assert entry["outcome"] == "waiting" and f"waiting for {first}" in entry["reason"]
+
+
+def test_a_waiting_start_names_the_full_pool_or_the_absent_worker(cluster: Cluster) -> None:
+    cluster.ask("POST", "apply", {"items": [{"kind": "pool", "name": "db", "spec": {"limit": 1}}]})
+    pooled = {"pool": "db", "shell": "sleep 600"}
+    cluster.add({"holder": pooled, "queued": pooled, "bill": {"worker": {"app": "billing", "handler": "bill"}}})
+    cluster.ask("POST", "jobs/holder/runs")
+    eventually(lambda: times(cluster, "holder", "running"))
+    for job, cause in ("queued", "the pool db"), ("bill", "a worker of billing"):
+        cluster.ask("POST", f"jobs/{job}/runs")
+        eventually(lambda: any(cause in entry["reason"] for entry in times(cluster, job, "waiting")))
+
+
+def test_other_tenants_and_apps_cannot_read_it(cluster: Cluster) -> None:
+    cluster.add({"private": {"shell": "true"}})
+    cluster.rota("tenant", "set", "other")
+    reader = cluster.ask("POST", "tokens", {"name": "reader", "role": "reader"}, tenant="other")["token"]
+    worker = cluster.ask("POST", "tokens", {"name": "shop", "role": "worker", "app": "shop"})["token"]
+    for path in "jobs/private/history", "attention?job=private":
+        cluster.ask("GET", path)
+        for token, tenant in (reader, "other"), (reader, "default"), (worker, "default"):
+            headers = {"Authorization": f"Bearer {token}"}
+            answer = cluster.session.get(f"{cluster.url}/v1/{path}", params={"tenant": tenant}, headers=headers)
+            assert answer.status_code in (403, 404), (path, tenant, answer.text)
+
+
+def test_failed_timers_show_a_run_and_its_last_line(cluster: Cluster) -> None:
+    cluster.add({"remind": {"timers": {}, "shell": "echo no address; exit 3"}})
+    cluster.ask("POST", "jobs/remind/timers:batch", {"items": [{"key": "a", "in": "0s"}]})
+    (problem,) = eventually(lambda: [item for item in cluster.ask("GET", "attention", job="remind")["items"] if item.get("said")])
+    assert (problem["kind"], problem["said"]) == ("timers", "no address")
+    assert cluster.ask("GET", f"runs/{problem['run']}")["state"] == "failed"

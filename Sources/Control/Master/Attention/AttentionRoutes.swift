@@ -45,9 +45,10 @@ struct AttentionRoutes: RouteGroup {
         from incidents: CurrentIncidents
     ) async throws(Problem) -> [AttentionView] {
         var failures: [Int: RunRecord] = [:]
-        for (index, item) in items.enumerated() where item.kind == OpenEnum(.failing) {
+        for (index, item) in items.enumerated() where item.kind == .failing || item.kind == .timers
+        {
             guard let id = item.run else { continue }
-            failures[index] = try await master.withStore { try await $0.run(id) }
+            failures[index] = try await master.withStore { try await $0.anyRun(id) }
         }
         let first = failures.sorted { $0.key < $1.key }.prefix(Self.detailLimit).map(\.value)
         let lines = await master.logs.lastLines(of: first)
@@ -57,8 +58,9 @@ struct AttentionRoutes: RouteGroup {
         var items = items
         var failureKeys: [String: String] = [:]
         for (index, run) in failures {
-            items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }
             items[index].lastLine = .some(lines[run.id])
+            guard items[index].kind == .failing else { continue }
+            items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }
             items[index].lastRun = RunView(run)
             guard let id = items[index].incident else { continue }
             failureKeys[id] = CommonCause.key(

@@ -93,12 +93,13 @@ struct CurrentIncidents {
             )
         }
         return incidents.map { key, incident in
-            let view = AttentionView(
+            var view = AttentionView(
                 .timers,
                 job: key.name,
                 incident.reason,
                 hint: "rota timer list \(key.name)"
             )
+            view.run = incident.failedRun
             return Entry(.init(.timers, of: key), view, since: incident.since)
         }
     }
@@ -364,6 +365,7 @@ extension CurrentIncidents.Entry {
         let topic = incident.topic
         view.tenant = topic.kind.subject == .member ? nil : topic.tenant
         view.incident = incident.id
+        view.channel = topic.kind.subject == .channel ? topic.subject : nil
         view.incidentKinds = kinds.map { OpenEnum($0) }
         view.silence = silence.map(SilenceView.init)
         view.isUnstable = incident.isUnstable

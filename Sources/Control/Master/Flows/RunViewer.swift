@@ -51,11 +51,8 @@ struct RunViewer {
             for (key, kept) in zip(keys, try await store.steps(of: keys)) {
                 let step = kept == nil ? try await store.shardedStep(of: key) : kept
                 guard let step, step.shards.count > 0 else { continue }
-                var shards = RunView.Parts()
-                shards.counts = GraphView.Parts(step.shards)
-                shards.state = OpenEnum(step.isFinished ? step.state : .open)
-                shards.failedRun = try await store.failedPart(of: step, key)?.id
-                found[key] = shards
+                let failed = try await store.failedPart(of: step, key)
+                found[key] = RunView.Parts(step, failedRun: failed?.id)
             }
             return found
         }
@@ -96,4 +93,14 @@ extension GraphView.Parts {
 extension RunKey {
     /// The key of the first attempt at the same scheduled time, without a shard.
     var unsharded: Self { Self(job: job, scheduledTime: scheduledTime) }
+}
+
+extension RunView.Parts {
+    /// Summarizes the shards of `step`.
+    init(_ step: FlowStep, failedRun: RunID?) {
+        self.init()
+        counts = GraphView.Parts(step.shards)
+        state = OpenEnum(step.isFinished ? step.state : .open)
+        self.failedRun = failedRun
+    }
 }

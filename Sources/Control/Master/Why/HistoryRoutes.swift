@@ -52,8 +52,29 @@ struct HistoryRoutes: RouteGroup {
                 facts.timeline.span(at: time)?.period.isPaused == true ? first.record : record
             facts.windows[time] = try await operations.windows.window(catchingUp: time, of: held)
         }
-        if !facts.windows.isEmpty { history = JobHistory(facts, from: start, limit: limit) }
+        try await countRuns(of: record.uid, after: history.unrecordedTimes, to: &facts)
+        if !facts.windows.isEmpty || !facts.newerRuns.isEmpty {
+            history = JobHistory(facts, from: start, limit: limit)
+        }
         return await view(of: history, facts)
+    }
+
+    /// Counts the runs after each of `times`, newest first, until pruning explains the rest.
+    private func countRuns(
+        of job: UID,
+        after times: [Instant],
+        to facts: inout HistoryFacts
+    ) async throws(Problem) {
+        let kept = facts.common.job.spec.keep.runs
+        for (index, time) in times.enumerated() {
+            guard index < Self.readLimit else {
+                return facts.markUnread(before: time + .milliseconds(1))
+            }
+            guard let count = try await why.newerRuns(job, than: time, kept), count < kept else {
+                return
+            }
+            facts.newerRuns[time] = count
+        }
     }
 
     private func start(of query: HistoryQuery) throws(Problem) -> HistoryCursor {
@@ -78,13 +99,13 @@ struct HistoryRoutes: RouteGroup {
         common.waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
         common.placement = Placement(of: record, job, among: master.members)
         if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
-        let unclaimed = common.cursor.flatMap(timeline.next(after:)) ?? .endOfTime
+        let unclaimed = timeline.next(after: common.cursor ?? first.record.createdAt) ?? .endOfTime
         if !common.waiting.isEmpty || unclaimed <= now {
             var finder = BlockerFinder(master)
             common.blocker = try await finder.blocker(of: record.key)
         }
         var facts = HistoryFacts(common, along: timeline)
-        facts.chainTimes = Set(try await why.stepTimes(of: first.record, first.job))
+        facts.chainTimes = Set(try await why.chainTimes(of: job, first: first))
         return facts
     }
 
@@ -196,7 +217,7 @@ struct HistoryRoutes: RouteGroup {
         }
     }
 
-    /// The page, with open approvals and the last log lines of the newest failures.
+    /// The page, with shard counts, open approvals and the last log lines of the newest failures.
     private func view(of history: JobHistory, _ facts: HistoryFacts) async -> JobHistoryView {
         let deciding = history.entries.map { entry in
             facts.runs[entry.at]?.first { $0.id == entry.run }
@@ -208,6 +229,10 @@ struct HistoryRoutes: RouteGroup {
         for (var entry, run) in zip(history.entries, deciding) {
             if let run, let index = entry.runs.firstIndex(where: { $0.id == run.id }) {
                 entry.runs[index].lastLine = lines[run.id]
+                if run.cause.isShard, let step = facts.steps[entry.at], step.shards.count > 0 {
+                    let failed = RunState.failures.contains(run.state) ? run.id : nil
+                    entry.runs[index].shards = RunView.Parts(step, failedRun: failed)
+                }
                 if run.state.isOpen {
                     entry.runs[index].approval = RunView.Approval(run, of: facts.common.job.spec)
                 }

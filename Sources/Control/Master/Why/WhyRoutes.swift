@@ -27,7 +27,9 @@ struct WhyRoutes: RouteGroup {
         let (record, job) = try await find(request.path, in: request.tenant)
         let now = master.clock.now
         let first = try await firstJob(of: record, job)
-        let steps = try await stepTimes(of: first.record, first.job)
+        let root = first.record.uid
+        let cursor = try await master.withStore { try await $0.cursors(of: [root])[root] }
+        let steps = try await chainTimes(of: job, first: first)
 
         let timeline = try await timeline(of: first.record, first.job)
         let waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
@@ -70,7 +72,8 @@ struct WhyRoutes: RouteGroup {
             facts.window = try await operations.windows.window(catchingUp: facts.at, of: held)
         }
         if job.spec.isFollower {
-            facts.chainRoot = (first.record.key.name, steps.contains(question.at))
+            let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
+            facts.chainRoot = (first.record.key.name, isExpected)
         }
         try await addChainAndPoolState(of: record, to: &facts)
         try await addQuotas(request.call, to: &facts)
@@ -138,12 +141,22 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The scheduled times with stored progress, for a job in a chain or pool, or with shards.
-    func stepTimes(
-        of record: ObjectRecord,
-        _ job: Job
+    ///
+    /// For a downstream job, they include the first job's pending starts and open runs.
+    func chainTimes(
+        of job: Job,
+        first: (record: ObjectRecord, job: Job)
     ) async throws(Problem) -> [Instant] {
-        guard JobFlow(job) != nil else { return [] }
-        return try await master.withStore { try await $0.stepInstants(of: record.uid) }
+        guard JobFlow(first.job) != nil else { return [] }
+        let (root, now) = (first.record.uid, master.clock.now)
+        var keys: [RunKey] = []
+        if job.spec.isFollower {
+            keys = try await master.withStore { try await $0.waitingTriggers(of: root) }.map(\.key)
+            let open = RunFilter.matching(job: root, states: [.open], limit: Self.countLimit)
+            keys += try await master.runs(open).map(\.key)
+        }
+        let steps = try await master.withStore { try await $0.stepInstants(of: root) }
+        return Set(steps + keys.map(\.scheduledTime).filter { $0 <= now }).sorted()
     }
 
     /// Why the Pod of an open run has not started, if it has not.
@@ -262,7 +275,7 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
-    private func newerRuns(
+    func newerRuns(
         _ job: UID,
         than time: Instant,
         _ kept: Int

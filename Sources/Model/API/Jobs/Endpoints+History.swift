@@ -14,12 +14,10 @@ extension Endpoints {
 package struct HistoryQuery: PayloadStruct {
     package var page = PageQuery()
     package var to: Instant?
-    package var wording = LanguageQuery()
 
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
-        [.optional("to", \.to, "The newest scheduled time to include.")],
-        .fields(of: \.wording)
+        [.optional("to", \.to, "The newest scheduled time to include.")]
     )
 }
 

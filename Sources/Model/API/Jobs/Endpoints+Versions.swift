@@ -40,6 +40,7 @@ package struct JobVersionView: PayloadStruct {
     package var spec: SpecTree<JobSpec>?
     /// The pause exactly as stored, possibly by another release.
     package var pause: Value?
+    package var plannedPauses: Value?
     package var isDeleted = false
     package var diff: [String] = []
 
@@ -52,6 +53,12 @@ package struct JobVersionView: PayloadStruct {
                 \.pause,
                 "The job's pause in this version.",
                 format: Pause.format.raw
+            ),
+            .optional(
+                "planned_pauses",
+                \.plannedPauses,
+                "The pauses that were planned in this version.",
+                format: Format<[Pause]>.list(of: Pause.format, count: Job.plannedPauseLimit).raw
             ),
             .defaulted("deleted", \.isDeleted, "True if this edit deleted the job.", as: true),
             .diff(\.diff),
