@@ -85,6 +85,16 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
+    @Test func `is to a success that thousands of failures have followed`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("job", "a", plain)
+            let good = try await desk.runs(1, of: "a", ending: .succeeded)[0]
+            for _ in 0..<25 { try await desk.runs(200, of: "a", ending: .failed) }
+            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
+            #expect(try await desk.get("runs/\(bad)/diff")["other"]?["id"] == .string(good))
+        }
+    }
+
     @Test func `shows nothing of another app, and no other tenant's secret`() async throws {
         try await Desk.with { desk in
             try await desk.save("secret", "db", ["value": "our-value"])

@@ -105,19 +105,17 @@ struct RunDiffRoutes: RouteGroup {
     }
 
     /// The last earlier run that really ran and succeeded, from the same shard if possible.
-    ///
-    /// Reads at most 5,000 runs. No store has an index of successes, so a filter by state would
-    /// scan the whole history of a job that always fails.
     private func lastSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
         guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
         var filter = RunFilter()
         filter.job = run.key.job
+        filter.states = [.succeeded]
         filter.before = run.id
         var other: RunRecord?
-        for limit in [20, 180, 800, 1_000, 1_000, 1_000, 1_000] {
+        for limit in [20, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)
-            let real = runs.filter { $0.state == .succeeded && !$0.values.isMarkedOutcome }
+            let real = runs.filter { !$0.values.isMarkedOutcome }
             if let same = real.first(where: run.isSameShard) { return same }
             other = other ?? real.first { $0.key.scheduledTime != run.key.scheduledTime }
             guard runs.count == limit else { break }
