@@ -95,7 +95,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test func `shows nothing of another app, and no other tenant's secret`() async throws {
+    @Test func `shows only the runs and secrets that the caller may list`() async throws {
         try await Desk.with { desk in
             try await desk.save("secret", "db", ["value": "our-value"])
             try await desk.save("job", "bill/a", plain.with(["secrets": ["DB": "secret:db"]]))
@@ -106,6 +106,8 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             try await desk.yard.make("a", tenant: "shop")
             try await desk.save("secret", "db", ["value": "their-value"], in: "shop")
             #expect(try await desk.get("runs/\(own)/diff") == before)
+            try await desk.save("secret", "db", ["value": "our-new-value"])
+            #expect(try await desk.get("runs/\(own)/diff").column("name", of: "secrets") == ["db"])
             let token = await desk.done("token add app --app bill --role reader").output.trimmed
             try await desk.catchUp()
             for (path, status) in [
@@ -118,6 +120,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                     token: String(token)
                 )
                 #expect(response.status == status)
+                if status == 200 { #expect(response.document["secrets"] == []) }
             }
         }
     }

@@ -39,7 +39,11 @@ struct RunDiffRoutes: RouteGroup {
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
         async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
-        var view = try await operations.jobs.definitionChanges(from: other, to: run)
+        var view = try await operations.jobs.definitionChanges(
+            from: other,
+            to: run,
+            as: caller(request)
+        )
         view.run = run.id
         try await addValues(from: other, to: run, in: &view)
         view.hasAllLines = false

@@ -9,11 +9,13 @@ extension JobService {
     /// The differences in the spec and the stored secrets of two runs of one job.
     ///
     /// A version that is no longer retained has a `nil` number, and `edits` is then empty.
+    /// Secrets are omitted for an app's token, which may not list them.
     ///
     /// - Complexity: At most one pass over the retained versions, and one read for each secret.
     package func definitionChanges(
         from old: RunRecord,
-        to new: RunRecord
+        to new: RunRecord,
+        as caller: Caller
     ) async throws(Problem) -> RunDiffView {
         var history = VersionsBetween(old: old.revision, new: new.revision)
         let current = try await editor.current(new.name)
@@ -24,6 +26,7 @@ extension JobService {
             history.add(ObjectDocument.value(of: current))
         }
         var view = history.difference
+        guard caller.app == nil else { return view }
         let earlier = min(old.claimedAt, new.claimedAt)
         for name in history.after?.spec?.read().secrets.storedNames ?? [] {
             let key = Reference(.secret, name).key(in: new.name.tenant)
