@@ -113,6 +113,43 @@ import Testing
         #expect(starts.withLock(\.self) == 3)
     }
 
+    @Test func `have their builds compared, if they differ`() async throws {
+        let cluster = try await TestCluster(nodes: 1, term: "20s")
+        let url = try #require(cluster.members["n1"]?.http)
+        // The process remembers each app's highest build, so no other test uses this app.
+        let token = try await cluster.output(of: "token create --role worker --app ledger")
+        func changedBuilds() async throws -> [[String?]] {
+            let changes = try await cluster.document(of: "run diff close")["changes"]
+            return try #require(changes as? [[String: Any]])
+                .filter { $0["kind"] as? String == "build" }
+                .map { [$0["before"] as? String, $0["after"] as? String] }
+        }
+        func run() async throws {
+            try await cluster.output(of: "job run close --wait")
+            // This ends when the log is closed, and the build is stored before that.
+            try await cluster.output(of: "run logs close --follow")
+        }
+        for build in [416, 417] {
+            let worker = Worker("ledger", build: build) { On("close") { _ in }.due("@yearly") }
+            let nodes = Connection(url: url, token: token)
+            let working = Task { try await worker.run(at: nodes, grace: .zero, stoppingOn: []) }
+            defer { working.cancel() }
+            try await eventually("its job is there") {
+                try await cluster.items(of: "job list").count == 1
+            }
+            try await run()
+            if build == 417 {
+                try await eventually("both builds are shown") {
+                    try await changedBuilds() == [["416", "417"]]
+                }
+                try await run()
+                #expect(try await changedBuilds().isEmpty)
+            }
+            working.cancel()
+            _ = await working.result
+        }
+    }
+
     @Test func `in Python run the example, and leave on SIGTERM`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let (url, token) = try await connection(cluster, "n1")
