@@ -579,6 +579,7 @@ export default {
   Open: '打开',
   'Open file limit': '打开文件数上限',
   'Open the chain': '查看任务链',
+  'Open the run that this alert was about': '打开此告警所指的那次运行',
   Operator: '操作员',
   'Or iCalendar URL': '或其网址',
   Order: '排序',

@@ -3,6 +3,7 @@
 /** Fewer equal entries than this are not worth a click to unfold. */
 const LEAST_FOLDED = 3;
 const LEAST_DAYS = 2;
+const RECENT = 12;
 
 /**
  * Divides entries into rows. Consecutive entries with the same outcome and cause share a row.
@@ -28,4 +29,19 @@ export function historyRows(entries) {
 export function daysWithData(days) {
   const first = days.findIndex(day => day.runs > 0);
   return first < 0 || days.length - first < LEAST_DAYS ? [] : days.slice(first);
+}
+
+/**
+ * The newest failed run, if the job is still failing or fails now and then.
+ * @param {Pick<API.HistoryEntry, 'kind' | 'outcome' | 'run'>[]} entries Newest first.
+ */
+export function currentFailure(entries) {
+  const recent = entries.filter(({ kind, outcome }) => kind === 'edit' || outcome === 'failed' || outcome === 'succeeded');
+  const failures = recent.slice(0, RECENT).filter(({ outcome }) => outcome === 'failed');
+  if (!failures.length) return undefined;
+  const [newest, oldest] = [failures[0], failures[failures.length - 1]].map(entry => recent.indexOf(entry));
+  const hasSuccess = (/** @type {typeof entries} */ some) => some.some(({ outcome }) => outcome === 'succeeded');
+  const since = recent.slice(0, newest);
+  const isIntermittent = hasSuccess(recent.slice(newest, oldest)) && !since.some(({ kind }) => kind === 'edit');
+  return !hasSuccess(since) || isIntermittent ? failures[0].run : undefined;
 }

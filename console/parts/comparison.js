@@ -54,7 +54,7 @@ export function comparisonCard(diff) {
         : !lines.length && h('p.quiet', t`No difference was found in version, node or values.`),
       lines.length > 0 && h('div', h('small', t`First new lines in the log`), excerpt(diff.run, lines)),
     ],
-    link(time(other.claimed), 'run', other.id),
+    link([t`Succeeded`, ' ', time(other.claimed)], 'run', other.id),
   );
 }
 

@@ -15,6 +15,8 @@ import { causeText, icon, outcomeText, partsText, runTable, tone } from './state
 /** The most marks in the strip for one entry, which may stand for thousands of skipped times. */
 const MARKS_PER_ENTRY = 10;
 const MARKS = 60;
+const EDIT_LINES = 6;
+let stretchCount = 0;
 
 /**
  * The icon and the label of a scheduled time.
@@ -83,7 +85,9 @@ function changeRow(entry) {
   if (kind === 'pause') return row(entry, 'paused', t`Paused`, notes([by, reason && pauseText(reason)]));
   if (kind === 'resume') return row(entry, 'resumed', t`Resumed`, notes([by]));
   const title = version === 1 ? t`Job created` : t`Edited`;
-  return row(entry, 'edited', title, notes([by, t`version ${version}`]), h('code.edits', edits.join('\n')));
+  const lines = h('pre', edits.join('\n'));
+  const shown = edits.length > EDIT_LINES ? h('details', h('summary', t`Edits`), lines) : lines;
+  return row(entry, 'edited', title, notes([by, t`version ${version}`]), shown);
 }
 
 /**
@@ -111,7 +115,7 @@ function entryRow(job, entry) {
     count > 1 &&
       h(
         'details',
-        h('summary', run?.parts ? t`${count} runs of shards` : t`${count} attempts`),
+        h('summary', runs.some(({ cause }) => cause === 'part') ? t`${count} runs of shards` : t`${count} attempts`),
         runTable(runs, false),
         count > runs.length && link(t`All runs`, 'runs', '', { job, instant: at }),
       ),
@@ -121,21 +125,29 @@ function entryRow(job, entry) {
 /**
  * @param {string} job
  * @param {Entry[]} entries With the same outcome and cause.
+ * @param {string} key
  */
-function foldedRow(job, entries) {
+function foldedRow(job, entries, key) {
   const [newest] = entries;
   const [state, label] = lookOf(newest);
   const nodes = [...new Set(entries.flatMap(entry => decidingRun(entry)?.node ?? []))].sort();
   const where = nodes.length > 0 && nodes.length < 4 && t`on ${nodes.join(', ')}`;
   return h(
     'li.stretch',
+    { key },
     h(
       'details',
       h(
         'summary',
         time(newest.at),
         icon(state),
-        h('div', h('b', label), notes([countText(entries), where]), h('p', reasonText(newest))),
+        h(
+          'div',
+          h('b', label),
+          notes([countText(entries), where]),
+          h('p', sentence(newest.reason_coded ?? '')),
+          lastLine(decidingRun(newest)?.said),
+        ),
       ),
       h(
         'ol',
@@ -178,9 +190,25 @@ export function historyStrip(job, entries) {
 }
 
 /**
- * The rows of the list, newest first.
+ * Returns a renderer for the rows of the list, newest first.
  * @param {string} job
- * @param {Entry[]} entries
  */
-export const historyList = (job, entries) =>
-  historyRows(entries).map(group => (group.length > 1 ? foldedRow(job, group) : entryRow(job, group[0])));
+export function historyList(job) {
+  /**
+   * The key of each time's folded row. Both ends of a stretch move, and an unfolded one has to stay open.
+   * @type {Map<string, string>}
+   */
+  let keys = new Map();
+  return (/** @type {Entry[]} */ entries) => {
+    const former = keys;
+    keys = new Map();
+    const used = new Set();
+    return historyRows(entries).map(group => {
+      if (group.length === 1) return entryRow(job, group[0]);
+      const key = group.map(({ at }) => former.get(at)).find(old => old && !used.has(old)) ?? String(++stretchCount);
+      used.add(key);
+      for (const { at } of group) keys.set(at, key);
+      return foldedRow(job, group, key);
+    });
+  };
+}

@@ -146,7 +146,10 @@ export function timeline() {
       link(t`All runs`, 'runs'),
     );
   return (/** @type {Trouble[]} */ current) => {
-    const ofJobs = current.filter(({ job }) => job).sort((one, other) => one.job.localeCompare(other.job));
+    const ofJobs = current
+      .flatMap(trouble => trouble.jobs?.map(job => ({ ...trouble, job })) ?? trouble)
+      .filter(({ job }) => job)
+      .sort((one, other) => one.job.localeCompare(other.job));
     if (ofJobs.some(({ job }) => !troubles.has(job))) rows.reload();
     troubles = new Map(ofJobs.map(trouble => [trouble.job, trouble]));
     return card(

@@ -13,7 +13,7 @@ import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { languageOf, tokens } from '../logic/highlight.js';
-import { daysWithData, historyRows } from '../logic/history.js';
+import { currentFailure, daysWithData, historyRows } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -292,4 +292,11 @@ test('the tokens of a script add up to the script', () => {
     deepEqual(found.map(({ text }) => text).join(''), script);
     deepEqual(found.flatMap(({ kind }) => kind ?? []).join(' '), kinds);
   }
+});
+
+test('a failure is current until a success follows, or for as long as it recurs', () => {
+  const meanings = { f: { outcome: 'failed' }, s: { outcome: 'succeeded' }, r: { outcome: 'running' }, e: { kind: 'edit' } };
+  const cases = { ss: undefined, rfs: 1, efs: 1, sffs: undefined, sfsf: 1, sefsf: undefined };
+  for (const [letters, run] of Object.entries(cases))
+    deepEqual(currentFailure([...letters].map((letter, index) => ({ ...meanings[letter], run: index }))), run, letters);
 });

@@ -129,10 +129,14 @@ export function chain(name) {
   let repair;
   const { signal } = place.visit;
   let firstFailed = '';
+  /** @type {API.Graph['instant'] | undefined} */
+  let shownTime;
   const chosen = () => choice('step') || firstFailed || name;
   const state = new Live(
     async () => {
       const value = await loadChain(name);
+      if (value.graph.instant !== shownTime) firstFailed = '';
+      shownTime = value.graph.instant;
       firstFailed ||= failedSteps(value.graph)[0]?.name ?? '';
       const run = value.graph.items.find(step => step.name === chosen())?.run;
       // An unavailable log must not hide the chain.

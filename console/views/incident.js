@@ -6,17 +6,20 @@ import { Live } from '../core/live.js';
 import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { liveComparison } from '../parts/comparison.js';
-import { card, heading, jobLink, linkButton, loaded } from '../parts/elements.js';
+import { card, heading, link, linkButton, loaded } from '../parts/elements.js';
 import { troubleActions, troubleIcon, troubleStory } from '../parts/inbox.js';
 import { icon } from '../parts/states.js';
 import { excerpt, lastLines } from '../parts/tail.js';
+
+/** @param {string} job */
+const jobAtTime = job => link(job, 'job', job, { at: choice('at') });
 
 /** Shown for a closed incident. The URL names its job and run, so links to them still work. */
 const over = () => [
   h(
     '.verdict',
     icon('skipped'),
-    h('div', choice('job') && jobLink(choice('job')), h('h1', t`This incident is not open`)),
+    h('div', choice('job') && jobAtTime(choice('job')), h('h1', t`This incident is not open`)),
   ),
   h(
     '.row.actions',
@@ -51,9 +54,10 @@ export function incident(id) {
             h(
               '.verdict',
               troubleIcon(trouble),
-              h('h1', trouble.job ? jobLink(trouble.job) : trouble.name || t`Incident`),
+              h('h1', trouble.job ? jobAtTime(trouble.job) : trouble.name || t`Incident`),
             ),
             h('.card', troubleStory(trouble), troubleActions({ ...trouble, instant: choice('at') || trouble.instant })),
+            choice('run') && choice('run') !== run && link(t`Open the run that this alert was about`, 'run', choice('run')),
             comparison(run, { isNewest: true }),
             run &&
               card(

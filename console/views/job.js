@@ -15,6 +15,7 @@ import { changes, expanded } from '../editor/spec.js';
 import { pauseReasons } from '../logic/agenda.js';
 import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
+import { currentFailure } from '../logic/history.js';
 import { pauseButtons, remove, rename, start } from '../parts/actions.js';
 import { backfill, backfillCard } from '../parts/backfills.js';
 import { chainCard, failedStepBanner } from '../parts/chain.js';
@@ -41,9 +42,9 @@ import {
   warnings,
 } from '../parts/elements.js';
 import { historyList, historyStrip } from '../parts/history.js';
-import { troubleIcon, troubleRow } from '../parts/inbox.js';
+import { troubleRow } from '../parts/inbox.js';
 import { ask } from '../parts/overlays.js';
-import { icon, jobState, scheduleText, stateText } from '../parts/states.js';
+import { icon, jobState, scheduleText, stateText, wentWrong } from '../parts/states.js';
 import { answerButtons } from '../parts/steering.js';
 
 const shownVersions = 10;
@@ -140,11 +141,13 @@ function audienceLine({ items }) {
  */
 function introduction(job, [trouble], audience) {
   const { paused, planned_pauses: planned = [] } = job.status;
+  const state = jobState(job);
+  const mark = trouble && !wentWrong(state) ? icon('lost', t`Needs attention`) : icon(state, stateText(state));
   return [
     job.spec?.description && h('p', job.spec.description),
     h(
       '.row.summary',
-      h('span.line', trouble ? troubleIcon(trouble) : icon(jobState(job), stateText(jobState(job))), scheduleText(job)),
+      h('span.line', mark, scheduleText(job)),
       job.spec?.owner && h('span', t`Owned by ${job.spec.owner}`),
       audience && h('span', t`If it fails:`, ' ', audienceLine(audience)),
     ),
@@ -250,10 +253,11 @@ function durations(name) {
  */
 function historyCard(name, history) {
   const pages = pager(history);
+  const list = historyList(name);
   let isExpanded = false;
   /** @type {(job: Job, page: API.JobHistory) => Child} */
   const content = (job, { items }) => {
-    const rows = historyList(name, items);
+    const rows = list(items);
     const isCut = !isExpanded && rows.length > shownRows;
     const hasTimers = job.spec?.timers || job.spec?.hook;
     return [
@@ -262,14 +266,18 @@ function historyCard(name, history) {
         ? link(t`See Timers for this job's runs`, 'timers', name)
         : !job.status.last && !items.some(({ kind }) => kind === 'time') && h('p.quiet', t`Not run yet`),
       h('ol.history', isCut ? rows.slice(0, shownRows) : rows),
-      isCut ? h('.row.end', button(t`Show earlier`, () => (isExpanded = true))) : pages(),
+      h(
+        '.heading',
+        rows.length > shownRows && button(isCut ? t`Show earlier` : t`Show fewer`, () => (isExpanded = isCut)),
+        !isCut && pages(),
+      ),
     ];
   };
   return (/** @type {Job} */ job) =>
     card(
       t`History`,
       loaded(history, page => content(job, page)),
-      choice('at') && button(t`Show the newest`, () => narrow(history, { at: '' })),
+      choice('at') && link(t`Show the newest`, 'job', name),
       link(t`All runs`, 'runs', '', { job: name }),
     );
 }
@@ -302,8 +310,7 @@ export function job(name) {
   );
   const [chart, times, compared] = [durations(name), historyCard(name, history), liveComparison()];
   const troubles = () => attention.value?.items ?? [];
-  const recentFailure = () =>
-    history.value?.items.slice(0, shownRows).find(({ outcome }) => outcome === 'failed')?.run ?? troubles()[0]?.last?.id;
+  const recentFailure = () => currentFailure(history.value?.items ?? []) ?? troubles()[0]?.last?.id;
   const starts = (/** @type {API.Instants} */ { items, time_zone }) =>
     h(
       'ol.starts',

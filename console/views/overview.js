@@ -95,15 +95,15 @@ export function overview() {
     loaded(standing, value => {
       const { items, total = 0, elsewhere = {} } = value.troubles;
       const others = Object.entries(elsewhere);
-      const rows = [...inbox(items), ...others.map(tenantRow)];
+      const rows = inbox(items);
       const toggle = () => (isExpanded = !isExpanded);
       return [
         verdict(value, !feed.lostAt && !standing.problem),
         total + others.length > 0 &&
           card(
             t`Needs attention`,
-            h('ul.troubles', isExpanded ? rows : rows.slice(0, ROWS)),
-            rows.length > ROWS && button(isExpanded ? t`Show fewer` : t`Show all ${total + others.length}`, toggle),
+            h('ul.troubles', isExpanded ? rows : rows.slice(0, ROWS), others.map(tenantRow)),
+            rows.length > ROWS && button(isExpanded ? t`Show fewer` : t`Show all ${total}`, toggle),
             total > items.length &&
               (isExpanded || rows.length <= ROWS) &&
               button(t`${total - items.length} more`, showMore),

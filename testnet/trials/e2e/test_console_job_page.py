@@ -43,17 +43,18 @@ def test_a_link_leads_to_its_scheduled_time(tab: Tab, cluster: Cluster) -> None:
     (success,) = cluster.all("runs", job="ops/export", state="succeeded")
     tab.open(f"job/ops/export?at={success['instant']}")
     tab.sees("Succeeded", ".history [aria-current]")
-    tab.press("Show the newest")
+    tab.press("Show the newest", "link")
     tab.sees("Failed", ".history li")
 
 
 def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:
     failing = {f"many/{word}": {"shell": f"echo no {word}; exit 1"} for word in "disk route table host user key file port".split()}
-    cluster.add(failing | {"ops/tune": broken_jobs.JOBS["ops/train"]})
+    unplaced = {f"unplaced/{number}": {"shell": "true", "schedule": "@yearly", "where": {"tags": {"tpu": "yes"}}} for number in range(11)}
+    cluster.add(failing | unplaced | {"ops/tune": broken_jobs.JOBS["ops/train"]})
     for job in failing:
         showcase.finish(cluster, job)
     tab.page.reload()
-    for job in *failing, "ops/export", "ops/train", "ops/tune", "ops/remind":
+    for job in *failing, *unplaced, "ops/export", "ops/train", "ops/tune", "ops/remind":
         tab.sees(job, ".timeline")
     expect(tab.page.locator(".lane").first).to_be_in_viewport()
     row = tab.page.locator(".troubles > li", has_text="many/disk")

@@ -107,6 +107,8 @@ def test_hostile_and_long_texts(tab: Tab, cluster: Cluster) -> None:
     with Tab(tab.context.browser, cluster, user_agent=HOSTILE, viewport={"width": 390, "height": 860}) as phone:
         for address in addresses:
             phone.open(address)
+            for more in phone.page.get_by_role("button", name="Show all").all():
+                more.click()
             phone.sees(HOSTILE)
             phone.examine(f"{name_of(address)}-hostile")
     cluster.ask("DELETE", f"windows/{window}")

@@ -10,7 +10,7 @@ internal import Vocabulary
 /// `GET /v1/attention`.
 struct AttentionRoutes: RouteGroup {
     /// The number of failures for which the last log line is fetched.
-    private static let detailLimit = 20
+    private static let detailLimit = 100
 
     let master: MasterContext
 

@@ -353,7 +353,9 @@ extension CurrentIncidents {
                 hasMoreUnschedulable,
                 entry.ineligibility
             )
-            return AttentionView(.homeless, what, hint: "rota cluster status")
+            var summary = AttentionView(.homeless, what, hint: "rota cluster status")
+            summary.jobs = group.prefix(100).map(\.view.job)
+            return summary
         }
     }
 }

@@ -122,6 +122,7 @@ package struct AttentionView: PayloadStruct {
     package var approval: RunView.Approval?
     package var scheduledTime: Instant?
     package var causeKey: String?
+    package var jobs: [String] = []
     package var channel: String?
 
     package init() {}
@@ -224,6 +225,12 @@ package struct AttentionView: PayloadStruct {
             ),
             .optional("approval", \.approval, "The approval that the job is waiting for, if any."),
             .optional("instant", \.scheduledTime, "The scheduled time that the problem is about."),
+            .defaulted(
+                "jobs",
+                \.jobs,
+                "The first 100 of the jobs, if the problem stands for many that no node can run.",
+                as: ["backup"]
+            ),
             .optional("channel", \.channel, "The channel that fails, if any.", as: "ops"),
             .optional(
                 "cause_key",
