@@ -166,6 +166,14 @@ declare namespace API {
     not_run?: number;
     /** The approval that the job is waiting for, if any. */
     approval?: RunApproval;
+    /** The scheduled time that the problem is about. */
+    instant?: string;
+    /** The first 100 of the jobs, if the problem stands for many that no node can run. */
+    jobs?: Array<string>;
+    /** The channel that fails, if any. */
+    channel?: string;
+    /** An opaque key that problems with the same cause share; only in `/v1/attention`. */
+    cause_key?: string;
   }
   interface AttentionList {
     /** The problems; those of nodes and masters come first, and failed jobs last. */
@@ -747,12 +755,46 @@ declare namespace API {
     /** The job's state at each scheduled time; null if the store timed out. */
     states: Array<'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run' | null>;
   }
+  interface HistoryEntry {
+    /** What the entry is about. */
+    kind: 'time' | 'edit' | 'pause' | 'resume';
+    /** The entry's newest scheduled time, or the time of the change. */
+    at: string;
+    /** The oldest scheduled time, if the entry has several. */
+    first?: string;
+    /** The number of scheduled times; 0 for a change. */
+    count: number;
+    /** True if there may be more scheduled times than `count`. */
+    count_capped?: boolean;
+    /** The result after retries and over all shards. */
+    outcome?: 'succeeded' | 'failed' | 'running' | 'killed' | 'skipped' | 'missed' | 'waiting';
+    /** The delay of a late start. */
+    late_ms?: number;
+    /** The cause of the outcome, or the reason for the pause. */
+    reason?: string;
+    /** The message in `reason` as a machine-readable reason code with values, if available. */
+    reason_coded?: Reason;
+    /** Up to 10 attempts and shards, oldest first. */
+    runs: Array<Run>;
+    /** The number of runs, including those not listed. */
+    run_count: number;
+    /** The run in `runs` that decides the outcome. */
+    run?: string;
+    /** True if the previous entry on this page has the same outcome and cause. */
+    continues?: boolean;
+    /** Who made the change. */
+    by?: string;
+    /** The job's version after the change. */
+    version?: number;
+    /** What the edit changed. */
+    edits?: Array<string>;
+  }
   interface Hook {
     /** How the webhook request was handled: `accepted` starts the job, `repeated` is a duplicate, and `ignored` was filtered out. */
     result: 'accepted' | 'repeated' | 'ignored';
     /** The key of the timer that starts the job. */
     timer: string | null;
-    /** Why the request was ignored. */
+    /** Why the request starts nothing. */
     reason?: string;
   }
   interface ICalendar {
@@ -909,6 +951,12 @@ declare namespace API {
     /** For a shard: its number and the shard count. */
     shard?: string;
   }
+  interface JobHistory {
+    /** The entries, newest first; any page may be short. */
+    items: Array<HistoryEntry>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
   interface JobPageWithJobCount {
     /** The items on this page. */
     items: Array<Job>;
@@ -1003,6 +1051,8 @@ declare namespace API {
     spec?: JobSpec;
     /** The job's pause in this version. */
     pause?: { reason?: string; since: string; until?: string; parts?: Array<{ owner?: 'user' | 'client' | 'app' | 'code' | 'window'; name?: string; reason?: string; until?: string; catches_up?: boolean; }>; };
+    /** The pauses that were planned in this version. */
+    planned_pauses?: Array<{ reason?: string; since: string; until?: string; parts?: Array<{ owner?: 'user' | 'client' | 'app' | 'code' | 'window'; name?: string; reason?: string; until?: string; catches_up?: boolean; }>; }>;
     /** True if this edit deleted the job. */
     deleted?: boolean;
     /** The changes, one line per field. */
@@ -1699,12 +1749,20 @@ declare namespace API {
     otherwise: 'refuse' | 'approve' | 'skip';
   }
   interface RunDiff {
+    /** The run that is compared. */
+    run: string;
     /** The run used for comparison; null if there is none. */
     other: Run | null;
     /** The differences in the runs' inputs and results. */
     changes: Array<RunDiffChange>;
     /** The differences between the runs' job specs. */
     edits: Array<string>;
+    /** The retained edits between the runs, oldest first. */
+    edited: Array<RunDiffEdit>;
+    /** The job's secrets that changed since the earlier run. */
+    secrets: Array<RunDiffSecret>;
+    /** The first 10 lines of the task's output that the other run's log lacks. */
+    first_lines: Array<LogLine>;
     /** The last 50 lines of this run's log that the other run's log lacks; lines that differ only in numbers count as equal. */
     lines: Array<LogLine>;
     /** False if more log lines differ than `lines` shows, or a log was not read in full. */
@@ -1712,13 +1770,31 @@ declare namespace API {
   }
   interface RunDiffChange {
     /** The kind of value that differs. */
-    kind: 'version' | 'node' | 'parameter' | 'given' | 'result';
-    /** The name of the parameter or result that differs; empty if `kind` is `version` or `node`. */
+    kind: 'version' | 'node' | 'parameter' | 'given' | 'result' | 'build' | 'duration';
+    /** The name of the parameter or result that differs; empty for other kinds. */
     name: string;
     /** The value in the other run; null if unset or no longer known. */
     before: string | null;
     /** The value in this run; null if unset or no longer known. */
     after: string | null;
+  }
+  interface RunDiffEdit {
+    /** The job's version after the edit. */
+    version: number;
+    /** Who made the edit. */
+    author: string;
+    /** When the edit was made. */
+    at: string;
+  }
+  interface RunDiffSecret {
+    /** The secret's name. */
+    name: string;
+    /** The secret's current version. */
+    version: number;
+    /** When its value was last changed. */
+    at: string;
+    /** True if that was after both runs began, so they may have had the same value. */
+    after_both: boolean;
   }
   interface RunDoubt {
     /** Why the end of the run is unconfirmed. */
@@ -2094,7 +2170,7 @@ declare namespace API {
     run: string | null;
     /** Why the timer has failed or is being retried; timers with the same problem share it. */
     reason?: string;
-    /** Whether the failed timer may have run before a restore, so that a retry repeats it. */
+    /** Whether the failed timer may already have run before a restore or upgrade. */
     may_have_run?: boolean;
     /** The timer's outcome, or what it is waiting for. */
     verdict: string;
