@@ -86,9 +86,9 @@ import Vocabulary
         for expected in [1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
         try await timers.change(.retry)
-        timers.bench.advance(to: 1_350)
-        for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
-        #expect(try await timers.change(.move(.after(.zero))) == .moved)
+        for expected in [1, 1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
+        try await timers.change(.set(modified(timers.setting(9_000)) { $0.build = 2 }), "later")
+        #expect(try await timers.change(.move(.after(.zero)), "later") == .moved)
         #expect(try await failAttempt(on: 1) == 1)
     }
 
@@ -113,7 +113,7 @@ import Vocabulary
         if request == .retry {
             timers.bench.advance(to: 70)
             #expect(try await claim(on: 1) == 0)
-            #expect(try await timers.timer().failure?.label == "expired while waiting for build 2")
+            #expect(try await timers.timer().failure?.label == "expired; waits for build 2")
         }
         guard let request else {
             #expect(try await claim(on: 2) == 1)

@@ -1097,7 +1097,7 @@ export default {
   'dropped-incidents': '{jobs} 未结束的事件',
   'overdue-ping': '它的 Ping 没有到达，且没有成员记录这一点；需要有成员设置 compat: ping',
   'timer-retried': '定时器正在重试；最早的 {key} 自 {since} 起已到期[[：{why}]]',
-  'timers-need-build': '定时器正在等待设置它们的 build；最早的 {key} 需要 build {build} 或更新版本，自 {since} 起已到期。请部署该 build，或用 rota timer start {job} --reason "waits for build" 让较旧的 build 运行',
+  'timers-need-build': '定时器正在等待设置它们的 build；最早的 {key} 需要 build {build} 或更新版本，自 {since} 起已到期。请部署该 build、取消这些定时器，或用 rota timer start {job} --reason "waits for build" 让较旧的 build 运行',
   'timers-stranded': '定时器自 {since} 起已到期，但应用已不再声明其任务；请重新声明该任务，或取消这些定时器',
   'deliveries-refused': '签名有效的 Webhook 投递被拒绝（{count} 次），最近一次在 {at}：{why} 请让对方重新发送，然后用 rota incident ack {job} 清除此项',
   'deliveries-unverified': 'Webhook 投递未能通过验证（{count} 次），最近一次在 {at}：{why}',

@@ -171,7 +171,8 @@ extension TimerRecord {
     package func retryReason(in job: String) -> Reason {
         let since = firstDueTime ?? plan.due
         guard !waitsForOwnBuild else {
-            return Reasons.overdue.timersNeedBuild(id.key.text, plan.build, since, job)
+            let wait = Reasons.overdue.timersNeedBuild(id.key.text, plan.build, since, job)
+            return run?.ending.reason?.adding(note: wait) ?? wait
         }
         let last = attempts.last { !$0.state.isOpen }
         return Reasons.overdue.timerRetried(id.key.text, since, last?.ending.reason)

@@ -125,8 +125,7 @@ extension TimerRecord {
         retries = 0
         losses = 0
         firstDueTime = nil
-        // A timer that expired while it waited for its build would otherwise expire again.
-        buildFallback = state == .expired && buildFallback == .exhausted ? .released : .allowed
+        if plan.build > 0 { buildFallback = .released }
         enter(.waiting, at: now)
         return .retried
     }
@@ -139,7 +138,7 @@ extension TimerRecord {
             firstDueTime = nil
         }
         // Without this, a timer of a build that was withdrawn could only be cancelled.
-        if buildFallback == .exhausted, time <= now { buildFallback = .released }
+        if plan.build > 0, time <= now { buildFallback = .released }
         // A timer that is already due keeps its place in the queue.
         at = max(hasStarted ? time : plan.due, min(at, now))
         return .moved

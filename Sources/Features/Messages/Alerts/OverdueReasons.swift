@@ -85,8 +85,8 @@ package final class OverdueReasons: Catalogue {
         "timers-need-build",
         """
         timers are waiting for the build that set them; the oldest, {key}, needs build {build} or \
-        later and has been due since {since}. Deploy that build, or let an older one run them \
-        with rota timer start {job} --reason "waits for build"
+        later and has been due since {since}. Deploy that build, cancel them, or let an older \
+        build run them with rota timer start {job} --reason "waits for build"
         """
     )
     package let timersStranded = Sentence<Instant>(

@@ -12,7 +12,7 @@ package enum BuildFallback: String, Sendable {
     case used
     /// The timer waits for its own build: an older one cannot read it, or one attempt is left.
     case exhausted
-    /// A person has allowed an older build to make even the last attempt.
+    /// It was started or retried on request, so an older build may make even the last attempt.
     case released
 
     /// Whether the attempt in progress may be on an older build.

@@ -58,7 +58,7 @@ extension TimerRecord {
         switch state {
         case .done, .cancelled: return nil
         case .expired where buildFallback == .exhausted:
-            return TimerFailure("expired while waiting for build \(plan.build)")
+            return TimerFailure("expired; waits for build \(plan.build)")
         case .expired: return TimerFailure("expired")
         case .waiting, .running, .failed: break
         }
