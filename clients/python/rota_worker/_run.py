@@ -100,6 +100,7 @@ class Run:
         self._subtasks: set[object] = set()
         # The threads and calls in thread pools that the handler has started.
         self._threads: weakref.WeakSet[threading.Thread | Future[Any]] = weakref.WeakSet()
+        self._processes: list[int] = []
 
     @property
     def output(self) -> str:

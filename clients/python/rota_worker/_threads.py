@@ -16,7 +16,7 @@ THREAD_WAIT_SECONDS = 30
 IMPLICIT_DAEMON = cast(bool, 1)
 
 
-def _owner() -> Run | None:
+def owning_run() -> Run | None:
     """The run that the caller works for. A new thread does not inherit context variables."""
     return active_run() or getattr(threading.current_thread(), "_rota_run", None)
 
@@ -33,7 +33,7 @@ def track_threads() -> None:
     start, submit = threading.Thread.start, ThreadPoolExecutor.submit
 
     def start_tracked(thread: threading.Thread) -> None:
-        if not (run := _owner()) or _is_background(thread):
+        if not (run := owning_run()) or _is_background(thread):
             return start(thread)
         vars(thread)["_rota_run"] = run
         start(thread)
@@ -42,7 +42,7 @@ def track_threads() -> None:
 
     def submit_tracked(*args: Any, **kwargs: Any) -> Future[Any]:
         call: Future[Any] = submit(*args, **kwargs)
-        if run := _owner():
+        if run := owning_run():
             with run._lock:
                 run._threads.add(call)
         return call

@@ -19,6 +19,7 @@ from ._errors import Cancelled, Failed, Refused, Skip, UnreadablePayload
 from ._handlers import Handlers
 from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
+from ._processes import has_running_processes, track_processes
 from ._run import Run
 from ._subtasks import TASK_CLEANUP_SECONDS, cancel_tasks
 from ._threads import IMPLICIT_DAEMON, THREAD_WAIT_SECONDS, running_threads, track_threads
@@ -65,6 +66,7 @@ class WorkLoop:
         self, app: str, build: int, slots: int, handlers: Handlers, jobs: list[Object], nodes: Nodes, loop: asyncio.AbstractEventLoop | None
     ) -> None:
         track_threads()
+        track_processes()
         self.loop = loop
         self.over = threading.Event()
         self.failure: Exception | None = None
@@ -362,7 +364,7 @@ class WorkLoop:
             if end["state"] == "failed":
                 log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
         if end["state"] in ("failed", "cancelled"):
-            if not self._wait_for_remaining_work(run, is_returned=end is STOPPED):
+            if not self._wait_for_remaining_work(run, end):
                 return
             if end["state"] == "failed" and (threads := ", ".join(running_threads(run))):
                 end = end | {"why": f"{end['why'][:600]}; the handler has left threads running ({threads})"}
@@ -373,8 +375,9 @@ class WorkLoop:
                 self._changed.notify_all()
         self._news.set()
 
-    def _wait_for_remaining_work(self, run: Run, is_returned: bool) -> bool:
+    def _wait_for_remaining_work(self, run: Run, end: Object) -> bool:
         """Waits for what would overlap the next attempt, and returns False if the worker has ended meanwhile."""
+        is_returned = end is STOPPED
         if threads := running_threads(run):
             advice = "start a thread with daemon=True if it is meant to outlive the run"
             run.log(f"rota worker: this run stays open for the threads of its handler ({', '.join(threads)}); {advice}")
@@ -382,7 +385,7 @@ class WorkLoop:
         # A client that the handler has opened may have a thread that never ends, and must not hide a failure.
         give_up_at = clock() + THREAD_WAIT_SECONDS
         was_cancelled = is_returned or run.cancelled.is_set()
-        while (is_returned and run._subtasks) or running_threads(run):
+        while (is_returned and (run._subtasks or has_running_processes(run))) or running_threads(run):
             if not was_cancelled and (run._is_stopped or give_up_at < clock() and not run.cancelled.is_set()):
                 break
             if cancel_at < clock():
@@ -390,6 +393,9 @@ class WorkLoop:
                 cancel_tasks(run)
             if self.over.wait(0.01):
                 return False
+        if threads:
+            # Alerts quote the last line of the log, which should not be the notice above.
+            run.log(end["why"] if end["state"] == "failed" else "rota worker: the handler was cancelled, and its threads have ended")
         return True
 
     def _say(self, text: str) -> None:

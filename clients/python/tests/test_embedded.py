@@ -217,6 +217,15 @@ class OnTheCallersLoop(EmbeddedCase):
 
         self.assert_waits_for(start)
 
+    def test_a_stop_waits_for_a_child_process(self) -> None:
+        async def start(run: Run) -> None:
+            child = subprocess.Popen(["cat"], stdin=subprocess.PIPE)
+            threading.Thread(target=lambda: self.gate.wait() and child.communicate(), daemon=True).start()
+            run.log("waiting")
+            await asyncio.sleep(600)
+
+        self.assert_waits_for(start)
+
     def test_a_thread_that_never_ends_does_not_hide_a_failure(self) -> None:
         self.addCleanup(self.gate.set)
 
@@ -227,7 +236,9 @@ class OnTheCallersLoop(EmbeddedCase):
             raise Failed("no", retry=2)
 
         def check() -> None:
-            end = self.waiting("client").wait_for_end()
+            run = self.waiting("client")
+            end = run.wait_for_end()
+            self.assertEqual(run.log.splitlines()[-1], "no")
             self.assertEqual((end["state"], end["retry_ms"]), ("failed", 2000))
             self.assertIn("no; the handler has left threads running", end["why"])
 
