@@ -383,6 +383,7 @@ export default {
   'Import a crontab': '导入 crontab',
   'Imported {0}. Remove the lines from your crontab, or they will run twice.':
     '已导入 {0}。请从 cron 中删除这些行，否则会重复运行。',
+  'In this period, runs failed only on {0}, and succeeded only on other nodes.': '在这段时间里，失败的运行都在 {0} 上，成功的运行都在其他节点上。',
   'in {0}': '{0}后',
   'In both languages': '中英文相同',
   'In Chinese': '中文',

@@ -88,7 +88,7 @@ export function fromWall(text) {
  * A time with its day unless that is today, and with its offset unless that is the present one.
  * @param {string | number} instant
  */
-export function timeText(instant, zone = clock.zone) {
+export function timeText(instant, zone = clock.zone, hasSeconds = false) {
   const time = new Date(instant).getTime();
   const [[day, hours], today] = [wall(time, zone).split(' '), wall(now(), zone)];
   const hasYear = Math.abs(time - now()) > 180 * DAY;
@@ -105,12 +105,18 @@ export function timeText(instant, zone = clock.zone) {
   const shift = offset(time, zone);
   return [
     !today.startsWith(day) && remembered(`${language} ${hasYear} ${day}`, () => format.format(new Date(day))),
-    hours.replace(/:00$/, ''),
+    hasSeconds ? hours : hours.replace(/:00$/, ''),
     shift !== offset(now(), zone) && offsetText(shift),
   ]
     .filter(Boolean)
     .join(' ');
 }
+
+/**
+ * Whether a column of times has to show seconds.
+ * @param {string[]} instants
+ */
+export const needsSeconds = instants => instants.some(instant => Date.parse(instant) % MINUTE >= 1000);
 
 /**
  * A length of time in its largest units.

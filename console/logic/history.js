@@ -45,3 +45,14 @@ export function currentFailure(entries) {
   const isIntermittent = hasSuccess(recent.slice(newest, oldest)) && !since.some(({ kind }) => kind === 'edit');
   return !hasSuccess(since) || isIntermittent ? failures[0].run : undefined;
 }
+
+/**
+ * The node on which every run has failed, if there are several such runs and all failures were there.
+ * @param {Pick<Run, 'node' | 'state'>[]} runs
+ */
+export function onlyFailingNode(runs) {
+  const failed = runs.filter(({ state }) => state === 'failed' || state === 'timed-out').map(({ node }) => node);
+  const succeeded = runs.filter(({ state }) => state === 'succeeded').map(({ node }) => node);
+  const isAlone = new Set(failed).size === 1 && !succeeded.includes(failed[0]);
+  return isAlone && failed.length > 1 && succeeded.length > 0 ? failed[0] : undefined;
+}

@@ -147,13 +147,13 @@ export const distance = instant =>
  * @param {string} instant
  * @param {string} [zone]
  */
-export function time(instant, zone) {
+export function time(instant, zone, hasSeconds = false) {
   const differs = isZone(zone) && wall(instant, zone) !== wall(instant);
   return h(
     'time',
     { datetime: instant },
-    timeText(instant),
-    differs && h('span.quiet', ` · ${timeText(instant, zone)} ${zone}`),
+    timeText(instant, clock.zone, hasSeconds),
+    differs && h('span.quiet', ` · ${timeText(instant, zone, hasSeconds)} ${zone}`),
   );
 }
 

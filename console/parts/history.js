@@ -58,6 +58,9 @@ function countText(entries) {
   return count > 1 && t`${count} times since ${since}`;
 }
 
+/** @param {string} instant */
+const exactTime = instant => time(instant, undefined, true);
+
 /** @param {Child[]} parts */
 const notes = parts =>
   h(
@@ -74,7 +77,7 @@ const row = ({ kind, at, version }, state, ...content) =>
   h(
     `li.${kind === 'time' ? 'scheduled' : 'change'}`,
     { key: `${kind} ${at} ${version}`, 'aria-current': Date.parse(choice('at')) === Date.parse(at) },
-    time(at),
+    exactTime(at),
     icon(state),
     h('div', content),
   );
@@ -139,7 +142,7 @@ function foldedRow(job, entries, key) {
       'details',
       h(
         'summary',
-        time(newest.at),
+        exactTime(newest.at),
         icon(state),
         h(
           'div',

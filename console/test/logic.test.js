@@ -13,7 +13,7 @@ import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { languageOf, tokens } from '../logic/highlight.js';
-import { currentFailure, daysWithData, historyRows } from '../logic/history.js';
+import { currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -299,4 +299,12 @@ test('a failure is current until a success follows, or for as long as it recurs'
   const cases = { ss: undefined, rfs: 1, efs: 1, sffs: undefined, sfsf: 1, sefsf: undefined };
   for (const [letters, run] of Object.entries(cases))
     deepEqual(currentFailure([...letters].map((letter, index) => ({ ...meanings[letter], run: index }))), run, letters);
+});
+
+test('a node is named only if its runs alone fail', () => {
+  // Each letter is a run on that node, and a capital is a failure.
+  for (const [letters, node] of Object.entries({ AbA: 'a', Ab: undefined, AA: undefined, AAab: undefined, ABc: undefined })) {
+    const runs = [...letters].map(name => ({ node: name.toLowerCase(), state: name < 'a' ? 'failed' : 'succeeded' }));
+    deepEqual(onlyFailingNode(runs), node, letters);
+  }
 });

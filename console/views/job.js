@@ -8,14 +8,14 @@ import { itemsUntil } from '../core/pages.js';
 import { address, choice, go, may } from '../core/place.js';
 import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
-import { lengthText, now, timeText } from '../core/time.js';
+import { lengthText, needsSeconds, now, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { difference } from '../editor/form.js';
 import { changes, expanded } from '../editor/spec.js';
 import { pauseReasons } from '../logic/agenda.js';
 import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
-import { currentFailure } from '../logic/history.js';
+import { currentFailure, onlyFailingNode } from '../logic/history.js';
 import { pauseButtons, remove, rename, start } from '../parts/actions.js';
 import { backfill, backfillCard } from '../parts/backfills.js';
 import { chainCard, failedStepBanner } from '../parts/chain.js';
@@ -260,8 +260,10 @@ function historyCard(name, history) {
     const rows = list(items);
     const isCut = !isExpanded && rows.length > shownRows;
     const hasTimers = job.spec?.timers || job.spec?.hook;
+    const node = onlyFailingNode(items.flatMap(({ runs }) => runs));
     return [
       historyStrip(name, items),
+      node && h('p.banner', t`In this period, runs failed only on ${node}, and succeeded only on other nodes.`),
       hasTimers
         ? link(t`See Timers for this job's runs`, 'timers', name)
         : !job.status.last && !items.some(({ kind }) => kind === 'time') && h('p.quiet', t`Not run yet`),
@@ -314,7 +316,7 @@ export function job(name) {
   const starts = (/** @type {API.Instants} */ { items, time_zone }) =>
     h(
       'ol.starts',
-      items.map(due => h('li', time(due, time_zone))),
+      items.map(due => h('li', time(due, time_zone, needsSeconds(items)))),
     );
   return () => [
     heading(name, state.value && actions(state.value.job)),

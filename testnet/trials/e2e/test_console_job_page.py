@@ -72,7 +72,7 @@ def test_the_list_groups_jobs_and_a_failed_step_comes_first(tab: Tab, cluster: C
     tab.open("jobs")
     tab.press("Select group chain", "checkbox")
     tab.sees("2 selected")
-    tab.page.locator("tr", has_text="chain/first").locator("a time").click()
+    tab.page.locator("tr", has_text="chain/first").locator("a time").first.click()
     tab.sees("This chain failed at chain/second", ".banner")
     tab.sees("Trace ID", "main > :last-child")
     tab.open("chain/chain/first")
