@@ -115,14 +115,11 @@ import Vocabulary
             #expect(try await claim(on: 1) == 0)
             #expect(try await timers.timer().failure?.label == "expired; waits for build 2")
         }
-        guard let request else {
-            #expect(try await claim(on: 2) == 1)
-            return
-        }
-        try await timers.change(request)
-        let first = try await timers.claim { $0.builds = workers([1], newest: 1) }.grants
+        if let request { try await timers.change(request) }
+        let build = request == nil ? 2 : 1
+        let first = try await timers.claim { $0.builds = workers([build], newest: build) }.grants
         try await timers.end(first, as: .returned)
-        #expect(try await [first.count, claim(on: 1)] == [1, 1])
+        #expect(try await [first.count, claim(on: build)] == [1, 1])
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
