@@ -952,7 +952,7 @@ export default {
   'paused-for-good': '当时任务已暂停；恢复后也不会追补',
   'unclaimed-at-pause': '任务暂停时尚无节点认领',
   'decided-on-resume': '恢复后将按 start_deadline 和 misfire 决定运行还是错过',
-  'time-waiting': '等待中：{wait}',
+  'time-waiting': '{wait}',
   'run-node-unreachable': '无法连接其节点 {node}',
   'not-claimed-yet': '已到期 {age:length}，尚无节点认领',
   'pruned-by-age': '已有结果，但记录不再保留：保留 {age:length}后约于 {at} 清理（keep.age）',
@@ -979,7 +979,7 @@ export default {
 
   // Why an instant was not run.
   'skipped-one': '{why}（{at} 的 1 次）',
-  'skipped-many': '{why}（{from} 至 {through} 之间的[[ {count} 次||全部]]）',
+  'skipped-many': '{why}（{from} 之后至 {through} 的[[ {count} 次||全部]]）',
   'skipped-in-pause': '当时任务已暂停[[，从 {since} 至 {until}||，始于 {since}||，直至 {until}]][[（{note:pause}）]]',
   'beyond-window': '节点处理时已超过 catch_up_window（{window:length}）',
   'misfire-limit': 'misfire: {misfire} 的追补次数已用完',
@@ -988,8 +988,8 @@ export default {
   'quota-wait-over': '等待租户配额，直到超过 start_deadline（{deadline:length}）或下一次到期',
   'store-restored': '存储已从备份还原，无法确定是否运行过',
   'after-not-met': '前置任务的结果不符合 after 的要求',
-  'not-started-before-next': '在任务于 {next} 再次到期之前无人启动，且 {rule}',
-  'not-started-in-time': '在 start_deadline（{deadline:length}）内无人启动，且 {rule}',
+  'not-started-before-next': '在任务于 {next} 再次到期之前没有节点启动，且 {rule}',
+  'not-started-in-time': '在 start_deadline（{deadline:length}）内没有节点启动，且 {rule}',
   'misfire-latest': 'misfire: latest 只追补最近一次',
   'misfire-skip': 'misfire: skip 不追补',
   'misfire-edited': 'misfire 当时最多追补最近一次',
@@ -1002,6 +1002,7 @@ export default {
 
   // What a start, a chain or an approval waits for.
   'awaits-run': '等待正在进行的运行结束[[（{cause:word}）]]',
+  'awaited-run-in-progress': '{job} 自 {since} 起一直有一次运行在 {node} 上进行',
   'awaits-retry': '等到 {until} 进行第 {attempt} 次尝试',
   'awaits-retry-turn': '等待轮到第 {attempt} 次尝试',
   'awaits-backfill-turn': '在 {author} 发起的补跑中排队',

@@ -158,11 +158,13 @@ export function time(instant, zone, hasSeconds = false) {
 }
 
 /**
- * A reason or a sentence of the master, with its times in the chosen zone.
+ * A reason or a sentence of the master, with its times in the chosen zone, except those in a command.
  * @param {Coded | string} reason
  */
 export const sentence = reason =>
-  said(reason).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant => (Date.parse(instant) ? timeText(instant) : instant));
+  said(reason).replace(/(?<!--[a-z]+ )\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant =>
+    Date.parse(instant) ? timeText(instant) : instant,
+  );
 
 /**
  * A group of toggle buttons with one selected.

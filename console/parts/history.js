@@ -133,7 +133,7 @@ function entryRow(job, entry) {
 function foldedRow(job, entries, key) {
   const [newest] = entries;
   const [state, label] = lookOf(newest);
-  const nodes = [...new Set(entries.flatMap(entry => decidingRun(entry)?.node ?? []))].sort();
+  const nodes = [...new Set(entries.flatMap(({ runs }) => runs.map(({ node }) => node)))].sort();
   const where = nodes.length > 0 && nodes.length < 4 && t`on ${nodes.join(', ')}`;
   return h(
     'li.stretch',
@@ -147,7 +147,7 @@ function foldedRow(job, entries, key) {
         h(
           'div',
           h('b', label),
-          notes([countText(entries), where]),
+          notes([countText(entries), where, newest.runs.some(({ cause }) => cause === 'retry') && t`after retries`]),
           h('p', sentence(newest.reason_coded ?? '')),
           lastLine(decidingRun(newest)?.said),
         ),

@@ -81,13 +81,12 @@ function noticeText({ channel, to, at, state, message }) {
 
 /** @param {Trouble} trouble */
 function summary({ approval, last, count = 0, since, what, what_coded, unstable, paused, well_since, not_run }) {
-  const inARow = count > 1 && t`${count} times in a row`;
   const parts = [
     approval ? t`Awaiting approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
     approval && t`the deadline is ${distanceText(approval.deadline, true)}`,
     last && distance(last.finished ?? last.claimed),
-    inARow,
-    inARow && since && t`since ${timeText(since)}`,
+    // Not necessarily in a row: the incident stays open if a job soon fails again.
+    count > 1 && since && t`${count} times since ${timeText(since)}`,
     not_run && t`${jobsText(not_run)} downstream did not run`,
     unstable && t`Unstable`,
     paused && t`Paused`,
@@ -201,7 +200,7 @@ function foldedRow(troubles) {
           ? t`${troubles.length} jobs failed with the same last log line`
           : t`${troubles.length} problems have the same cause`,
       ),
-      lastLine(first.said) || h('p.quiet', summary(first)),
+      lastLine(first.said) || h('p.quiet', first.name && `${first.name}: `, summary(first)),
     ),
     may('operator') &&
       !first.silence &&

@@ -9,7 +9,7 @@ import { t } from '../core/texts.js';
 import { MINUTE, iso, lengthText, now, offset, timeText, wall } from '../core/time.js';
 import { card, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
 import { troubleIcon } from './inbox.js';
-import { briefText, icon, lengthOf, runMark, runState, stateLegend } from './states.js';
+import { briefText, icon, lengthOf, partsText, runMark, runState, stateLegend } from './states.js';
 
 /** @typedef {{ name: string, runs: Run[], starts: number[], trouble?: Trouble }} Row */
 
@@ -87,7 +87,7 @@ function chart(rows) {
       }),
       starts.map(start => start > present && start < from + width && h('i.coming', { style: { left: at(start) } })),
       starts.length === STARTS && h('i.more', { style: { left: at(starts[STARTS - 1]) } }),
-      h('span.unseen', runs[0] && briefText(runs[0]), ' ', starts[0] && t`Next: ${timeText(starts[0])}`),
+      h('span.unseen', runs[0] && (runs[0].parts ? partsText(runs[0].parts) : briefText(runs[0])), ' ', starts[0] && t`Next: ${timeText(starts[0])}`),
     );
   return h(
     '.timeline',

@@ -1,12 +1,13 @@
 // The incident page that alerts link to, designed for phones too.
 
-import { get } from '../core/api.js';
+import { get, path } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { liveComparison } from '../parts/comparison.js';
 import { card, heading, link, linkButton, loaded } from '../parts/elements.js';
+import { historyList } from '../parts/history.js';
 import { troubleActions, troubleIcon, troubleStory } from '../parts/inbox.js';
 import { icon } from '../parts/states.js';
 import { excerpt, lastLines } from '../parts/tail.js';
@@ -29,9 +30,29 @@ const over = () => [
   ),
 ];
 
+/**
+ * Returns a renderer for the scheduled time that the alert was about; the incident may have moved on since.
+ * @param {string} job
+ * @param {string} at
+ */
+function scheduledTimeCard(job, at) {
+  if (!job || !at) return () => undefined;
+  /** @type {Live<API.JobHistory>} */
+  const history = new Live(() => get(path`jobs/${job}/history`, { to: at, limit: 1 }));
+  const list = historyList(job);
+  const rows = (/** @type {API.JobHistory} */ { items }) =>
+    list(items.filter(entry => Date.parse(entry.at) === Date.parse(at)));
+  return () =>
+    card(
+      t`The scheduled time of this alert`,
+      loaded(history, page => (rows(page).length ? h('ol.history', rows(page)) : t`The record is no longer retained`)),
+    );
+}
+
 /** @type {View} */
 export function incident(id) {
   let run = '';
+  const alertedTime = scheduledTimeCard(choice('job'), choice('at'));
   const comparison = liveComparison();
   const tail = new Live(async () => (run ? lastLines(run) : undefined));
   const found = new Live(
@@ -57,15 +78,16 @@ export function incident(id) {
               h('h1', trouble.job ? jobAtTime(trouble.job) : trouble.name || t`Incident`),
             ),
             h('.card', troubleStory(trouble), troubleActions({ ...trouble, instant: choice('at') || trouble.instant })),
+            alertedTime(),
             choice('run') && choice('run') !== run && link(t`Open the run that this alert was about`, 'run', choice('run')),
-            comparison(run, { isNewest: true }),
+            comparison(['failing', 'timers'].includes(trouble.kind) ? run : '', { isNewest: true }),
             run &&
               card(
                 t`Last log lines`,
                 loaded(tail, lines => excerpt(run, lines ?? [])),
               ),
           ]
-        : [over(), comparison(choice('run'))],
+        : [over(), alertedTime(), comparison(choice('run'))],
     ),
   ];
 }

@@ -46,6 +46,7 @@ import { troubleRow } from '../parts/inbox.js';
 import { ask } from '../parts/overlays.js';
 import { icon, jobState, scheduleText, stateText, wentWrong } from '../parts/states.js';
 import { answerButtons } from '../parts/steering.js';
+import { timerTable } from './timers.js';
 
 const shownVersions = 10;
 const shownRows = 8;
@@ -221,7 +222,10 @@ async function loadJob(name) {
   ]);
   /** @type {Member[] | undefined} */
   const members = job.spec?.ping && (await getAll('nodes'));
-  return { job, members, running: runs.items, triggers: triggers.items };
+  const hasTimers = job.spec?.timers || job.spec?.hook;
+  /** @type {API.Timer[]} */
+  const failedTimers = hasTimers ? (await get(path`jobs/${name}/timers`, { state: 'failed', limit: 5 })).items : [];
+  return { job, members, failedTimers, running: runs.items, triggers: triggers.items };
 }
 
 /**
@@ -320,12 +324,14 @@ export function job(name) {
     );
   return () => [
     heading(name, state.value && actions(state.value.job)),
-    loaded(state, ({ job, members, running, triggers }) => [
+    loaded(state, ({ job, members, failedTimers, running, triggers }) => [
       introduction(job, troubles(), audience.value),
       running.map(approvalBanner),
       attention.problem && refusal(attention.problem),
       troubleCard(troubles().filter(({ kind }) => kind !== 'approval')),
       failedStepBanner(graph.value, name),
+      failedTimers.length > 0 &&
+        card(t`Failed timers`, timerTable(failedTimers), link(t`All`, 'timers', name, { state: 'failed' })),
       members && pingCard(job, members),
       h(
         '.columns',

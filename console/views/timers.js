@@ -91,7 +91,7 @@ const startTimer = ({ job, key, state }) =>
   );
 
 /** @param {API.Timer[]} items */
-const timerTable = items =>
+export const timerTable = items =>
   table(
     items.map(timer => ({ ...timer, id: timer.key })),
     [

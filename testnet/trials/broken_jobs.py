@@ -16,8 +16,9 @@ JOBS = {
     "ops/train": EVERY_TEN_SECONDS | {"shell": "true", "where": {"tags": {"gpu": "yes"}}},
     "ops/export": {"shell": {"script": EXPORT}},
     "ops/thumbnails": EVERY_TEN_SECONDS | {"shell": RESIZE, "route": "round-robin"},
-    "ops/fetch": {"shell": "sleep 3600"},
-    "ops/publish": {"shell": "true", "after": "ops/fetch"},
+    "ops/fetch": EVERY_TEN_SECONDS | {"shell": "true"},
+    "ops/load": {"shell": "sleep 3600", "after": "ops/fetch"},
+    "ops/publish": {"shell": "true", "after": "ops/load"},
     "ops/remind": {"timers": {}, "shell": "echo 'the mail server is down' >&2; exit 75"},
 }
 
@@ -25,7 +26,6 @@ JOBS = {
 def add(cluster: Cluster) -> None:
     """Adds the jobs to a cluster of at least two nodes, and returns once those without a schedule have failed."""
     cluster.add(JOBS)
-    showcase.start(cluster, "ops/fetch")
     showcase.finish(cluster, "ops/export")
     cluster.add({"ops/export": {"shell": {"script": EXPORT.replace("format=csv", "format=xlsx")}}})
     showcase.finish(cluster, "ops/export")

@@ -11,7 +11,7 @@ package final class SkipReasons: Catalogue {
     package let skippedOne = Sentence<Reason, Instant>("skipped-one", "{why} (1 run, due {at})")
     package let skippedMany = Sentence<Reason, Int?, Instant, Instant>(
         "skipped-many",
-        "{why} ([[{count}||all]] runs due from {from} to {through})"
+        "{why} ([[{count}||all]] runs due after {from}, up to {through})"
     )
     package let skippedInPause = Sentence<Instant?, Instant?, String>(
         "skipped-in-pause",

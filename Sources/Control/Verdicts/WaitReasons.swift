@@ -12,6 +12,10 @@ package final class WaitReasons: Catalogue {
         "awaits-run",
         "for the current run to end[[ ({cause})]]"
     )
+    package let runInProgress = Sentence<String, NodeName, Instant>(
+        "awaited-run-in-progress",
+        "{job} has had a run in progress on {node} since {since}"
+    )
     package let awaitsRetry = Sentence<Instant, Int>(
         "awaits-retry",
         "until {until} for attempt {attempt}"

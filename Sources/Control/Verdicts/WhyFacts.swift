@@ -88,6 +88,8 @@ package struct WhyFacts: Sendable {
     package var window: String?
     /// The job's pending starts.
     package var waiting: [Trigger] = []
+    /// Runs in progress for which a start may be waiting: the job's own, and those upstream.
+    package var openRuns: [RunRecord] = []
     /// The sessions of live nodes; an open run under any other session is lost.
     package var liveSessions: Set<SessionID> = []
     /// The tenant's current run quotas, with their usage.
@@ -113,6 +115,22 @@ extension WhyFacts {
     /// Whether a job that has handled its times up to `cursor` has yet to claim this one.
     package func isUnclaimed(after cursor: Instant?) -> Bool {
         dueStatus == .due && !effective.isPaused && at > cursor ?? .startOfTime
+    }
+
+    /// The job's oldest run for another time, if its overlap policy allows no further one.
+    var blockingRun: RunRecord? {
+        let own = openRuns.filter { $0.name.name == name && $0.key.scheduledTime != at }
+        if case .allow(let limit) = job.spec.overlap,
+            Set(own.map(\.key.scheduledTime)).count < limit ?? .max
+        {
+            return nil
+        }
+        return own.min { $0.id < $1.id }
+    }
+
+    /// The oldest upstream run that this time has to wait for.
+    var upstreamRun: RunRecord? {
+        openRuns.filter { $0.name.name != name && $0.key.scheduledTime <= at }.min { $0.id < $1.id }
     }
 
     /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.

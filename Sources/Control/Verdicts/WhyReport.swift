@@ -36,6 +36,7 @@ package struct WhyReport: Equatable, Sendable {
         let introduction = entries.count
         decide(facts)
         collectCauses(from: entries[introduction...], facts)
+        if verdict == .waiting, facts.runs.isEmpty { explainAwaitedRun(facts) }
         if facts.job.isUndeclared, !facts.isDeleted {
             isUndeclared = true
             remedies = [facts.removing]
@@ -101,6 +102,16 @@ package struct WhyReport: Equatable, Sendable {
             causes.append(Reasons.why.waiting(blocker.waitReason))
         }
         causes += chain.filter { !causes.contains($0) }
+    }
+
+    /// Names the run in progress that holds up a waiting time, which may be several jobs upstream.
+    private mutating func explainAwaitedRun(_ facts: WhyFacts) {
+        let isQueued = facts.waiting.contains { $0.key.scheduledTime == facts.at }
+        let isReady = isQueued && facts.step?.phase != .waiting
+        guard let run = isReady ? facts.blockingRun : facts.upstreamRun else { return }
+        let reason = Reasons.waits.runInProgress(run.name.name, run.node, run.claimedAt)
+        add(.more, reason)
+        causes.append(reason)
     }
 
     private static func due(_ facts: WhyFacts) -> Reason {
@@ -187,7 +198,12 @@ package struct WhyReport: Equatable, Sendable {
             let reason =
                 trigger.cause == .after && facts.step?.phase == .waiting
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, trigger.notBefore)
-                : trigger.waitReason(at: facts.now, isPaused: isPaused, blocker: blocker)
+                : trigger.waitReason(
+                    at: facts.now,
+                    isDue: facts.blockingRun == nil || trigger.cause.isShard,
+                    isPaused: isPaused,
+                    blocker: blocker
+                )
             add(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }

@@ -19,8 +19,9 @@ CAUSES = {
     "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
-    "ops/publish": {".history": "Waiting.*ops/fetch"},
-    "ops/remind": {".troubles": "the mail server is down"},
+    "ops/load": {".history li": "Waiting.*for the current run to end.*ops/load has had a run in progress"},
+    "ops/publish": {".history li": "Waiting.*ops/load has had a run in progress"},
+    "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 
 
@@ -45,6 +46,9 @@ def test_a_link_leads_to_its_scheduled_time(tab: Tab, cluster: Cluster) -> None:
     tab.sees("Succeeded", ".history [aria-current]")
     tab.press("Show the newest", "link")
     tab.sees("Failed", ".history li")
+    skip = eventually(lambda: [entry for entry in cluster.all("jobs/ops%2Freindex/history") if entry.get("outcome") == "skipped"])[0]
+    tab.open(f"incident/closed?job=ops/reindex&at={skip['at']}")
+    tab.sees(re.compile("Skipped.*overlap"), ".history [aria-current]")
 
 
 def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:

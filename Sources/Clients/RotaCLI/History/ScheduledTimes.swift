@@ -44,6 +44,9 @@ struct ScheduledTimes: CommandHandler {
             ifEmpty: "There are no such scheduled times.",
             table: { table($0) }
         )
+        if found.count >= limit, format.isForPeople {
+            session.printNote("These are the newest \(limit). For more, use --limit or --to.")
+        }
     }
 
     /// Prints the newest entries of the job's history, with one line for each series of like ones.
@@ -91,9 +94,13 @@ struct ScheduledTimes: CommandHandler {
 
 extension HistoryEntryView {
     fileprivate var details: String {
+        let deciding = runs.first { $0.id == run }
         let parts: [String?] = [
             author.map { version == 1 && kind == .edit ? "created by \($0)" : "by \($0)" },
-            reasonText, runs.first { $0.id == run }?.lastLine,
+            reasonText, deciding?.lastLine,
+            outcome?.known == .failed
+                ? deciding.map { (count > 1 ? "last on " : "on ") + $0.node.text } : nil,
+            runs.contains(where: \.isBackfill) ? "backfilled" : nil,
             runCount > 1 ? "\(runCount) runs" : nil,
             lateMilliseconds.map { "started \(TimeText.elapsed(milliseconds: $0)) late" },
         ]
@@ -110,5 +117,11 @@ extension HistoryEntryView.Outcome: DisplayableState {
         case .skipped, .missed: .warning
         case .waiting: .other
         }
+    }
+}
+
+extension RunView {
+    fileprivate var isBackfill: Bool {
+        if case .backfill? = origin.cause { true } else { false }
     }
 }

@@ -99,6 +99,9 @@ struct HistoryRoutes: RouteGroup {
         common.waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
         common.placement = Placement(of: record, job, among: master.members)
         if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
+        if job.spec.isFollower || !common.waiting.isEmpty {
+            common.openRuns = try await master.openRuns(upTo: record, job)
+        }
         let unclaimed = timeline.next(after: common.cursor ?? first.record.createdAt) ?? .endOfTime
         if !common.waiting.isEmpty || unclaimed <= now {
             var finder = BlockerFinder(master)

@@ -170,6 +170,9 @@ struct WhyRoutes: RouteGroup {
         of record: ObjectRecord,
         to facts: inout WhyFacts
     ) async throws(Problem) {
+        if facts.job.spec.isFollower || !facts.waiting.isEmpty {
+            facts.openRuns = try await master.openRuns(upTo: record, facts.job)
+        }
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
         facts.step = try await master.withStore { try await $0.steps(of: [key])[0] }
