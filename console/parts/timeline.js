@@ -7,9 +7,9 @@ import { Live } from '../core/live.js';
 import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { MINUTE, iso, lengthText, now, offset, timeText, wall } from '../core/time.js';
-import { card, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
+import { card, distance, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
 import { troubleIcon } from './inbox.js';
-import { briefText, icon, lengthOf, partsText, runMark, runState, stateLegend } from './states.js';
+import { briefText, icon, lengthOf, partsText, runMark, runState, stateLegend, stateText } from './states.js';
 
 /** @typedef {{ name: string, runs: Run[], starts: number[], trouble?: Trouble }} Row */
 
@@ -78,9 +78,12 @@ function chart(rows) {
   const [from, step] = [present - width * PAST, width / 6];
   const at = (/** @type {number} */ time) => `${(100 * Math.max(0, time - from)) / width}%`;
   const ticks = [1, 2, 3, 4, 5, 6].map(number => from - ((from + offset(from)) % step) + number * step);
-  const track = (/** @type {Row} */ { runs, starts }) =>
+  const track = (/** @type {Row} */ { runs, starts, trouble }) =>
     h(
       '.track',
+      trouble?.last &&
+        !runs.some(run => Date.parse(run.claimed) + lengthOf(run) > from) &&
+        h('small', '← ', stateText(trouble.last.state), ' ', distance(trouble.last.claimed)),
       runs.map(run => {
         const [start, end] = [Date.parse(run.claimed), Date.parse(run.claimed) + lengthOf(run)];
         return end > from && runMark(run, { left: at(start), width: at(from + end - Math.max(start, from)) });

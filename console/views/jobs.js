@@ -71,12 +71,17 @@ function jobTable(jobs, chosen, filterBy) {
         h(
           '.line',
           icon(jobState(job), stateText(jobState(job))),
-          h('div', jobLink(job.name), h('small', scheduleText(job))),
+          h(
+            'div',
+            jobLink(job.name),
+            h('small', scheduleText(job)),
+            job.status.last && h('small.narrow', t`Last run`, ' ', distance(job.status.last.claimed)),
+          ),
         ),
     ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],
     [t`Recent runs`, job => bars(foldedBriefs(job.status)), '.wide'],
-    [t`Last run`, ({ status: { last } }) => (last ? link(distance(last.claimed), 'run', last.id) : '–')],
+    [t`Last run`, ({ status: { last } }) => (last ? link(distance(last.claimed), 'run', last.id) : '–'), '.wide'],
     [
       t`Next start`,
       ({ status: { next, paused } }) =>

@@ -1,4 +1,4 @@
-"""Makes the pictures in docs/pictures, of a cluster with a month of history; this takes a quarter of an hour."""
+"""Makes the pictures in docs/pictures, of a cluster with a month of history; this takes ten minutes."""
 
 import past_month
 import showcase
