@@ -12,7 +12,7 @@ Entry = dict[str, Any]
 VERDICTS = {"skipped": {"skipped", "paused"}, "missed": {"missed"}, "waiting": {"waiting", "pending"}}
 
 
-@pytest.fixture(scope="module", params=STORES)
+@pytest.fixture(scope="module", params=[pytest.param(store, marks=pytest.mark.xdist_group(f"history-{store}")) for store in STORES])
 def cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
     with Cluster(request.param) as cluster:
         yield cluster
