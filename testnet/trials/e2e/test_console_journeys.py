@@ -380,7 +380,8 @@ def test_invite_a_reader_who_is_offered_nothing_else(tab: Tab, cluster: Cluster)
     tab.type("Choose a password", "correct horse battery", "Enter")
     tab.settle()
     pages = ["", "jobs", "job/shop/stock", "nodes", "calendar/workdays", "tenants", "schedule", "chain/dw/index", "channels"]
-    offers = re.compile("^(Start|Edit|Delete|New|Drain|Access|Pause$|Retry|Approve|Acknowledge|Plan|Test|Save|Replace|Backfill|Rename|Silence$|Cancel$)")
+    offers = re.compile("^(Start|Edit|Delete|New|Drain|Access|Pause$|Retry|Approve|Acknowledge|"
+                        "Plan|Test|Save|Replace|Backfill|Rename|Silence$|Cancel$)")
     for address in pages + ["policy/warehouse", "secrets", "timers/shop/cancel-order", "audit"]:
         tab.open(address)
         assert not tab.page.locator("a, button", has_text=offers).count(), address
