@@ -88,7 +88,7 @@ function changeRow(entry) {
   if (kind === 'pause') return row(entry, 'paused', t`Paused`, notes([by, reason && pauseText(reason)]));
   if (kind === 'resume') return row(entry, 'resumed', t`Resumed`, notes([by]));
   const title = version === 1 ? t`Job created` : t`Edited`;
-  const lines = h('pre', edits.join('\n'));
+  const lines = edits.length > 0 && h('p', h('code', edits.join('\n')));
   const shown = edits.length > EDIT_LINES ? h('details', h('summary', t`Edits`), lines) : lines;
   return row(entry, 'edited', title, notes([by, t`version ${version}`]), shown);
 }
