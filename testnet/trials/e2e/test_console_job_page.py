@@ -53,7 +53,7 @@ def test_a_link_leads_to_its_scheduled_time(tab: Tab, cluster: Cluster) -> None:
 
 def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:
     failing = {f"many/{word}": {"shell": f"echo no {word}; exit 1"} for word in "disk route table host user key file port".split()}
-    unplaced = {f"unplaced/{number}": {"shell": "true", "schedule": "@yearly", "where": {"tags": {"tpu": "yes"}}} for number in range(11)}
+    unplaced = {f"unplaced/{number}": broken_jobs.JOBS["ops/train"] | {"where": {"tags": {"tpu": "yes"}}} for number in range(11)}
     cluster.add(failing | unplaced | {"ops/tune": broken_jobs.JOBS["ops/train"]})
     for job in failing:
         showcase.finish(cluster, job)
