@@ -66,6 +66,20 @@ import Vocabulary
         }
     }
 
+    @Test func `lead from a former name of a job to its current one`() async throws {
+        try await Desk.with { desk in
+            try await desk.yard.make("a")
+            for (old, new) in [("a", "b"), ("b", "c")] {
+                await desk.done("job rename \(old) \(new)")
+                let answer = await desk.rota("why a")
+                #expect(answer.code == .notFound)
+                #expect(answer.errors.contains("The job a has been renamed to \(new)."))
+            }
+            await desk.done("job rm c --yes")
+            #expect(await desk.rota("why a").errors.contains("There is no job a"))
+        }
+    }
+
     @Test func `tell of an incident by its job, and who has heard of it`() async throws {
         try await Desk.furnished { desk in
             let earlier = desk.yard.master.context.clock.now.advanced(by: .seconds(-7_200))

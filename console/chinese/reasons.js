@@ -901,6 +901,7 @@ export default {
   'rename-during-backup': ['{job} 在备份期间被重命名，备份中可能缺少该任务。', '请重新备份'],
   'rename-old-name-reused': '原任务 {old} 已改名，因此这是一个新任务；若二者应为同一任务，请删除 {old} 并在清单中写入新名称',
   'rename-done-already': '{old} 已经改名为 {new}',
+  'job-renamed': '任务 {old} 已重命名为 {new}。',
   'rename-name-taken': ['已有名为 {new} 的任务。', '请另选名称，或先腾出该名称：rota job rename {new} OTHER'],
   'rename-in-set': '请同时修改清单中的名称，否则应用集合 {set} 时会重新创建 {old}',
   'rename-follower-in-set': '集合 {set} 中 {job} 的清单也必须改用新名称',

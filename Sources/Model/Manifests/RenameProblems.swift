@@ -130,6 +130,12 @@ package final class RenameProblems: Catalogue {
         "rename-done-already",
         "{old} has been renamed to {new} already"
     )
+    package let jobRenamed = ProblemType<String, String>(
+        "job-renamed",
+        .notFound,
+        "The job {old} has been renamed to {new}.",
+        hint: "rota why {new}"
+    )
     package let nameTaken = ProblemType<String>(
         "rename-name-taken",
         .nameTaken,

@@ -24,7 +24,7 @@ struct WhyRoutes: RouteGroup {
     private func why(
         _ request: APIRequest<String, WhyQuery, Nothing>
     ) async throws(Problem) -> VerdictView {
-        let (record, job) = try await find(request.path, in: request.tenant)
+        let (record, job) = try await find(request.path, as: caller(request))
         let now = master.clock.now
         let first = try await firstJob(of: record, job)
         let root = first.record.uid
@@ -217,20 +217,25 @@ struct WhyRoutes: RouteGroup {
         }
     }
 
-    /// The job, or its tombstone if it was deleted.
+    /// The job, or its tombstone if it was deleted; for a former name, throws the current one.
     private func find(
         _ name: String,
-        in tenant: String
+        as caller: Caller
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
         do throws(Problem) {
-            return try await master.editor.job(name, tenant: tenant)
+            return try await master.editor.job(name, tenant: caller.tenant)
         } catch {
             guard error.kind == .notFound else { throw error }
-            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            let key = ObjectKey(tenant: caller.tenant, kind: .job, name: name)
             let record = try await master.editor.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
             if let renamed = try await master.editor.job(formerly: key, of: nil) {
                 throw Problems.apps.renamedByCode(name, renamed.key.name)
+            }
+            if record.isLeftByRename {
+                let current = try await operations.renames.currentName(for: record, as: caller)
+                guard let current else { throw error }
+                throw Problems.renames.jobRenamed(name, current)
             }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }

@@ -52,6 +52,25 @@ package struct RenameService: OperationService {
         }
     }
 
+    /// The current name of the job whose rename left `tombstone`.
+    ///
+    /// - Returns: `nil` if the job has been deleted since, or if `caller` is limited to one app,
+    ///   which the job may have left.
+    /// - Complexity: O(jobs of the tenant), in the replica.
+    package func currentName(
+        for tombstone: ObjectRecord,
+        as caller: Caller
+    ) async throws(Problem) -> String? {
+        guard caller.app == nil else { return nil }
+        try await editor.catchUp()
+        var name: String?
+        try await editor.replica.forEach(.job, in: tombstone.key.tenant) { job in
+            guard job.revision >= tombstone.revision else { return }
+            if tombstone.isLeft(byRenaming: job) { name = job.key.name }
+        }
+        return name
+    }
+
     /// Validates the renames among `steps`, and adds edits for downstream jobs and policies.
     ///
     /// It also adds warnings. An object that is already in `steps`, the planned edits, is not
