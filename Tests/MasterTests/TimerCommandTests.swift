@@ -205,6 +205,9 @@ import Vocabulary
             await desk.done("timer set order good --in 0s")
             try await timers.run(as: .succeeded)
             #expect(await desk.rota("status").output.contains("timers that have failed: 3"))
+            let page = await desk.done("job show order").output
+            #expect(page.contains("rota timer list order --state failed"))
+            #expect(page.contains(/\nb +✕ failed/) && !page.contains("good"), "\(page)")
             #expect(await desk.done("why order --timer a").output.contains("shop is down"))
             let metrics = String(
                 decoding: try await timers.yard.send("GET", "/metrics").body,
@@ -309,6 +312,7 @@ import Vocabulary
             for line in ["job list", "job show order"] {
                 #expect(await timers.desk.done(line).output.contains(" new") == false)
             }
+            #expect(await timers.desk.done("job show order").output.contains("Failed") == false)
         }
     }
 

@@ -52,10 +52,14 @@ struct JobReading: CommandHandler {
 
     func show() async throws(Failure) {
         let job = try await session.object(.job, given.value(RotaTable.jobName))
-        ObjectNoun.print(job, beginningWith: facts(JobView(lenient: job.value)), session)
-        if format.isForPeople {
-            await ScheduledTimes(session: session).printRecent(of: job.head.name)
+        let view = JobView(lenient: job.value)
+        ObjectNoun.print(job, beginningWith: facts(view), session)
+        guard format.isForPeople else { return }
+        let spec = view.spec.read()
+        if spec.timers != nil || spec.hook != nil {
+            await Timers(session: session).printFailed(of: job.head.name)
         }
+        await ScheduledTimes(session: session).printRecent(of: job.head.name)
     }
 
     private func table(_ jobs: [JobView]) -> TextTable {

@@ -125,6 +125,21 @@ struct Timers: CommandHandler {
         session.printNote("All timers of the job: " + summary.joined(separator: ", "))
     }
 
+    /// Prints the first few failed timers of `job`, for `rota job show`.
+    func printFailed(of job: String) async {
+        var query = TimersQuery()
+        query.state = OpenEnum(.failed)
+        let request = Endpoints.timers(job, query: query).adding(PageQuery(limit: 5))
+        do throws(Failure) {
+            let timers = try await api.get(request).items.map(\.content)
+            guard !timers.isEmpty else { return }
+            session.print("\nFailed timers (to list all: rota timer list \(job) --state failed)\n")
+            session.print(TextTable(columns(times.relative), of: timers))
+        } catch {
+            session.warn("The job's timers could not be read: \(error.why ?? error.what)")
+        }
+    }
+
     /// Warns if deleting `job` would discard waiting, running or failed timers.
     func warnOfDeleting(_ job: String) async throws(Failure) {
         let counts = try await counts(of: job)
