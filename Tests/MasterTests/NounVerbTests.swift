@@ -86,6 +86,7 @@ import Vocabulary
             let late = try await desk.incident(.late, of: "hello", since: earlier)
             let page = await desk.done("incident show \(late)").output
             #expect(page.contains(/alert for +ada on channel\/ops by policy\/ops/), "\(page)")
+            #expect(page.contains(/occurrences +\d/), "\(page)")
             let recent = await desk.done("incident list --since 1h").output
             #expect(recent.contains("✕ failed") && !recent.contains(late))
             let answer = await desk.done("incident ack hello --for 2h").output

@@ -110,7 +110,7 @@ struct Incidents: CommandHandler {
         if let cause = incident.cause {
             facts.add("explained by", "incident/\(cause), whose alert covers this one")
         }
-        facts.add("in a row", "\(incident.count)")
+        facts.add("occurrences", "\(incident.count)")
         for (name, value) in incident.facts.sorted(by: { $0.key < $1.key })
         where name != Incident.reasonFact {
             facts.add(name == "instant" ? "due" : name, times.formatIfTimestamp(value))

@@ -75,7 +75,7 @@ package struct Incident: Equatable, Sendable {
     /// When the latest cause was added; earlier acknowledgements do not cover it.
     var lastCauseAt: Instant?
     package var labels: [String] = []
-    /// The number of consecutive occurrences.
+    /// The number of occurrences, between which runs may have succeeded.
     package var count = 1
     package var closed: Instant?
     package internal(set) var ending = Ending.recovered

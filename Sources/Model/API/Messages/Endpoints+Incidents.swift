@@ -111,7 +111,7 @@ package struct IncidentView: PayloadStruct {
                 as: ["node": "web1"]
             ),
             .defaulted("labels", \.labels, "The affected job's labels.", as: ["etl"]),
-            .always("count", \.count, "How many times in a row the problem has occurred."),
+            .always("count", \.count, "How often the problem has occurred in this incident."),
         ],
         [
             .always(
