@@ -22,7 +22,7 @@ import {
   time,
 } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
-import { icon, runTable, tone } from '../parts/states.js';
+import { icon, runState, runTable, stateText, tone } from '../parts/states.js';
 
 /** @typedef {API.Verdict} Verdict */
 
@@ -108,9 +108,21 @@ const topicText = topic =>
     more: '',
   })[topic] ?? topic;
 
+/**
+ * The worst state among the last attempts of all shards.
+ * @param {Verdict} why
+ */
+function outcome({ runs }) {
+  const states = [...new Map(runs.map(run => [run.shard, runState(run)])).values()];
+  return ['bad', 'held', 'busy', 'good', 'quiet'].flatMap(kind => states.filter(state => tone(state) === kind))[0];
+}
+
 /** @param {Verdict} why */
 function report(why) {
-  const [state, words] = headline(why);
+  let [state, words] = headline(why);
+  // These verdicts are only about the start.
+  const result = ['ran', 'late'].includes(why.verdict) && outcome(why);
+  if (result && result !== 'succeeded') [state, words] = [result, `${words} · ${stateText(result)}`];
   // Attempts have a table of their own. A master of release 0.2.0 has its lines only as text.
   const lines = why.text_coded?.filter(({ topic }) => topic !== 'attempt' && topic !== 'ran');
   return [

@@ -51,6 +51,15 @@ def test_a_link_leads_to_its_scheduled_time(tab: Tab, cluster: Cluster) -> None:
     tab.sees(re.compile("Skipped.*overlap"), ".history [aria-current]")
 
 
+def test_the_verdict_shows_how_the_run_ended(tab: Tab, cluster: Cluster) -> None:
+    for state, count in ("failed", 1), ("succeeded", 0):
+        run, *_ = cluster.all("runs", job="ops/export", state=state)
+        tab.open(f"why/ops/export?at={run['instant']}")
+        tab.sees("Started", ".verdict")
+        expect(tab.page.locator(".verdict", has_text="Failed")).to_have_count(count)
+        expect(tab.page.locator(".verdict .icon.bad")).to_have_count(count)
+
+
 def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:
     failing = {f"many/{word}": {"shell": f"echo no {word}; exit 1"} for word in "disk route table host user key file port".split()}
     unplaced = {f"unplaced/{number}": broken_jobs.JOBS["ops/train"] | {"where": {"tags": {"tpu": "yes"}}} for number in range(11)}
