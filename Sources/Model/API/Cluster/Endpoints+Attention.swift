@@ -167,7 +167,7 @@ package struct AttentionView: PayloadStruct {
             .optional(
                 "count",
                 \.failuresInARow,
-                "The incident's number of consecutive failures; only in `/v1/attention`."
+                "The number of failures in the incident; only in `/v1/attention`."
             ),
             .optional(
                 "said",
