@@ -5,7 +5,6 @@ import json
 import threading
 import time
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -106,6 +105,8 @@ class Kubernetes(recorded.Kubernetes):
         self.rule = self.rule.splitlines(keepends=True)[0] + "".join(f"namespace prod/{name}\n" for name in namespaces)
         self.lock = threading.Lock()
         self.closed = threading.Event()
+        # What open requests wait for. One thread checks it all: hundreds that poll would starve each other of the interpreter's lock.
+        self.awaited: dict[threading.Event, Callable[[], bool]] = {}
         threading.Thread(target=self.run_kubelet, daemon=True).start()
 
     def run_kubelet(self) -> None:
@@ -115,6 +116,11 @@ class Kubernetes(recorded.Kubernetes):
                     for pod in list(namespace.pods.values()):
                         namespace.advance(pod)
                         namespace.publish(pod)
+            for event, condition in self.awaited.copy().items():
+                if condition():
+                    event.set()
+        for event in self.awaited.copy():
+            event.set()
 
     def server_close(self) -> None:
         self.closed.set()
@@ -125,11 +131,7 @@ class Kubernetes(recorded.Kubernetes):
 class Request(recorded.Request):
     server: Kubernetes
     protocol_version = "HTTP/1.1"
-
-    def handle(self) -> None:
-        # Rota cancels watches and requests that hang.
-        with suppress(OSError):
-            super().handle()
+    disable_nagle_algorithm = True
 
     def do_GET(self) -> None:
         url = urlsplit(self.path)
@@ -225,11 +227,12 @@ class Request(recorded.Request):
         self.write("")
 
     def wait(self, condition: Callable[[], bool], seconds: float) -> bool:
-        end = time.monotonic() + seconds
-        while not condition():
-            if time.monotonic() > end or self.server.closed.wait(0.25):
-                return False
-        return True
+        if not condition() and not self.server.closed.is_set():
+            event = threading.Event()
+            self.server.awaited[event] = condition
+            event.wait(seconds)
+            del self.server.awaited[event]
+        return condition()
 
     def begin(self, status: int) -> None:
         self.send_response_only(status)

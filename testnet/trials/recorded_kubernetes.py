@@ -4,6 +4,7 @@ import json
 import ssl
 import subprocess
 import threading
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -30,7 +31,8 @@ class Kubernetes(ThreadingHTTPServer):
         subprocess.run(["openssl", *words.split()], cwd=folder, env=environment, check=True, capture_output=True)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(folder / "k.pem", folder / "k.key")
-        self.socket = context.wrap_socket(self.socket, server_side=True)
+        # Each connection shakes hands in its own thread, so that a slow client does not hold up the others.
+        self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         (folder / "k.token").write_text("sesame\n")
         self.rule = f"cluster prod https://127.0.0.1:{self.server_port} {folder}/k.pem {folder}/k.token\nnamespace prod/default\n"
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -38,6 +40,11 @@ class Kubernetes(ThreadingHTTPServer):
 
 class Request(BaseHTTPRequestHandler):
     server: Kubernetes
+
+    def handle(self) -> None:
+        # Rota cancels watches and requests that hang.
+        with suppress(OSError):
+            super().handle()
 
     def do_POST(self) -> None:
         if self.path == REVIEWS:

@@ -3,11 +3,15 @@
 The cases run at the same time in one cluster, each with its own job and namespace.
 """
 
+import multiprocessing
+import os
 import threading
 import time
-from collections.abc import Callable, Iterator
+import traceback
+from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
+from multiprocessing.connection import Connection
 from typing import Any
 
 import pytest
@@ -19,6 +23,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("pod-faults")]
 NODES = ["n1", "n2", "n3"]
 # Rota's longest deadline is the two minutes for a log.
 PATIENCE_SECONDS = 240
+# Forty cases poll one master.
+POLL_SECONDS = 3
 
 
 class Case:
@@ -30,6 +36,7 @@ class Case:
     def __init__(self, name: str, cluster: Cluster, kubernetes: Kubernetes) -> None:
         self.name, self.cluster, self.kubernetes = name, cluster, kubernetes
         self.space = kubernetes.namespaces[name]
+        self.is_settled = threading.Event()
 
     def start(self, act: str, pod: Json | None = None, **job: Any) -> None:
         self.space.act = act
@@ -44,7 +51,7 @@ class Case:
         deadline = time.monotonic() + PATIENCE_SECONDS
         while not (answer := condition()):
             assert time.monotonic() < deadline, f"not in time: {what}; {self.runs()[-2:]}; {self.space.requests[-10:]}"
-            time.sleep(1)
+            time.sleep(POLL_SECONDS)
         return answer
 
     def get(self, path: str, **query: Any) -> Json:
@@ -106,6 +113,7 @@ class Case:
         self.until(lambda: words in self.rota("run", "logs", self.runs()[0]["id"]), f"its log says: {words}")
 
     def is_quiet(self) -> None:
+        self.is_settled.set()
         # Lists slow down for half a minute after the last change.
         begin = time.monotonic() + 30
         self.until(lambda: time.monotonic() > begin + 60, "a minute is measured")
@@ -354,43 +362,68 @@ def hundred(act: str, faults: dict[str, str], case: Case) -> None:
 
 
 STORIES = [dropped_labels, dropped_marks, late_log, dead_machine, second_kill, refused_kill, crashed_sidecar, termination_message]
-STORIES += [missing_volume, rejected, preempted, throttled, throttled_log, killed_creation, replaced_unread, full_quota, kept_twice]
+STORIES += [missing_volume, rejected, preempted, throttled, throttled_log, killed_creation, replaced_unread, kept_twice]
 DRAINED: dict[str, Callable[[Case], None]] = {
     "dropped-gate": dropped_gate,
     **{f"drained-{fault}": partial(drained_creation, fault) for fault in ("late", "fail", "webhook")},
 }
 Case.drains = threading.Barrier(len(DRAINED))
+# These create a hundred Pods each, one case after another. On a busy machine, such a burst would make other cases miss their deadlines.
+BURSTS: dict[str, Callable[[Case], None]] = {
+    "full-quota": full_quota,
+    "hundred-watched": partial(hundred, "unmounted", {}),
+    "hundred-listed": partial(hundred, "unscheduled", {"watch": "refuse"}),
+}
 CASES: dict[str, Callable[[Case], None]] = {
     **DRAINED,
+    **BURSTS,
     **{f"{fault}-watch": partial(broken_watch, fault) for fault in ("mute", "gone")},
     **{story.__name__.replace("_", "-"): story for story in STORIES},
     **{f"{fault}-log": partial(unread_log, fault) for fault in ("refuse", "hang")},
     **{f"{fault}-{kind}": partial(failing_request, kind, fault) for kind in REQUESTS for fault in ("refuse", "hang")},
-    "hundred-watched": partial(hundred, "unmounted", {}),
-    "hundred-listed": partial(hundred, "unscheduled", {"watch": "refuse"}),
 }
 
 
+def play_cases(cluster: Cluster, kubernetes: Kubernetes) -> dict[str, Future[None]]:
+    # The cases of DRAINED begin on the first node, and all others begin after its drain.
+    for node in NODES[1:]:
+        cluster.rota("node", "drain", node, "--yes")
+    futures: dict[str, Future[None]] = {}
+    with ThreadPoolExecutor(len(CASES)) as threads:
+        for name, play in CASES.items():
+            assert name in DRAINED or Case.is_drained.wait(PATIENCE_SECONDS), futures
+            case = Case(name, cluster, kubernetes)
+            futures[name] = threads.submit(play, case)
+            assert name not in BURSTS or case.is_settled.wait(PATIENCE_SECONDS), futures
+    return futures
+
+
+def report_failures(parent: Connection) -> None:
+    """Plays all cases, and sends for each its traceback, or None if it has passed."""
+    # Linux divides the processors among sessions. In that of the other tests, the stand-in would get too little to answer in time.
+    os.setsid()
+    os.environ["ROTA_TEST_TIMINGS"] = "overdue-work=4s"
+    with Cluster(nodes=len(NODES)) as cluster, Kubernetes(cluster.folder, {name: Namespace() for name in CASES}) as kubernetes:
+        (rule := cluster.folder / "host.rule").write_text(kubernetes.rule)
+        for node in NODES:
+            cluster.restart(node, "--host-rule", rule, "--slots", 300)
+        eventually(lambda: "its runner is responding (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
+        errors = {name: future.exception() for name, future in play_cases(cluster, kubernetes).items()}
+        warnings = cluster.warnings()
+    parent.send({name: error and "".join(traceback.format_exception(error)) + warnings for name, error in errors.items()})
+
+
 @pytest.fixture(scope="module")
-def outcomes() -> Iterator[dict[str, Future[None]]]:
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("ROTA_TEST_TIMINGS", "overdue-work=4s")
-        with Cluster(nodes=len(NODES)) as cluster, Kubernetes(cluster.folder, {name: Namespace() for name in CASES}) as kubernetes:
-            (rule := cluster.folder / "host.rule").write_text(kubernetes.rule)
-            for node in NODES:
-                cluster.restart(node, "--host-rule", rule, "--slots", 300)
-            eventually(lambda: "its runner is responding (n1, n2, n3)" in cluster.rota("doctor", codes=(0, 1)))
-            # The cases of DRAINED begin on the first node, and all others begin after its drain.
-            for node in NODES[1:]:
-                cluster.rota("node", "drain", node, "--yes")
-            with ThreadPoolExecutor(len(CASES)) as threads:
-                futures = {}
-                for name, play in CASES.items():
-                    assert name in DRAINED or Case.is_drained.wait(PATIENCE_SECONDS), futures
-                    futures[name] = threads.submit(play, Case(name, cluster, kubernetes))
-                yield futures
+def failures() -> dict[str, str | None]:
+    receiver, sender = multiprocessing.Pipe(duplex=False)
+    child = multiprocessing.get_context("fork").Process(target=report_failures, args=[sender], daemon=True)
+    child.start()
+    sender.close()
+    found = receiver.recv()
+    child.join()
+    return found
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_run_ends_or_is_listed(name: str, outcomes: dict[str, Future[None]]) -> None:
-    assert outcomes[name].result() is None
+def test_run_ends_or_is_listed(name: str, failures: dict[str, str | None]) -> None:
+    assert failures[name] is None, failures[name]
