@@ -138,7 +138,7 @@ declare namespace API {
     name?: string;
     /** The affected member's state. */
     state?: 'alive' | 'suspect' | 'failed' | 'left';
-    /** The incident's number of consecutive failures; only in `/v1/attention`. */
+    /** The number of failures in the incident; only in `/v1/attention`. */
     count?: number;
     /** The last output line of the failed run. */
     said?: string | null;
@@ -818,7 +818,7 @@ declare namespace API {
     facts: Record<string, string>;
     /** The affected job's labels. */
     labels?: Array<string>;
-    /** How many times in a row the problem has occurred. */
+    /** How often the problem has occurred in this incident. */
     count: number;
     /** How many times notifications about this incident have gone out. */
     rounds: number;
