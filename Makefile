@@ -168,5 +168,7 @@ bench-messages: packages ; ./testnet/trials/run messages_figures
 bench-limits: packages ; $(FULL) test_limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
 bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_figures
+# Bursts beside PGQueuer, Quartz and bare loops, and the least that a run must cost; OPTIONS=--help lists the choices.
+bench-throughput: packages ; ./Benchmarks/timers/prepare && ./testnet/trials/run throughput $(OPTIONS)
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race

@@ -1,15 +1,20 @@
 // Quartz 2.3.2 as a rival: one instance of a cluster, whose one-time triggers each make an HTTP call.
-// Clustered JDBC-URL RECEIVER-URL COUNT DUE-MS; it prints the seconds that making COUNT triggers took, and runs until it is killed.
+// Clustered JDBC-URL RECEIVER-URL COUNT DUE-MS singly|together
+// It prints the seconds that making COUNT triggers took, and runs until it is killed.
 import java.net.HttpURLConnection;
 import java.net.URL;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.quartz.Job;
 import org.quartz.JobBuilder;
+import org.quartz.JobDetail;
 import org.quartz.JobExecutionContext;
 import org.quartz.Scheduler;
+import org.quartz.Trigger;
 import org.quartz.TriggerBuilder;
 import org.quartz.impl.StdSchedulerFactory;
 
@@ -54,11 +59,14 @@ public class Clustered {
         scheduler.start();
         long start = System.nanoTime();
         var clients = Executors.newFixedThreadPool(8);
+        var together = new HashMap<JobDetail, Set<? extends Trigger>>();
         for (int number = 0; number < Integer.parseInt(words[2]); number++) {
             var job = JobBuilder.newJob(Call.class).usingJobData("payload", "{\"order\":" + number + "}").build();
             var trigger = TriggerBuilder.newTrigger().startAt(new Date(Long.parseLong(words[3]))).build();
-            clients.submit(() -> scheduler.scheduleJob(job, trigger));
+            if (words[4].equals("together")) together.put(job, Set.of(trigger));
+            else clients.submit(() -> scheduler.scheduleJob(job, trigger));
         }
+        scheduler.scheduleJobs(together, false);
         clients.shutdown();
         clients.awaitTermination(1, TimeUnit.HOURS);
         System.out.println((System.nanoTime() - start) / 1e9);

@@ -1,6 +1,7 @@
 // What the race of timers needs beside Rota, in C so that it leaves the cores to those who race.
 //
-//   load receive PORT                      answers 204, or "ok" to POST /ok; GET /seen says "COUNT FIRST LAST", /forget resets
+//   load receive PORT                      answers 204, or "ok" to POST /ok; GET /seen says "COUNT DISTINCT LAST", /forget resets
+//                                          (calls are told apart by the number in their body, {"order":NUMBER})
 //   load put PORT TOKEN JOB COUNT TIME     eight clients set a timer with each request
 //   load insert DATABASE COUNT TIME        eight clients commit a row of the bare table each
 //   load empty DATABASE PORT               eight clients empty it by SKIP LOCKED, with a call for each row
@@ -16,7 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CLIENTS = 8, SOCKETS = 4096, ROOM = 4096 };
+enum { CLIENTS = 8, SOCKETS = 4096, ROOM = 4096, ORDERS = 1 << 20 };
 
 static char **words;
 
@@ -63,18 +64,25 @@ static void call(int peer, const char *line, const char *token, const char *body
 }
 
 static void answer(int peer, const char *request) {
-    static long count;
-    static double first, last;
+    static long count, distinct;
+    static char seen[ORDERS];
+    static double last;
     char text[200] = "HTTP/1.1 204 No Content\r\n\r\n";
     if (strncmp(request, "GET /seen", 9) == 0) {
-        sprintf(text, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\n%10ld %19.6f %19.6f", count, first, last);
+        sprintf(text, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\n%10ld %19ld %19.6f", count, distinct, last);
     } else if (strncmp(request, "GET /forget", 11) == 0) {
-        count = 0;
+        count = distinct = 0;
+        memset(seen, 0, sizeof seen);
     } else {
         struct timespec now;
         clock_gettime(CLOCK_REALTIME, &now);
         last = now.tv_sec + now.tv_nsec / 1e9;
-        if (count++ == 0) first = last;
+        count++;
+        const char *order = strstr(request, "\"order\":");
+        unsigned long number = order ? strtoul(order + 8, NULL, 10) : 0;
+        demand(number < ORDERS, "an order's number is too large");
+        distinct += !seen[number];
+        seen[number] = 1;
         if (strncmp(request, "POST /ok", 8) == 0) strcpy(text, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     }
     demand(write(peer, text, strlen(text)) > 0, "a caller has left");

@@ -1,53 +1,25 @@
-"""What a short run costs, in time and in instructions. Benchmarks/timers/prepare builds what this needs.
-
-With ROTA_PROFILES=FOLDER, callgrind's files are kept there, for callgrind_annotate.
-"""
+"""Bursts of short runs in Rota, and the meters of what they cost in time and in instructions; throughput.py uses them."""
 
 import os
 import re
 import shutil
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from statistics import median
-from threading import Thread
 from typing import Any
 
 import requests
-import timers_figures as rivals
-from cluster import Cluster, choose, eventually, is_listening
-from timers_figures import PORT, RECEIVER, TOOLS, await_calls, running
+from cluster import Cluster, eventually
+from timers_figures import RECEIVER, TOOLS, await_arrival, await_seldom, running, sql, stamp, take_calls
 
 NODES = ["n1", "n2"]
-BURST = 5_000
-LAPS = 3
-DEFAULT_SLOTS = 64
-COUNTED = 500
-
-
-def task(kind: str, number: int) -> dict[str, Any]:
-    """No two are the same, as no two jobs of a fleet are."""
-    tasks = {
-        "http": {"method": "POST", "url": f"{RECEIVER}ok/{number}"},
-        "shell": {"argv": ["/bin/echo", str(number)]},
-        "worker": {"app": "cost", "handler": "none"},
-    }
-    return {kind: tasks[kind], "description": f"number {number}"}
-
-
-def schedule(cluster: Cluster, kind: str, count: int, lead: int) -> int:
-    """Adds jobs that are all due in one second, and answers that."""
-    due = int(time.time()) + lead
-    cluster.add({f"{kind}-{due}-{number}": task(kind, number) | {"schedule": f"@at {due}"} for number in range(count)})
-    assert time.time() < due - 1, "the jobs came too late"
-    return due
-
-
-def ended(cluster: Cluster) -> int:
-    return sum(len(re.findall("event=run.ended .* state=succeeded", (cluster.folder / node / "log").read_text())) for node in NODES)
+TARGET = RECEIVER + "ok"
+CALL = {"method": "POST", "url": TARGET}
+# The results of one turn, by their names.
+Figures = dict[str, float]
 
 
 def processes(cluster: Cluster) -> dict[str, list[int]]:
@@ -55,43 +27,163 @@ def processes(cluster: Cluster) -> dict[str, list[int]]:
     return {role: [int((cluster.folder / node / file).read_text()) for node in NODES] for role, file in files.items()}
 
 
-def processor_seconds(cluster: Cluster) -> float:
-    fields = [Path(f"/proc/{pid}/stat").read_text().split() for group in processes(cluster).values() for pid in group]
-    return sum(int(each[13]) + int(each[14]) for each in fields) / os.sysconf("SC_CLK_TCK")
+def metric(cluster: Cluster, name: str) -> int:
+    """The sum over the nodes."""
+    pages = [cluster.session.get(cluster.url_of(node) + "/metrics").text for node in NODES]
+    return sum(int(re.findall(rf"^{re.escape(name)} (\d+)", page, re.MULTILINE)[0]) for page in pages)
 
 
-def lap(cluster: Cluster) -> tuple[float, float]:
-    """Starts a second, and the milliseconds of processor time that each takes in nodes and runners."""
-    goal = ended(cluster) + BURST
-    due = schedule(cluster, "http", BURST, 20)
-    time.sleep(due - 0.5 - time.time())
-    before = processor_seconds(cluster)
-    rate = BURST / await_calls(BURST, due)
-    eventually(lambda: ended(cluster) == goal)
-    # Logs are copied once a second, and that counts too.
-    time.sleep(2)
-    return rate, (processor_seconds(cluster) - before) / BURST * 1000
+def succeeded(cluster: Cluster) -> int:
+    return metric(cluster, 'rota_runs_total{outcome="succeeded"}')
 
 
-def calls() -> None:
-    with Cluster("postgres", nodes=len(NODES)) as cluster:
-        others = {rival.__name__: rival(cluster)[1] for rival in (rivals.quartz, rivals.bare)}
-        for slots in DEFAULT_SLOTS, 512:
-            for node in NODES if slots != DEFAULT_SLOTS else ():
-                cluster.restart(node, "--slots", slots)
-            rate, cost = map(median, zip(*(lap(cluster) for _ in range(LAPS)), strict=True))
-            print(f"# with {slots} slots a run takes {cost:.2f} ms of processor time in nodes and runners")
-            for name, theirs in others.items():
-                print(f"BENCH http-starts-{slots}-slots-{name} {rate:.0f} {theirs:.0f} /s {rate / theirs:.2f}")
+def sleep_before(due: float, margin: float = 0.3) -> None:
+    left = due - margin - time.time()
+    assert left > 0, f"preparing the burst took {-left:.1f} s too long. Use an idle machine, or raise --lead"
+    time.sleep(left)
+
+
+class Meter:
+    """The processor time of groups of processes and of the cluster's PostgreSQL, from now on."""
+
+    def __init__(self, cluster: Cluster, groups: dict[str, list[int]]) -> None:
+        self.server = int(sql(cluster, "SELECT pg_read_file('postmaster.pid')").split()[0])
+        self.groups = groups
+        self.reset()
+
+    def ticks(self) -> dict[str, int]:
+        own: dict[int, int] = {}
+        server = 0
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with suppress(FileNotFoundError, ProcessLookupError):
+                fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+                user, system, children_user, children_system = map(int, fields[11:15])
+                own[pid] = user + system
+                if self.server in (pid, int(fields[1])):
+                    server += user + system + children_user + children_system
+        return {name: sum(own[pid] for pid in pids) for name, pids in self.groups.items()} | {"PostgreSQL": server}
+
+    def reset(self) -> None:
+        self.before = self.ticks()
+
+    def per_run(self, count: int) -> Figures:
+        tick = 1e6 / os.sysconf("SC_CLK_TCK")
+        return {f"µs in {name}": (ticks - self.before[name]) * tick / count for name, ticks in self.ticks().items()}
+
+
+class Stamps:
+    """A file in which shell commands note when they started."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.file = cluster.folder / "stamps"
+        self.file.write_text("")
+        self.command = f"exec {TOOLS}/stamp {self.file}"
+
+    def await_arrival(self, count: int) -> None:
+        await_seldom(lambda: self.file.read_bytes().count(b"\n") >= count, 0.2, f"{count} commands have started")
+
+    def take(self, count: int, jobs: int) -> list[float]:
+        """Checks the numbers of starts and of different jobs, empties the file, and returns the times in order."""
+        lines = [line.split() for line in self.file.read_text().splitlines()]
+        self.file.write_text("")
+        found = len({line[1] for line in lines})
+        assert (len(lines), found) == (count, jobs), f"{found} of {jobs} jobs made {len(lines)} starts instead of {count}"
+        return sorted(int(line[0]) / 1e9 for line in lines)
+
+
+class Bursts:
+    """Makes runs of one kind (timer, http, shell or worker) that are all due in the same second."""
+
+    def __init__(self, cluster: Cluster, kind: str, count: int, lead: float) -> None:
+        self.cluster, self.kind, self.lead = cluster, kind, lead
+        self.stamps = Stamps(cluster)
+        self.seconds_to_add_one = 0.004
+        cluster.add({"call": {"timers": {}, "http": CALL}})
+        # A small burst pays for what is set up once, and shows how long adding takes.
+        self.count = min(count, 500)
+        self.timed()
+        self.count = count
+
+    def job(self, number: int, due: int) -> dict[str, Any]:
+        """No two are the same, as no two jobs of a fleet are."""
+        tasks = {
+            "http": CALL | {"url": f"{TARGET}/{number}", "body": f'{{"order":{number}}}'},
+            "shell": f"{self.stamps.command} {number}",
+            "worker": {"app": "cost", "handler": "none"},
+        }
+        return {self.kind: tasks[self.kind], "description": f"number {number}", "schedule": f"@at {due}"}
+
+    def schedule(self) -> int:
+        self.goal = succeeded(self.cluster) + self.count
+        start = time.time()
+        due = int(start + self.lead + 1.5 * self.seconds_to_add_one * self.count) + 1
+        if self.kind == "timer":
+            items = [{"key": f"{due}-{number}", "at": stamp(due), "payload": {"order": number}} for number in range(self.count)]
+            for first in range(0, self.count, 1000):
+                self.cluster.ask("POST", "jobs/call/timers:batch", {"items": items[first : first + 1000]})
+        else:
+            self.cluster.add({f"{self.kind}-{due}-{number}": self.job(number, due) for number in range(self.count)})
+        self.seconds_to_add_one = (time.time() - start) / self.count
+        return due
+
+    def finish(self) -> float:
+        """Waits until every end is recorded, checks that each run happened once, and returns the time of the last start."""
+        if self.kind != "worker":
+            (self.stamps.await_arrival if self.kind == "shell" else await_arrival)(self.count)
+
+        def is_recorded() -> bool:
+            return succeeded(self.cluster) >= self.goal and metric(self.cluster, "rota_completions_waiting") == 0
+
+        await_seldom(is_recorded, 0.5, f"all {self.kind} runs have succeeded")
+        # Logs are copied once a second, and that counts too.
+        time.sleep(1)
+        if self.kind == "worker":
+            return time.time()
+        return self.stamps.take(self.count, self.count)[-1] if self.kind == "shell" else take_calls(self.count)
+
+    def timed(self) -> Figures:
+        meter = Meter(self.cluster, processes(self.cluster))
+        due = self.schedule()
+        sleep_before(due)
+        meter.reset()
+        return {"/s": self.count / (self.finish() - due)} | meter.per_run(self.count)
+
+    def counted(self, build: str) -> Figures:
+        """Needs a `counting_cluster`. In ROTA_PROFILES, the files of each round replace those of the round before."""
+        due = self.schedule()
+        sleep_before(due, 1.5)
+        tell_counters(self.cluster, "zero")
+        sleep_before(due, 0)
+        self.finish()
+        tell_counters(self.cluster, "dump")
+        figures: Figures = {}
+        for role, pids in processes(self.cluster).items():
+            files = [max(self.cluster.folder.glob(f"count.{pid}.*"), key=lambda file: int(file.suffix[1:])) for pid in pids]
+            figures[f"in {role}"] = sum(map(instructions_in, files)) / self.count
+            if folder := os.environ.get("ROTA_PROFILES"):
+                os.makedirs(folder, exist_ok=True)
+                for node, file in zip(NODES, files):
+                    shutil.copy(file, Path(folder) / f"{build}-{self.kind}-{role}-{node}")
+        return {"instructions": sum(figures.values())} | figures
+
+
+def instructions_in(file: Path) -> int:
+    return int(re.findall(rb"^totals: (\d+)", file.read_bytes(), re.MULTILINE)[0])
+
+
+def has_restarted(cluster: Cluster, node: str) -> bool:
+    for log in cluster.folder.glob("valgrind.*"):
+        assert "INTERNAL ERROR" not in (text := log.read_text()), f"valgrind has crashed; try a newer one, or other rows:\n{text[:1500]}"
+    return (cluster.folder / node / "log").read_text().count("event=session.opened") > 1
 
 
 @contextmanager
-def counting_cluster() -> Iterator[Cluster]:
+def counting_cluster(programs: Path) -> Iterator[Cluster]:
     """Its nodes and runners run under callgrind."""
-    with Cluster("postgres", nodes=len(NODES)) as cluster, ExitStack() as runners:
+    with Cluster("postgres", nodes=len(NODES), programs=programs) as cluster, ExitStack() as runners:
         counter = ["valgrind", "-q", "--tool=callgrind", "--fair-sched=yes", f"--callgrind-out-file={cluster.folder}/count.%p"]
-        counter.append(f"--log-file={cluster.folder}/valgrind.log")
-        former = sum(processes(cluster).values(), [])
+        counter.append(f"--log-file={cluster.folder}/valgrind.%p")
+        former: list[int] = sum(processes(cluster).values(), [])
         for node in NODES:
             os.kill(cluster.pid_of(node), 15)
         eventually(lambda: not any(Path(f"/proc/{pid}/exe").exists() for pid in former))
@@ -100,10 +192,10 @@ def counting_cluster() -> Iterator[Cluster]:
             own = ["--name", node, "--data", folder, "--log-level", "warning", "--runner", "service"]
             runners.enter_context(running(*counter, cluster.programs / "rota-node", "runner", *own))
             (folder / "command").write_text("\0".join([*counter, (folder / "command").read_text()]))
-            cluster.add_flags(node, "--runner", "service", "--session-term", "60s", "--slots", COUNTED)
+            cluster.add_flags(node, "--runner", "service", "--session-term", "60s")
             # valgrind becomes another program twice, which the script may take for its end.
             cluster.testnet("start", node, may_fail=True)
-            eventually(lambda folder=folder: (folder / "log").read_text().count("event=session.opened") > 1)
+            eventually(lambda: has_restarted(cluster, node), what=f"{node} runs under callgrind")
         yield cluster
 
 
@@ -122,34 +214,8 @@ def work(url: str, token: str) -> None:
 
 
 def tell_counters(cluster: Cluster, word: str) -> None:
-    for pid in sum(processes(cluster).values(), []):
+    def tell(pid: int) -> None:
         subprocess.run(["vgdb", f"--pid={pid}", word], check=True, capture_output=True)
 
-
-def instructions() -> None:
-    with counting_cluster() as cluster:
-        token = cluster.worker_token("cost")
-        for node in NODES:
-            Thread(target=work, args=[cluster.url_of(node), token], daemon=True).start()
-        # The first few pay for what is set up once.
-        for turn, (kind, count) in enumerate([("http", 20), ("http", COUNTED), ("worker", COUNTED), ("shell", COUNTED)], 1):
-            goal = ended(cluster) + count
-            due = schedule(cluster, kind, count, 6 + count // 50)
-            time.sleep(due - 1 - time.time())
-            tell_counters(cluster, "zero")
-            eventually(lambda goal=goal: ended(cluster) >= goal, 90, f"all {kind} runs have succeeded")
-            time.sleep(4)
-            tell_counters(cluster, "dump")
-            for role, pids in processes(cluster).items() if count == COUNTED else ():
-                files = [cluster.folder / f"count.{pid}.{turn}" for pid in pids]
-                total = sum(int(re.findall(r"^totals: (\d+)", file.read_text(), re.MULTILINE)[0]) for file in files)
-                print(f"COUNT {kind}-{role} {total / count:.0f} instructions/run")
-                if folder := os.environ.get("ROTA_PROFILES"):
-                    shutil.copy(files[0], Path(folder) / f"{kind}-{role}")
-
-
-if __name__ == "__main__":
-    with running(TOOLS / "load", "receive", PORT):
-        eventually(lambda: is_listening(PORT))
-        for part in choose([calls, instructions], sys.argv[1:], long=[]):
-            part()
+    with ThreadPoolExecutor() as threads:
+        list(threads.map(tell, sum(processes(cluster).values(), [])))

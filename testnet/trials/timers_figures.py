@@ -34,6 +34,12 @@ def running(*words: object) -> Iterator[subprocess.Popen[str]]:
             process.kill()
 
 
+def read_line(process: subprocess.Popen[str]) -> str:
+    line = process.stdout.readline() if process.stdout else ""
+    assert line, "a rival has ended before it was ready; its error is above"
+    return line
+
+
 def seconds(work: Callable[[], object]) -> float:
     start = time.monotonic()
     work()
@@ -57,14 +63,34 @@ def stamp(moment: float) -> str:
     return datetime.fromtimestamp(moment, timezone.utc).isoformat(timespec="milliseconds")
 
 
+def await_seldom(condition: Callable[[], bool], pause: float, what: str) -> None:
+    """Pauses before each look, because looking takes processor time from the contenders."""
+
+    def look_later() -> bool:
+        time.sleep(pause)
+        return condition()
+
+    eventually(look_later, 300, what)
+
+
+def await_arrival(count: int) -> None:
+    await_seldom(lambda: int(requests.get(RECEIVER + "seen").text.split()[0]) >= count, 0.2, f"{count} calls have come")
+
+
+def take_calls(count: int) -> float:
+    """Checks that each of so many calls came once, resets the receiver, and returns the time of the last call."""
+    seen, distinct, last = requests.get(RECEIVER + "seen").text.split()
+    requests.get(RECEIVER + "forget")
+    lost, doubled = count - int(distinct), int(seen) - int(distinct)
+    assert lost == doubled == 0, f"of {count} calls, {lost} were lost and {doubled} doubled"
+    return float(last)
+
+
 def await_calls(count: int, due: float) -> float:
     """How many seconds after `due` the last of so many calls has come."""
     time.sleep(max(0, due - time.time()) + 0.1)
-    eventually(lambda: int(requests.get(RECEIVER + "seen").text.split()[0]) >= count, 300, "all calls have come")
-    seen, _, last = requests.get(RECEIVER + "seen").text.split()
-    requests.get(RECEIVER + "forget")
-    assert int(seen) == count, f"{seen} calls have come for {count} timers"
-    return float(last) - due
+    await_arrival(count)
+    return take_calls(count) - due
 
 
 def fill(cluster: Cluster, job: str, numbers: range) -> float:
@@ -88,8 +114,13 @@ def rota(cluster: Cluster) -> tuple[float, float]:
     return COUNT / made, COUNT / await_calls(COUNT, due)
 
 
-def bare(cluster: Cluster) -> tuple[float, float]:
+def create_bare_table(cluster: Cluster) -> None:
+    sql(cluster, "SET client_min_messages=error; DROP TABLE IF EXISTS bare")
     sql(cluster, "CREATE TABLE bare(key text PRIMARY KEY, due timestamptz, payload text); CREATE INDEX ON bare(due)")
+
+
+def bare(cluster: Cluster) -> tuple[float, float]:
+    create_bare_table(cluster)
     made = load("insert", database(cluster), COUNT, stamp(time.time()))
     sql(cluster, "ANALYZE bare")
     due = time.time()
@@ -97,19 +128,27 @@ def bare(cluster: Cluster) -> tuple[float, float]:
     return COUNT / made, COUNT / await_calls(COUNT, due)
 
 
-def quartz(cluster: Cluster) -> tuple[float, float]:
+@contextmanager
+def quartz_burst(cluster: Cluster, count: int, receiver: str, making: str) -> Iterator[tuple[list[int], float, int]]:
+    """Runs two instances. Yields their pids, the seconds that making the triggers took, and the time at which all are due."""
     tables = zipfile.ZipFile(JARS[0]).read("org/quartz/impl/jdbcjobstore/tables_postgres.sql").decode()
     sql(cluster, "SET client_min_messages=error;" + tables)
     url = urlsplit(database(cluster))
-    java = ["java", "-cp", ":".join([str(TOOLS), *JARS]), "Clustered"]
-    java += [f"jdbc:postgresql://{url.hostname}:{url.port}{url.path}?user={url.username}&password={url.password}", RECEIVER]
-    due = int(time.time()) + 70
-    with running(*java, 0, 0) as other:
-        other.stdout.readline()
-        with running(*java, QUARTZ_COUNT, due * 1000) as maker:
-            made = float(maker.stdout.readline())
-            assert time.time() < due, "the triggers came too late"
-            return QUARTZ_COUNT / made, QUARTZ_COUNT / await_calls(QUARTZ_COUNT, due)
+    java = ["java", "-Dhttp.maxConnections=64", "-cp", ":".join([str(TOOLS), *JARS]), "Clustered"]
+    java += [f"jdbc:postgresql://{url.hostname}:{url.port}{url.path}?user={url.username}&password={url.password}", receiver]
+    with running(*java, 0, 0, making) as other:
+        read_line(other)
+        with running(*java, count, int(time.time() + 86_400) * 1000, making) as maker:
+            made = float(read_line(maker))
+            # Moving the triggers saves guessing how long it takes to make them. Quartz looks for triggers every second.
+            due = int(time.time()) + 3
+            sql(cluster, f"UPDATE qrtz_triggers SET start_time={due}000, next_fire_time={due}000; VACUUM ANALYZE qrtz_triggers")
+            yield [other.pid, maker.pid], made, due
+
+
+def quartz(cluster: Cluster) -> tuple[float, float]:
+    with quartz_burst(cluster, QUARTZ_COUNT, RECEIVER, "singly") as (_, made, due):
+        return QUARTZ_COUNT / made, QUARTZ_COUNT / await_calls(QUARTZ_COUNT, due)
 
 
 @contextmanager
