@@ -163,7 +163,7 @@ extension DispatchMachine {
         for (job, need) in zip(jobs, needs) {
             defer { competitors[need?.app]? -= 1 }
             let capacity = need.map(scheduler.spareSlots(for:)) ?? nodeCapacity
-            guard capacity > 0 else { continue }
+            guard capacity > 0, !awaitsBatch(of: job, free: capacity, at: now) else { continue }
             guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
@@ -178,6 +178,15 @@ extension DispatchMachine {
             actions.append(.timers(.claim(job, claim)))
         }
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
+    }
+
+    /// Whether a job with a backlog waits until it can claim as many timers as it still runs.
+    ///
+    /// One half of its slots is then refilled while the other works. Claiming each slot as it
+    /// becomes free would cost a transaction for every few timers.
+    private func awaitsBatch(of job: UID, free: Int, at now: Moment) -> Bool {
+        free < TimerQueues.batchLimit && timers.queues.mayAwaitBatch(of: job, at: now)
+            && free < timers.runs.values.count { $0 == job }
     }
 
     /// Whether a claim without a response may have won timers, which only this node can return.

@@ -35,6 +35,8 @@ struct TimerQueues: Sendable {
         /// The sequence number of the last claim in which this job won a timer.
         var lastServedTurn = 0
         var scope: CapacityScope?
+        /// Until when the next claim may wait for more slots, since the last one left a backlog.
+        var batchDeadline: Instant?
 
         var wake: Instant? {
             guard sent == nil, let next else { return nil }
@@ -44,7 +46,7 @@ struct TimerQueues: Sendable {
 
     /// How often the node reads the store's summary of all jobs' timers.
     static let summaryInterval = Duration.seconds(2)
-    private static let batchLimit = 250
+    static let batchLimit = 250
     /// How overdue a timer must be before this node claims it outside its own lanes.
     private static let stealDelay = Duration.milliseconds(250)
     /// How overdue a timer must be before a node with none of the job's lanes claims it.
@@ -133,7 +135,13 @@ struct TimerQueues: Sendable {
 
     /// Returns the earliest time after `clock` at which a job becomes due.
     func wake(after clock: Instant) -> Instant? {
-        queues.values.compactMap(\.wake).filter { $0 > clock }.min()
+        let times = queues.values.compactMap(\.wake) + queues.values.compactMap(\.batchDeadline)
+        return times.filter { $0 > clock }.min()
+    }
+
+    /// Whether the next claim of `job` may still be put off to make it larger.
+    func mayAwaitBatch(of job: UID, at now: Moment) -> Bool {
+        queues[job]?.batchDeadline.map { clock(at: now) < $0 } ?? false
     }
 
     /// Completes `draft` from the state of the job's queue, and records it as in flight.
@@ -171,6 +179,8 @@ struct TimerQueues: Sendable {
         queue.sent = nil
         queue.hold = nil
         queue.limit = Self.batchLimit
+        let hasBacklog = queue.worker == nil && outcome.grants.count == sent.claim.limit
+        queue.batchDeadline = hasBacklog ? outcome.clock + CompletionBatch.maxDelay : nil
         var next = outcome.next
         if outcome.blocker == .stale { next = outcome.clock + Self.pauseAfterFailure }
         if case .build(let through)? = outcome.blocker {

@@ -43,6 +43,16 @@ import Vocabulary
         #expect(node.timers(.done).count == 20)
     }
 
+    @Test func `refills half of a backlog's slots at once, and a single one soon`() throws {
+        var node = try TimerNode(slots: 64)
+        try node.set(200, in: .zero)
+        for order in node.started.prefix(25) { try node.end(order) }
+        #expect(node.claims == 2 && node.started.count == 48 + 24)
+        #expect(node.timers(.done).count == 25)
+        try node.wait(CompletionBatch.maxDelay)
+        #expect(node.started.count == 48 + 25)
+    }
+
     @Test(arguments: [(1, 1), (2, 1), (3, 2), (7, 5)])
     func `leaves a slot free unless it has only one`(slots: Int, taken: Int) throws {
         var node = try TimerNode(slots: slots)
