@@ -943,6 +943,7 @@ export default {
   'quota-use': '租户 {tenant} 的配额为 {quota}={limit}，已用 {used}[[{is_full}：后续运行须等待]]',
   'more-starts': '另有 {count} 次启动',
   'next-due': '{at}',
+  'first-job-paused': '首个任务 {first} 当时已暂停',
   'chain-not-begun': '没有 {first} 在此计划时间的启动记录',
   'job-deleted': '{author} 于 {at} 删除；此计划时间的运行和跳过记录均未保留',
   'nothing-due': '当时没有计划[[；上一次是 {before}，下一次是 {after}||；上一次是 {before}||；下一次是 {after}]]',
@@ -1003,6 +1004,9 @@ export default {
 
   // What a start, a chain or an approval waits for.
   'awaits-run': '等待正在进行的运行结束[[（{cause:word}）]]',
+  'chain-awaits-step': '任务链正在等待 {job}：{progress}',
+  'step-running': '自 {since} 起在 {node} 上运行',
+  'chain-stopped-by-pause': '任务链停在已暂停的 {job}',
   'awaited-run-in-progress': '{job} 自 {since} 起一直有一次运行在 {node} 上进行',
   'awaits-retry': '等到 {until} 进行第 {attempt} 次尝试',
   'awaits-retry-turn': '等待轮到第 {attempt} 次尝试',
@@ -1063,7 +1067,7 @@ export default {
   'value-missing': '{kind:word} {name} 缺少加密保存的值，依赖它的任务或消息将失败或等待',
   'member-has-trouble': '{member}：{trouble}',
   'master-failed': '没有响应；任务照常运行',
-  'member-failed': '没有响应；其任务转交给其余节点',
+  'member-failed': '没有响应；其任务转交给其他节点，没有其他节点可运行的任务则等待',
   'member-suspect': '最近没有响应',
   'disk-full': '磁盘已满，不再保存运行的输出',
   'left-the-race': '时钟偏差过大，已停止接手运行',

@@ -25,7 +25,8 @@ struct TimeSummary {
         guard let outcome = deciding.map({ Self.outcome(of: $0, all) }) ?? Self.outcome(report)
         else { return nil }
         let ending = deciding.flatMap { Self.ending(of: $0, facts) }
-        let causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
+        var causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
+        if let obstacle = report.chainObstacle { causes.append(obstacle) }
         let reasons = (ending.map { [$0] } ?? []) + causes
         (entry.at, entry.count, entry.outcome) = (facts.at, 1, OpenEnum(outcome))
         entry.reason = reasons.first.map { reasons.dropFirst().reduce($0) { $0.adding(note: $1) } }

@@ -16,6 +16,18 @@ package final class WaitReasons: Catalogue {
         "awaited-run-in-progress",
         "{job} has had a run in progress on {node} since {since}"
     )
+    package let chainAwaitsStep = Sentence<String, Reason>(
+        "chain-awaits-step",
+        "the chain is waiting for {job}, which is {progress}"
+    )
+    package let stepRunning = Sentence<NodeName, Instant>(
+        "step-running",
+        "running on {node} (since {since})"
+    )
+    package let chainStoppedByPause = Sentence<String>(
+        "chain-stopped-by-pause",
+        "the chain stopped at {job}, which is paused"
+    )
     package let awaitsRetry = Sentence<Instant, Int>(
         "awaits-retry",
         "until {until} for attempt {attempt}"

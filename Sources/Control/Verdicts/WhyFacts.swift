@@ -88,8 +88,10 @@ package struct WhyFacts: Sendable {
     package var window: String?
     /// The job's pending starts.
     package var waiting: [Trigger] = []
-    /// Runs in progress for which a start may be waiting: the job's own, and those upstream.
+    /// The job's runs in progress, if it has pending starts.
     package var openRuns: [RunRecord] = []
+    /// The unfinished work of the job's chain, if it is in one.
+    package var chain: ChainState?
     /// The sessions of live nodes; an open run under any other session is lost.
     package var liveSessions: Set<SessionID> = []
     /// The tenant's current run quotas, with their usage.
@@ -119,18 +121,7 @@ extension WhyFacts {
 
     /// The job's oldest run for another time, if its overlap policy allows no further one.
     var blockingRun: RunRecord? {
-        let own = openRuns.filter { $0.name.name == name && $0.key.scheduledTime != at }
-        if case .allow(let limit) = job.spec.overlap,
-            Set(own.map(\.key.scheduledTime)).count < limit ?? .max
-        {
-            return nil
-        }
-        return own.min { $0.id < $1.id }
-    }
-
-    /// The oldest upstream run that this time has to wait for.
-    var upstreamRun: RunRecord? {
-        openRuns.filter { $0.name.name != name && $0.key.scheduledTime <= at }.min { $0.id < $1.id }
+        job.spec.blockingRun(among: openRuns.filter { $0.key.scheduledTime != at })
     }
 
     /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.

@@ -93,6 +93,10 @@ package final class WhyReasons: Catalogue {
         "chain-not-begun",
         "the chain's first job, {first}, has no recorded run for this scheduled time"
     )
+    package let firstJobPaused = Sentence<String>(
+        "first-job-paused",
+        "the chain's first job, {first}, was paused then"
+    )
     package let jobDeleted = Sentence<Instant, String>(
         "job-deleted",
         "at {at} by {author}; no run or skip is on record for this time"

@@ -19,6 +19,8 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var entries: [VerdictView.Line] = []
     /// The sentences that say why this very time has not run or not ended, for the history.
     private(set) var causes: [Reason] = []
+    /// The sentence that names the job that holds up the chain.
+    private(set) var chainObstacle: Reason?
     /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
     private let resumeCommand: String
@@ -36,7 +38,11 @@ package struct WhyReport: Equatable, Sendable {
         let introduction = entries.count
         decide(facts)
         collectCauses(from: entries[introduction...], facts)
-        if verdict == .waiting, facts.runs.isEmpty { explainAwaitedRun(facts) }
+        if let obstacle = facts.chain?.obstacle(for: facts) {
+            explainObstacle(obstacle, facts)
+        } else if verdict == .waiting, facts.runs.isEmpty {
+            explainAwaitedRun(facts)
+        }
         if facts.job.isUndeclared, !facts.isDeleted {
             isUndeclared = true
             remedies = [facts.removing]
@@ -104,11 +110,25 @@ package struct WhyReport: Equatable, Sendable {
         causes += chain.filter { !causes.contains($0) }
     }
 
-    /// Names the run in progress that holds up a waiting time, which may be several jobs upstream.
+    /// Names the job that holds up the chain, and refers to it if this job has not run.
+    private mutating func explainObstacle(_ obstacle: ChainState.Obstacle, _ facts: WhyFacts) {
+        add(.chain, obstacle.reason)
+        chainObstacle = obstacle.reason
+        guard facts.runs.isEmpty, obstacle.job != facts.name || facts.chainRoot != nil else {
+            return
+        }
+        // Neither another overlap policy nor a look at the first job would remove the obstacle.
+        if verdict == .skipped, facts.skip == nil || facts.skip?.reason == .overlap {
+            remedies.removeAll { $0.action == .edit || $0.action == .look }
+        }
+        let command = "rota why \(obstacle.job) --at \(obstacle.time)"
+        remedies.insert(.init(.look, command, Reasons.remedies.seeWhy()), at: 0)
+    }
+
+    /// Names the job's own run in progress for which a start is waiting.
     private mutating func explainAwaitedRun(_ facts: WhyFacts) {
         let isQueued = facts.waiting.contains { $0.key.scheduledTime == facts.at }
-        let isReady = isQueued && facts.step?.phase != .waiting
-        guard let run = isReady ? facts.blockingRun : facts.upstreamRun else { return }
+        guard isQueued, facts.step?.phase != .waiting, let run = facts.blockingRun else { return }
         let reason = Reasons.waits.runInProgress(run.name.name, run.node, run.claimedAt)
         add(.more, reason)
         causes.append(reason)
@@ -240,7 +260,9 @@ package struct WhyReport: Equatable, Sendable {
             }
         } else {
             verdict = .skipped
-            add(.notRun, Reasons.why.chainNotBegun(first.name))
+            let sentence =
+                facts.effective.isPaused ? Reasons.why.firstJobPaused : Reasons.why.chainNotBegun
+            add(.notRun, sentence(first.name))
             let command = "rota why \(first.name) --at \(facts.at)"
             remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
         }

@@ -144,7 +144,7 @@ struct HealthScan {
         }
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
         if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
-        for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
+        for (kind, since) in [(Incident.Kind.late, job.overdue?.since), (.noNode, job.due)] {
             let topic = job.topic(kind)
             if since != nil || alerts[topic] == nil || alerts[topic]?.healthySince != nil {
                 lapsed.remove(topic)
@@ -165,27 +165,32 @@ struct HealthScan {
         _ rules: MessageRules,
         at now: Instant
     ) -> [Incident] {
-        guard let due = job.due else { return [] }
+        guard let wait = job.longestWait else { return [] }
+        func incident(_ kind: Incident.Kind, _ why: Reason, _ wait: JobSnapshot.Wait) -> Incident {
+            modified(job.incident(kind, why, since: wait.since, at: now)) {
+                $0[.instant] = wait.scheduledTime.description
+            }
+        }
+        let (due, time) = wait
         var found: [Incident] = []
         if let overdue = job.overdue {
-            let reason = Reasons.incidents.startOverdue(overdue, job.key.name)
-            let late = job.incident(.late, reason, since: overdue, at: now)
-            if overdue.duration(to: now) >= Incident.lateThreshold || rules.matches(late, at: now) {
+            let reason = Reasons.incidents.startOverdue(overdue.scheduledTime, job.key.name)
+            let late = incident(.late, reason, overdue)
+            let delay = overdue.since.duration(to: now)
+            if delay >= Incident.lateThreshold || rules.matches(late, at: now) {
                 found.append(late)
             }
-            if job.isMissed {
-                found.append(job.incident(.notStarted, reason, since: overdue, at: now))
-            }
+            if job.isMissed { found.append(incident(.notStarted, reason, overdue)) }
         }
         // A start that was queued before its node restarted has not lacked a node all that time.
         let unplacedFor = max(due, lastHadNode[job.uid] ?? due).duration(to: now)
         if !job.hasNode, !found.isEmpty || unplacedFor >= timings.missingNode {
             let reason =
-                job.ineligibility.map { Reasons.incidents.noNodeEligible(due, $0.text) }
-                ?? Reasons.incidents.noNodeMatches(due)
-            found.append(job.incident(.noNode, reason, since: due, at: now))
+                job.ineligibility.map { Reasons.incidents.noNodeEligible(time, $0.text) }
+                ?? Reasons.incidents.noNodeMatches(time)
+            found.append(incident(.noNode, reason, wait))
         }
-        return found.map { modified($0) { $0[.instant] = $0.since.description } }
+        return found
     }
 
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.

@@ -7,15 +7,19 @@ package import Vocabulary
 
 /// The state of one job at the time of a periodic health scan; performs no I/O.
 package struct JobSnapshot: Sendable {
+    /// Pending work; a retry or a job in a chain can start only after its scheduled time.
+    typealias Wait = (since: Instant, scheduledTime: Instant)
+
     let key: ObjectKey
     let uid: UID
     /// The job's spec, or `nil` if it is unreadable.
     let spec: JobSpec?
     private(set) var isPaused = false
     /// The earliest time at which any of the job's pending work could have started.
-    package private(set) var due: Instant?
-    /// Like `due`, but excluding backfills and shards, which are expected to queue.
-    private(set) var overdue: Instant?
+    package var due: Instant? { longestWait?.since }
+    private(set) var longestWait: Wait?
+    /// Like `longestWait`, but excluding backfills and shards, which are expected to queue.
+    private(set) var overdue: Wait?
     /// The first scheduled time that was neither run nor skipped; `nil` if the job is paused.
     private(set) var unclaimed: Instant?
     /// The highest attempt among its waiting starts.
@@ -68,11 +72,15 @@ package struct JobSnapshot: Sendable {
         // Only manual starts run during a pause.
         let free = starts.filter { [isPaused] in !isPaused || $0.cause.isManual }
         let scheduled = isPaused ? [] : [unclaimed, ping].compactMap(\.self)
-        func first(_ starts: [Trigger]) -> Instant? {
-            let times = starts.map { $0.cause.isManual ? $0.notBefore : max($0.notBefore, resumed) }
-            return (scheduled + times).filter { $0 < now }.min()
+        func first(_ starts: [Trigger]) -> Wait? {
+            var waits: [Wait] = scheduled.map { ($0, $0) }
+            for start in starts {
+                let since = start.cause.isManual ? start.notBefore : max(start.notBefore, resumed)
+                waits.append((since, start.key.scheduledTime))
+            }
+            return waits.filter { $0.since < now }.min { $0.since < $1.since }
         }
-        due = first(free)
+        longestWait = first(free)
         overdue = first(free.filter { !$0.cause.isExpectedToQueue })
         isMissed =
             !isPaused && unclaimed.map { $0 + job.spec.startDeadline < now } == true

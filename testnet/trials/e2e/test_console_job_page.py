@@ -1,6 +1,8 @@
 """A job's page tells by itself what is wrong with the job, and the overview stays calm with many such jobs."""
 
+import os
 import re
+import signal
 from collections.abc import Iterator
 
 import pytest
@@ -19,8 +21,8 @@ CAUSES = {
     "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
-    "ops/load": {".history li": "Waiting.*for the current run to end.*ops/load has had a run in progress"},
-    "ops/publish": {".history li": "Waiting.*ops/load has had a run in progress"},
+    "ops/load": {".history li": "Waiting.*for the current run to end.*ops/load, which is running"},
+    "ops/publish": {".history li": "Waiting.*ops/load, which is running"},
     "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 
@@ -103,3 +105,24 @@ def test_a_channel_shows_its_error_where_it_is_named(tab: Tab, cluster: Cluster)
     for address in "job/unheard", "policies", "policy/all", "channels", "alerts":
         tab.open(address)
         tab.sees("404", "small.bad")
+
+
+def test_alerts_about_jobs_without_a_node(tab: Tab, cluster: Cluster) -> None:
+    """This test comes last, because it kills a node."""
+    providers = Providers()
+    policy = {"kind": "policy", "name": "nodes", "spec": {"when": ["no-node", "node-down"], "channel": "oncall", "group": "0s"}}
+    cluster.ask("POST", "apply", {"items": [providers.channel("slack", "oncall"), policy]})
+    step = {"after": "begin", "shell": "true", "where": {"tags": {"gpu": "yes"}}}
+    cluster.add({"begin": {"shell": "true"}, "step": step, "pinned": {"schedule": "@every 1s", "shell": "true", "route": "node=n2"}})
+    showcase.finish(cluster, "begin")
+    (run,) = cluster.all("runs", job="begin")
+    os.kill(cluster.pid_of("n2"), signal.SIGKILL)
+
+    def alerts(job: str) -> list[str]:
+        notices = [notice for item in cluster.ask("GET", "attention", job=job)["items"] for notice in item.get("notices", [])]
+        return [str(cluster.ask("GET", f"messages/{notice['message']}")) for notice in notices if "message" in notice]
+
+    assert f"&at={run['instant']}" in eventually(lambda: alerts("step"))[0]
+    eventually(lambda: any("or wait if no other may run them" in alert for alert in alerts("pinned")))
+    tab.open("job/pinned")
+    tab.sees("oncall", ".told")

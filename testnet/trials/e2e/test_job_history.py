@@ -1,6 +1,7 @@
 """A job's history has every scheduled time once, and agrees with `rota why`."""
 
 import json
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -120,6 +121,55 @@ def test_a_waiting_start_names_the_full_pool_or_the_absent_worker(cluster: Clust
     for job, cause in ("queued", "the pool db"), ("bill", "a worker of billing"):
         cluster.ask("POST", f"jobs/{job}/runs")
         eventually(lambda: any(cause in entry["reason"] for entry in times(cluster, job, "waiting")))
+
+
+# For each obstacle, the middle job of a chain, and what the chain's jobs say about it.
+OBSTACLES: dict[str, tuple[Entry, str]] = {
+    "running": ({"shell": "sleep 600"}, "running"),
+    "node": ({"shell": "true", "where": {"tags": {"gpu": "yes"}}}, "gpu=yes"),
+    "worker": ({"worker": {"app": "absent", "handler": "load"}}, "a worker of absent"),
+    "pool": ({"shell": "true", "pool": "full"}, "the pool full"),
+    "pause": ({"shell": "true"}, "paused"),
+    "approval": ({"approval": {}}, "to approve it"),
+    "retry": ({"shell": "false", "retries": {"limit": 1, "backoff": "1h"}}, "for attempt 2"),
+}
+
+
+def explanation(cluster: Cluster, job: str, pattern: str, outcome: str | None = None) -> str:
+    """Waits until the history and `rota why` match `pattern` for the newest time, and returns what the latter says."""
+
+    def matching() -> str | None:
+        entry: Entry = next((entry for entry in cluster.all(f"jobs/{job}/history") if entry["kind"] == "time"), {})
+        if not re.search(pattern, entry.get("reason", "")) or outcome not in (None, entry["outcome"]):
+            return None
+        why = "\n".join(cluster.ask("GET", f"jobs/{job}/why", at=entry["at"])["text"])
+        return why if re.search(pattern, why) else None
+
+    return eventually(matching, what=f"{pattern} for {job}")
+
+
+@pytest.mark.parametrize("serial", [True, False])
+def test_every_job_of_a_chain_names_the_step_that_holds_it_up(cluster: Cluster, serial: bool) -> None:
+    cluster.ask("POST", "apply", {"items": [{"kind": "pool", "name": "full", "spec": {"limit": 1}}]})
+    cluster.add({"filler": {"pool": "full", "shell": "sleep 600"}})
+    if not times(cluster, "filler", "running"):
+        cluster.ask("POST", "jobs/filler/runs")
+    eventually(lambda: times(cluster, "filler", "running"))
+    chains = {name: [f"{name}-{serial:d}-{step}" for step in "abc"] for name in OBSTACLES}
+    for name, (first, middle, last) in chains.items():
+        start = {"schedule": "@every 2s", "serial": serial, "shell": "true"}
+        cluster.add({first: start, middle: OBSTACLES[name][0] | {"after": first}, last: {"after": middle, "shell": "true"}})
+    cluster.rota("job", "pause", chains["pause"][1])
+    for name, (first, middle, last) in chains.items():
+        words = OBSTACLES[name][1]
+        named = f"{middle}, which is .*{words}"
+        outcome = "skipped" if serial and name != "pause" else "succeeded"
+        assert "overlap=queue" not in explanation(cluster, first, named, outcome)
+        explanation(cluster, middle, words)
+        assert f"rota why {middle} --at" in explanation(cluster, last, named)
+        cluster.rota("job", "pause", first)
+    for first, _, last in chains.values():
+        explanation(cluster, last, f"{first}, was paused")
 
 
 def test_other_tenants_and_apps_cannot_read_it(cluster: Cluster) -> None:

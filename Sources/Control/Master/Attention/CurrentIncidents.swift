@@ -23,6 +23,8 @@ struct CurrentIncidents {
         var silence: Silence?
         /// For a job that no node may run, the reason why all nodes are excluded.
         var ineligibility: Reason?
+        /// The incident that caused this one, and whose alert is sent in place of this one's.
+        var cause: Incident?
     }
 
     /// The entries, with those about members first, then the cluster, then jobs.
@@ -68,7 +70,10 @@ struct CurrentIncidents {
         let runs = try await Self.bringUpToDate(&alerts, failures: failures, besides: known, master)
         let silences = try await log.silences(at: now)
         entries = Self.merging(alerts, seen, runs: runs, forAll: tenant == nil).map { entry in
-            modified(entry) { $0.silence = silences.first { $0.covers(entry.incident, at: now) } }
+            modified(entry) {
+                $0.silence = silences.first { $0.covers(entry.incident, at: now) }
+                $0.cause = entry.incident.cause.flatMap { alerts[$0] }
+            }
         }
         let others = stored.filter { $0.isListed && tenant ?? $0.topic.tenant != $0.topic.tenant }
             .map(\.topic).filter { $0.kind.subject != .member }

@@ -72,7 +72,7 @@ struct IncidentDetails {
         }
     }
 
-    /// Who has been alerted about the incident, followed by who will be unless it is silenced.
+    /// Who has been alerted about the incident or its cause, then who will be unless silenced.
     private mutating func notices(
         of entry: CurrentIncidents.Entry
     ) async throws(Problem) -> [AttentionView.Notice] {
@@ -83,13 +83,10 @@ struct IncidentDetails {
                 try await master.replica.messageRules(of: tenant)
             }
         rules[tenant] = known
-        let addresses = known.addressees(of: incident).prefix(Self.noticeLimit)
-        let alerts = try await master.operations.messageLog.messages(
-            addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }
-        )
-        let notified = addresses.compactMap {
-            AttentionView.Notice(of: incident, to: $0, among: alerts)
-        }.sorted { $0.at < $1.at }
+        var notified = try await sentNotices(of: incident, by: known)
+        if notified.isEmpty, let cause = entry.cause {
+            notified = try await sentNotices(of: cause, by: known)
+        }
         guard entry.silence == nil else { return notified }
         let planned = known.plannedAlerts(
             of: incident,
@@ -98,6 +95,19 @@ struct IncidentDetails {
         )
         return notified
             + planned.prefix(Self.noticeLimit).map { .init(.planned, to: $0.address, at: $0.at) }
+    }
+
+    private func sentNotices(
+        of incident: Incident,
+        by rules: MessageRules
+    ) async throws(Problem) -> [AttentionView.Notice] {
+        let addresses = rules.addressees(of: incident).prefix(Self.noticeLimit)
+        let alerts = try await master.operations.messageLog.messages(
+            addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }
+        )
+        return addresses.compactMap {
+            AttentionView.Notice(of: incident, to: $0, among: alerts)
+        }.sorted { $0.at < $1.at }
     }
 }
 

@@ -45,6 +45,12 @@ struct HistoryRoutes: RouteGroup {
         }
         try await addSteps(of: record.uid, through: start.time, limit: limit, to: &facts)
         facts.versions = try await versions(of: record.key.name, as: caller(request))
+        facts.common.chain = try await master.chainState(
+            from: first,
+            along: facts.timeline,
+            cursor: facts.common.cursor,
+            as: caller(request)
+        )
 
         var history = JobHistory(facts, from: start, limit: limit)
         for time in history.pausedTimes {
@@ -99,8 +105,8 @@ struct HistoryRoutes: RouteGroup {
         common.waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
         common.placement = Placement(of: record, job, among: master.members)
         if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
-        if job.spec.isFollower || !common.waiting.isEmpty {
-            common.openRuns = try await master.openRuns(upTo: record, job)
+        if !common.waiting.isEmpty {
+            common.openRuns = try await master.runsInProgress(of: record.uid)
         }
         let unclaimed = timeline.next(after: common.cursor ?? first.record.createdAt) ?? .endOfTime
         if !common.waiting.isEmpty || unclaimed <= now {

@@ -75,7 +75,7 @@ struct WhyRoutes: RouteGroup {
             let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
             facts.chainRoot = (first.record.key.name, isExpected)
         }
-        try await addChainAndPoolState(of: record, to: &facts)
+        try await addWaits(of: record, to: &facts)
         try await addQuotas(request.call, to: &facts)
         facts.refusals = try await operations.rejections.refusals(
             of: record,
@@ -85,12 +85,12 @@ struct WhyRoutes: RouteGroup {
         if job.spec.timers != nil, request.query.at == nil {
             try await addTimers(of: record, to: &facts)
         }
-        if !waiting.isEmpty {
-            var finder = BlockerFinder(master)
-            facts.blocker = try await finder.blocker(of: record.key)
-        } else {
-            facts.blocker = try await BlockerFinder(master).cooldown(of: record.uid, job.spec)
-        }
+        facts.chain = try await master.chainState(
+            from: first,
+            along: timeline,
+            cursor: cursor,
+            as: caller(request)
+        )
         return VerdictView(facts, of: record.uid)
     }
 
@@ -166,12 +166,17 @@ struct WhyRoutes: RouteGroup {
         return detail.map { Reasons.waits.awaitsKubernetes($0) }
     }
 
-    private func addChainAndPoolState(
+    /// Adds what the job's own starts may be waiting for.
+    private func addWaits(
         of record: ObjectRecord,
         to facts: inout WhyFacts
     ) async throws(Problem) {
-        if facts.job.spec.isFollower || !facts.waiting.isEmpty {
-            facts.openRuns = try await master.openRuns(upTo: record, facts.job)
+        var finder = BlockerFinder(master)
+        if facts.waiting.isEmpty {
+            facts.blocker = try await finder.cooldown(of: record.uid, facts.job.spec)
+        } else {
+            facts.openRuns = try await master.runsInProgress(of: record.uid)
+            facts.blocker = try await finder.blocker(of: record.key)
         }
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)

@@ -64,7 +64,7 @@ package final class IncidentReasons: Catalogue {
     )
     package let memberFailed = PlainSentence(
         "member-failed",
-        "it does not answer; its jobs go to the nodes that are left"
+        "it does not answer; its jobs move to other nodes, or wait if no other may run them"
     )
     package let masterFailed = PlainSentence(
         "master-failed",
@@ -121,6 +121,7 @@ extension Incident {
         of: Reasons.incidents,
         formerly: [
             "left-the-race": "it has left the race: its clock is off",
+            "member-failed": "it does not answer; its jobs go to the nodes that are left",
             "instant-skipped": "{at} was skipped ({why}); see rota why {job}",
             "start-overdue": "it was due at {due}; see rota why {job}",
         ]

@@ -1,0 +1,77 @@
+// Reads the unfinished work for which a job or its chain may be waiting.
+
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Verdicts
+internal import Vocabulary
+
+extension MasterContext {
+    /// The most open runs or pending starts that are read for a whole tenant at once.
+    private static let tenantWorkLimit = 500
+    /// The most open runs or skips that are read of one job.
+    private static let jobWorkLimit = 100
+
+    func runsInProgress(of job: UID) async throws(Problem) -> [RunRecord] {
+        try await runs(of: job, states: [.open], limit: Self.jobWorkLimit)
+    }
+
+    /// The state of the chain that begins with `first`, or `nil` if no job follows it.
+    ///
+    /// `timeline` and `cursor` are those of `first`. Jobs that `caller` may not see are left out.
+    func chainState(
+        from first: (record: ObjectRecord, job: Job),
+        along timeline: JobTimeline,
+        cursor: Instant?,
+        as caller: Caller
+    ) async throws(Problem) -> ChainState? {
+        var finder = BlockerFinder(self)
+        let steps = try await chainSteps(from: first, using: &finder)
+        guard steps.count > 1 else { return nil }
+        let (tenant, limit, now) = (first.record.key.tenant, Self.tenantWorkLimit, clock.now)
+        // Two reads serve the whole chain, unless the tenant has too much unfinished work.
+        let starts = try await withStore { try await $0.waitingTriggers(in: tenant, limit: limit) }
+        let open = try await runs(.matching(tenant: tenant, states: [.open], limit: limit))
+        var chain = ChainState(cursor: cursor ?? first.record.createdAt)
+        let isDue = timeline.next(after: chain.cursor) ?? .endOfTime <= now
+        for var step in steps where TokenScope.app(caller.app, mayAccess: step.name) {
+            let (uid, isFirst) = (step.uid, step.uid == first.record.uid)
+            step.waiting = starts.filter { $0.key.job == uid }
+            if starts.count == limit {
+                step.waiting = try await withStore { try await $0.waitingTriggers(of: uid) }
+            }
+            step.openRuns = open.filter { $0.key.job == uid }
+            if open.count == limit { step.openRuns = try await runsInProgress(of: uid) }
+            if !step.waiting.isEmpty || isFirst && isDue {
+                let key = ObjectKey(tenant: tenant, kind: .job, name: step.name)
+                step.blocker = try await finder.blocker(of: key)
+            }
+            if !step.waiting.isEmpty || isFirst || step.job.isPaused(at: now) {
+                step.skips = try await withStore {
+                    try await $0.newestSkips(of: uid, through: now, limit: Self.jobWorkLimit)
+                }
+            }
+            chain.steps.append(step)
+        }
+        return chain
+    }
+
+    /// The jobs of the chain according to the replica; there are at most `JobGraph.limit`.
+    private func chainSteps(
+        from first: (record: ObjectRecord, job: Job),
+        using finder: inout BlockerFinder
+    ) async throws(Problem) -> [ChainState.Step] {
+        var steps = [ChainState.Step(first.record.key.name, uid: first.record.uid, first.job)]
+        var (names, seen) = (first.job.links.followers.keys.sorted()[...], Set<String>())
+        while let name = names.popFirst() {
+            let key = ObjectKey(tenant: first.record.key.tenant, kind: .job, name: name)
+            guard seen.insert(name).inserted, let (uid, job) = try await finder.job(key),
+                job.spec.isFollower
+            else { continue }
+            steps.append(ChainState.Step(name, uid: uid, job))
+            names += job.links.followers.keys.sorted()
+        }
+        return steps
+    }
+}

@@ -1,0 +1,149 @@
+// Finds the job that holds up a chain, and that job's own obstacle; pure.
+
+internal import LockLease
+package import Vocabulary
+
+/// The unfinished work of a first job and of the jobs that run after it.
+package struct ChainState: Sendable {
+    /// One job of the chain.
+    package struct Step: Sendable {
+        package let name: String
+        package let uid: UID
+        package let job: Job
+        package var openRuns: [RunRecord] = []
+        package var waiting: [Trigger] = []
+        /// The newest skips, if the job is the first, is paused or has pending starts.
+        package var skips: [SkipRange] = []
+        package var blocker: Blocker?
+
+        package init(_ name: String, uid: UID, _ job: Job) {
+            (self.name, self.uid, self.job) = (name, uid, job)
+        }
+    }
+
+    /// The job and scheduled time that the chain cannot get past, and why.
+    struct Obstacle {
+        let job: String
+        let time: Instant
+        let reason: Reason
+    }
+
+    /// The time up to which the first job has run or skipped its scheduled times.
+    package let cursor: Instant
+    package var steps: [Step] = []
+
+    package init(cursor: Instant) { self.cursor = cursor }
+
+    /// What holds up the time in question, looking first at the job itself and those upstream.
+    ///
+    /// Returns `nil` if it is the job's own work for that time, which the report already explains.
+    func obstacle(for facts: WhyFacts) -> Obstacle? {
+        guard facts.createdAt < facts.at || facts.step != nil || !facts.waiting.isEmpty,
+            facts.at <= facts.now
+        else { return nil }
+        var (needed, names) = (Set<String>(), [facts.name])
+        while let name = names.popLast() {
+            guard needed.insert(name).inserted else { continue }
+            if let step = steps.first(where: { $0.name == name }) {
+                names += step.job.spec.flow.after.keys
+            }
+        }
+        let others = steps.filter { !needed.contains($0.name) }
+        for step in steps.filter({ needed.contains($0.name) }) + others {
+            guard let found = obstacle(at: step, facts) else { continue }
+            return found.job == facts.name && found.time == facts.at ? nil : found
+        }
+        return nil
+    }
+
+    /// What keeps `step` from finishing the time in question, or has made it skip that time.
+    private func obstacle(at step: Step, _ facts: WhyFacts) -> Obstacle? {
+        let (time, now, isFirst) = (facts.at, facts.now, !step.job.spec.isFollower)
+        let isSerial = isFirst && step.job.spec.flow.isSerial
+        if let own = step.obstacle(to: time, at: now) {
+            let isBackfill = step.start(for: time)?.cause.isBackfill == true && step.blocker == nil
+            guard isSerial || isBackfill, !step.begunTimes.contains(time),
+                !step.job.isPaused(at: now)
+            else { return own }
+            return oldestWork(at: now) ?? own
+        }
+        if isFirst, facts.isUnclaimed(after: cursor) {
+            if step.job.isPaused(at: now) {
+                return step.waits(time, Reasons.waits.awaitsResume())
+            }
+            if isSerial, let earlier = oldestWork(at: now) { return earlier }
+            return step.waits(time, step.blocker?.waitReason ?? Reasons.waits.awaitsNode())
+        }
+        let skip = step.skips.first { $0.covers(time) }?.reason
+        if skip == .paused, !isFirst, step.job.isPaused(at: now) {
+            let reason = Reasons.waits.chainStoppedByPause(step.name)
+            return Obstacle(job: step.name, time: time, reason: reason)
+        }
+        guard skip == .overlap else { return nil }
+        let keys = step.openRuns.map(\.key) + step.waiting.map(\.key)
+        let own = keys.map(\.scheduledTime).min().flatMap { step.obstacle(to: $0, at: now) }
+        let earlier = isSerial ? oldestWork(at: now) ?? own : own
+        return earlier.flatMap { $0.time < time ? $0 : nil }
+    }
+
+    /// The obstacle to the oldest time that has entered the chain and not left it.
+    private func oldestWork(at now: Instant) -> Obstacle? {
+        guard let time = steps.flatMap(\.begunTimes).min() else { return nil }
+        return steps.first { $0.begunTimes.contains(time) }?.obstacle(to: time, at: now)
+    }
+}
+
+extension ChainState.Step {
+    /// The times of its unfinished work, except for starts that have yet to enter the chain.
+    fileprivate var begunTimes: [Instant] {
+        let begun = waiting.filter {
+            job.spec.isFollower || $0.cause.isShard || $0.cause.isFurtherAttempt
+        }
+        return (openRuns.map(\.key) + begun.map(\.key)).map(\.scheduledTime)
+    }
+
+    fileprivate func start(for time: Instant) -> Trigger? {
+        waiting.first { $0.key.scheduledTime == time }
+    }
+
+    /// Why the job has not finished `time`; `nil` if it has neither a run nor a start for it.
+    fileprivate func obstacle(to time: Instant, at now: Instant) -> ChainState.Obstacle? {
+        if let run = openRuns.last(where: { $0.key.scheduledTime == time }) { return runs(run) }
+        guard let start = start(for: time) else { return nil }
+        let isPaused = job.isPaused(at: now) && start.cause.waitsInPause
+        let isDue = start.notBefore <= now
+        if isDue, !isPaused, !start.cause.isShard,
+            let run = job.spec.blockingRun(among: openRuns)
+        {
+            return runs(run)
+        }
+        let reason = start.waitReason(at: now, isPaused: isPaused, blocker: isDue ? blocker : nil)
+        if case .allow = job.spec.overlap { return waits(time, reason) }
+        let retried = waiting.filter(\.cause.isFurtherAttempt).map(\.key.scheduledTime).min()
+        guard isDue, let retried, retried < time else { return waits(time, reason) }
+        return obstacle(to: retried, at: now)
+    }
+
+    fileprivate func waits(_ time: Instant, _ wait: Reason) -> ChainState.Obstacle {
+        let reason = Reasons.waits.chainAwaitsStep(name, Reasons.why.waiting(wait))
+        return ChainState.Obstacle(job: name, time: time, reason: reason)
+    }
+
+    private func runs(_ run: RunRecord) -> ChainState.Obstacle {
+        let state = run.approvalWait(job.spec) ?? Reasons.waits.stepRunning(run.node, run.claimedAt)
+        let reason = Reasons.waits.chainAwaitsStep(name, state)
+        return ChainState.Obstacle(job: name, time: run.key.scheduledTime, reason: reason)
+    }
+}
+
+extension JobSpec {
+    /// The oldest of the job's `open` runs, if its overlap policy allows no further one.
+    func blockingRun(among open: [RunRecord]) -> RunRecord? {
+        if case .allow(let limit) = overlap,
+            Set(open.map(\.key.scheduledTime)).count < limit ?? .max
+        {
+            return nil
+        }
+        return open.min { $0.id < $1.id }
+    }
+}
