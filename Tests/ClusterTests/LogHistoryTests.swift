@@ -46,6 +46,11 @@ import Testing
         #expect(first == (1...10).map { "wrong\($0)" })
         #expect(long["lines_complete"] as? Bool == false)
 
+        try await run("echo row8; echo row503; echo; exit 3")
+        #expect(try await cluster.output(of: "run diff load").hasSuffix("\n\n+ row503\n"))
+        let why = try await cluster.output(of: "why load")
+        #expect(why.contains("log ends  row503\n") && why.contains(/new line +row503/))
+
         try await run("seq -f row%g 400000")
         let cut = try await cluster.rota("run", "search", "row200000")
         #expect(cut.err.contains("1 log could be searched only in part"))
@@ -76,13 +81,13 @@ import Testing
         ] {
             #expect(why.contains(part))
         }
-        #expect(!why.contains("after both runs"))
+        #expect(!why.contains("may also have changed"))
         for command in ["why load", "why load -o json", "run diff load", "run diff load -o json"] {
             let text = try await cluster.output(of: command)
             #expect(text.contains("denied") && !text.contains("hunter"))
         }
         try await cluster.output(of: "secret set db", input: "hunter-three")
-        #expect(try await cluster.output(of: "why load").contains("after both runs"))
+        #expect(try await cluster.output(of: "why load").contains("may also have changed"))
     }
 
     @Test func `are compared where a timer has gone well without a word`() async throws {
@@ -101,6 +106,7 @@ import Testing
             runs.append(String(try #require(timer.firstMatch(of: /[0-9A-Z]{26}/)).0))
         }
         _ = try await cluster.rota("run", "logs", runs[0], "--follow")
+        #expect(try await cluster.output(of: "why due --timer bad").hasSuffix("log ends  bad\n"))
         #expect(try await cluster.output(of: "run diff \(runs[0]) \(runs[1])").hasSuffix("+ bad\n"))
         #expect(try await cluster.output(of: "run diff \(runs[2])").contains(runs[1]))
         #expect(try await cluster.rota("job", "stats", "due").err.contains("rota timer list due"))

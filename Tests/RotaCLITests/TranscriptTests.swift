@@ -364,12 +364,30 @@ import Vocabulary
             "GET /v1/jobs/etl/why": Canned.json(
                 #"{"text":["It failed."],"runs":[{"id":"R1","state":"failed"}]}"#
             ),
+            "GET /v1/runs/R1/log": Canned.missing,
             "GET /v1/runs/R1/diff": isCompared ? Canned.json(diff) : Canned.problem(500, "Broken"),
         ])
         #expect(await fake.rota("why", "etl") == .done)
         let text = fake.transcript
         #expect(text.contains("It failed.") && text.contains("rota run diff R1"))
         #expect(text.contains("full") == isCompared && !text.contains("\u{1B}"))
+    }
+
+    @Test func `a history names lost runs, nodes and the start of a series`() async {
+        let items = [("failed", "lost"), ("succeeded", "succeeded"), ("succeeded", "succeeded")]
+            .enumerated().map { index, end in
+                """
+                {"kind":"time","at":"2026-11-20T11:5\(9 - index):00Z","count":1,"run":"R1",\
+                "outcome":"\(end.0)","continues":\(index == 2),\
+                "runs":[{"id":"R1","state":"\(end.1)","node":"n\(index)"}]}
+                """
+            }.joined(separator: ",")
+        let fake = fake([
+            "GET /v1/jobs/etl": Canned.json(Canned.job("etl")),
+            "GET /v1/jobs/etl/history": Canned.json(#"{"items":[\#(items)]}"#),
+        ])
+        await fake.rota("job", "show", "etl")
+        #expect(fake.output.contains(/:59.*lost.*on n0\n.*:58.*succeeded +2 .*:57.*last on n1/))
     }
 
     private static let upcoming = """

@@ -196,7 +196,6 @@ export default {
   'Change password': '修改密码',
   'Change this in YAML.': '请在 YAML 中修改此项。',
   Changed: '修改时间',
-  'Changed after this run, now version {0}': '在本次运行之后更改，现为版本 {0}',
   'Changed {0}': '已修改 {0}',
   'Changed, now version {0}': '已更改，现为版本 {0}',
   'Changes since the last successful run': '与上次成功运行的差异',
@@ -469,6 +468,8 @@ export default {
   Master: '主控',
   Maximum: '最大值',
   'Maximum retry delay': '最长间隔',
+  'May have changed between the runs. Changed afterwards, now version {0}':
+    '两次运行之间可能更改过。之后有更改，现为版本 {0}',
   Mean: '平均',
   'mean {0}, longest {1}': '平均 {0}，最长 {1}',
   'Member connectivity': '成员连通性',

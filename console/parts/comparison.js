@@ -45,7 +45,9 @@ export function comparisonCard(diff) {
             ...secrets.map(({ name, version, at, after_both }) => [
               t`Secret ${name}`,
               [
-                after_both ? t`Changed after this run, now version ${version}` : t`Changed, now version ${version}`,
+                after_both
+                  ? t`May have changed between the runs. Changed afterwards, now version ${version}`
+                  : t`Changed, now version ${version}`,
                 ' · ',
                 time(at),
               ],

@@ -24,20 +24,36 @@ import {
   loaded,
   narrow,
   pager,
+  refusal,
   select,
   switcher,
   table,
   time,
 } from '../parts/elements.js';
 import { adders, firstSteps } from '../parts/first-job.js';
-import { bars, icon, jobState, scheduleText, stateText } from '../parts/states.js';
+import { bars, icon, jobState, scheduleText, stateText, wentWrong } from '../parts/states.js';
+
+/** Failed jobs are the last of the problems, and their own state already marks them. */
+const PROBLEM_LIMIT = 200;
+
+/**
+ * The job's state, unless that would hide an open problem.
+ * @param {Job} job
+ * @param {Trouble[]} troubles
+ */
+function jobIcon(job, troubles) {
+  const state = jobState(job);
+  const hasProblem = troubles.some(trouble => trouble.job === job.name || trouble.jobs?.includes(job.name));
+  return hasProblem && !wentWrong(state) ? icon('lost', t`Needs attention`) : icon(state, stateText(state));
+}
 
 /**
  * @param {Job[]} jobs
+ * @param {Trouble[]} troubles
  * @param {Map<string, Job>} chosen
  * @param {(filter: string) => void} filterBy
  */
-function jobTable(jobs, chosen, filterBy) {
+function jobTable(jobs, troubles, chosen, filterBy) {
   const box = (/** @type {string} */ label, /** @type {Job[]} */ some) =>
     h('input', {
       type: 'checkbox',
@@ -70,7 +86,7 @@ function jobTable(jobs, chosen, filterBy) {
       job =>
         h(
           '.line',
-          icon(jobState(job), stateText(jobState(job))),
+          jobIcon(job, troubles),
           h(
             'div',
             jobLink(job.name),
@@ -113,6 +129,8 @@ export function jobs() {
     for (const job of page.items) if (chosen.has(job.name)) chosen.set(job.name, job);
     return page;
   }, ['job', 'run', 'skip']);
+  /** @type {Live<API.AttentionList>} */
+  const attention = new Live(() => get('attention', { limit: PROBLEM_LIMIT }), ['job'], 10_000);
   // Deselects off-page jobs that change, so that actions never use stale data.
   listen(
     'job',
@@ -167,10 +185,11 @@ export function jobs() {
       ),
     ),
     loaded(list, ({ items, total = 0 }) => [
+      !list.problem && attention.problem && refusal(attention.problem),
       total
         ? h(
             '.card',
-            jobTable(items, chosen, filterBy),
+            jobTable(items, attention.value?.items ?? [], chosen, filterBy),
             h('.heading', h('span.quiet', { role: 'status' }, jobsText(total)), pages()),
           )
         : choice('filter')

@@ -56,11 +56,7 @@ struct RunDiffCommand: CommandHandler {
     ///
     /// Returns `nil` if there is nothing to compare, or after a note if the request fails.
     func comparison(ofFailureIn attempts: [RunView]) async -> Encoded<RunDiffView>? {
-        let failed = attempts.last { run in
-            run.state.known.map(RunState.failures.contains) == true
-                && attempts.last { $0.shard == run.shard }?.state.known?.isSuccessful != true
-        }
-        guard let failed else { return nil }
+        guard let failed = attempts.unresolvedFailure else { return nil }
         do throws(Failure) {
             let diff = try await api.get(
                 Endpoints.runDiff(failed.id, query: RunDiffQuery()),
@@ -97,7 +93,9 @@ struct RunDiffCommand: CommandHandler {
             facts.add(change.kind.text, "\(name)\(change.before ?? none) → \(change.after ?? none)")
         }
         for secret in diff.secrets {
-            let time = times.relative(secret.at) + (secret.isAfterBoth ? ", after both runs" : "")
+            // Only the time of a secret's last change is stored.
+            let doubt = "; it may also have changed between the two runs"
+            let time = times.relative(secret.at) + (secret.isAfterBoth ? doubt : "")
             facts.add("secret", "\(secret.name): version \(secret.version), changed \(time)")
         }
         for edit in diff.editHistory {

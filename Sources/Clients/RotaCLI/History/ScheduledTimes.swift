@@ -55,11 +55,14 @@ struct ScheduledTimes: CommandHandler {
         do throws(Failure) {
             let page = try await api.get(Endpoints.jobHistory(job, query: HistoryQuery()))
             for entry in page.items.map(\.content) {
-                guard entry.continues, let last = lines.indices.last else {
+                guard entry.continues, let last = lines.indices.last,
+                    lines[last].failureState == entry.failureState
+                else {
                     lines.append(entry)
                     continue
                 }
                 lines[last].count &+= entry.count
+                lines[last].first = entry.first ?? entry.at
                 if entry.isCountCapped { lines[last].isCountCapped = true }
             }
             // The oldest series may go on in the next page.
@@ -80,11 +83,12 @@ struct ScheduledTimes: CommandHandler {
         let columns: [ListColumn<HistoryEntryView>] = [
             ListColumn(.fixed("TIME")) { Cell(times.absolute($0.at)) },
             ListColumn(.fixed("OUTCOME")) {
-                $0.outcome?.cell ?? StateSign.other.cell($0.kind.text)
+                $0.failureState?.cell ?? $0.outcome?.cell ?? StateSign.other.cell($0.kind.text)
             },
             ListColumn(.fixed("COUNT")) {
                 Cell($0.count == 0 ? "-" : "\($0.count)" + ($0.isCountCapped ? "+" : ""))
             },
+            ListColumn(.fixed("SINCE")) { Cell($0.first.map { times.absolute($0) } ?? "-") },
             ListColumn(.elastic("DETAILS")) { Cell($0.details) },
         ]
         let run = ListColumn<HistoryEntryView>(.fixed("RUN")) { Cell($0.run?.text ?? "-") }
@@ -93,13 +97,22 @@ struct ScheduledTimes: CommandHandler {
 }
 
 extension HistoryEntryView {
+    private var deciding: RunView? { runs.first { $0.id == run } }
+
+    /// Whether the run of a failed time failed, timed out or was lost.
+    fileprivate var failureState: OpenEnum<RunState>? {
+        guard outcome?.known == .failed, let state = deciding?.state else { return nil }
+        return state.known.map(RunState.failures.contains) == true ? state : nil
+    }
+
     fileprivate var details: String {
-        let deciding = runs.first { $0.id == run }
+        // Shards run on many nodes, so only that of a failed one is named.
+        let namesNode = outcome?.known == .failed || deciding?.shards == nil
+        let node = deciding.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
         let parts: [String?] = [
             author.map { version == 1 && kind == .edit ? "created by \($0)" : "by \($0)" },
             reasonText, deciding?.lastLine,
-            outcome?.known == .failed
-                ? deciding.map { (count > 1 ? "last on " : "on ") + $0.node.text } : nil,
+            node.map { (count > 1 ? "last on " : "on ") + $0 },
             runs.contains(where: \.isBackfill) ? "backfilled" : nil,
             runCount > 1 ? "\(runCount) runs" : nil,
             lateMilliseconds.map { "started \(TimeText.elapsed(milliseconds: $0)) late" },

@@ -63,6 +63,7 @@ struct Upcoming: CommandHandler {
         if isText {
             let lines = verdict.lines.map { times.localized($0.sanitized) + "\n" }
             session.printWrapped(lines.joined(), indent: 10)
+            await LastLogLine(session: session).print(ofFailureIn: verdict.runs)
         }
         let diff = await comparer.comparison(ofFailureIn: verdict.runs)
         let document = diff.map { verdict.value.with(["comparison": $0.value]) } ?? verdict.value

@@ -140,10 +140,11 @@ package final class APIClient: Sendable {
     /// Returns the raw response body; `type` is a media type to prefer over JSON.
     func bytes(
         _ endpoint: EndpointRequest<Nothing>,
-        preferring type: String?
+        preferring type: String?,
+        until deadline: Deadline? = nil
     ) async throws(Failure) -> [UInt8] {
         let headers = type.map { [(name: "Accept", value: "\($0), application/json;q=0.9")] } ?? []
-        return try await request(endpoint, headers: headers).body
+        return try await request(endpoint, headers: headers, until: deadline).body
     }
 
     /// Streams a response to `receive`; returns `nil` if the connection dropped or `deadline`

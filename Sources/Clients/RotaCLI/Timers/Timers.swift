@@ -102,6 +102,7 @@ struct Timers: CommandHandler {
         ]
         session.print("\n")
         session.print(TextTable(columns, of: runs))
+        await LastLogLine(session: session).print(ofFailureIn: runs)
     }
 
     func list() async throws(Failure) {

@@ -48,9 +48,16 @@ struct RunDiffRoutes: RouteGroup {
         try await addValues(from: other, to: run, in: &view)
         view.hasAllLines = false
         guard let ours = await ours, let theirs = await theirs else { return view }
+        // A number in the last line of a failure, such as an HTTP status, may be the cause.
+        let last = ours.lines.lastIndex {
+            $0.line.stream != .note && $0.line.text.contains { $0 > UInt8(ascii: " ") }
+        }
+        let exact = RunState.failures.contains(run.state) ? last : nil
+        let exactOffset = exact.map { ours.lines[$0].offset }
         let indexes = RunDifference.newLines(
             ours.lines.map(\.line.text),
-            beside: theirs.lines.map(\.line.text)
+            beside: theirs.lines.map(\.line.text),
+            exact: exact
         )
         view.lines = indexes.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
             Encoded(reading: $0.line.value(at: $0.offset))
@@ -65,7 +72,8 @@ struct RunDiffRoutes: RouteGroup {
         }
         let first = RunDifference.newLines(
             candidates.map(\.line.text),
-            beside: (theirStart + (ourStart.isEmpty ? [] : theirs.lines)).map(\.line.text)
+            beside: (theirStart + (ourStart.isEmpty ? [] : theirs.lines)).map(\.line.text),
+            exact: candidates.lastIndex { $0.offset == exactOffset }
         )
         view.firstLines = first.prefix(Self.firstLineLimit).map { candidates[$0] }.map {
             Encoded(reading: $0.line.value(at: $0.offset))

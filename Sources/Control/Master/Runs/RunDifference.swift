@@ -39,9 +39,12 @@ enum RunDifference {
     }
 
     /// The indexes of the `lines` that resemble none of `others`.
-    static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]]) -> [Int] {
+    ///
+    /// The line at the index `exact` is left out only if `others` has the very same line.
+    static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]], exact: Int? = nil) -> [Int] {
         let known = Set(others.map(normalized))
         return lines.indices.filter { index in
+            if index == exact { return !others.contains(lines[index]) }
             let normalized = normalized(of: lines[index])
             return !normalized.isEmpty && !known.contains(normalized)
         }

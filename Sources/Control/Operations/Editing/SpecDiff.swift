@@ -11,27 +11,60 @@ enum SpecDiff {
     /// The longest list shown in full; longer ones show only their added and removed entries.
     private static let listedEntries = 8
 
-    /// Lines such as `schedule: "*/15 * * * *" → "*/5 * * * *"`, in the fields' order.
+    /// Lines such as `schedule: "*/15 * * * *" → "*/5 * * * *"`, in the fields' order,
+    /// followed by the changed lines of multi-line texts.
     ///
     /// No line has the UUID of a ping: they go into the audit log, histories and the logs of CI.
     static func lines(from old: Value, to new: Value) -> [String] {
-        let shown = { AttachedDiff.withoutAttachments(of: PingUUID.hidden(inSpec: $0)) }
-        var lines = compare(shown(old), shown(new), path: "")
+        let shown = { TextDiff.withoutAttachments(of: PingUUID.hidden(inSpec: $0)) }
+        var texts = TextDiff()
+        var lines = compare(shown(old), shown(new), path: "", &texts)
         if let former = PingUUID.text(in: old), let next = PingUUID.text(in: new), former != next {
             lines.append("ping.uuid: another one")
         }
-        return lines.sorted() + AttachedDiff(from: old, to: new).lines
+        texts.addAttachments(from: old, to: new)
+        return lines.sorted() + texts.lines
     }
 
-    private static func compare(_ old: Value?, _ new: Value?, path: String) -> [String] {
+    /// Returns a line for each changed field, except for those that it adds to `texts`.
+    private static func compare(
+        _ old: Value?,
+        _ new: Value?,
+        path: String,
+        _ texts: inout TextDiff
+    ) -> [String] {
         if old == new { return [] }
-        if case .object(let left)? = old, case .object(let right)? = new {
-            return Set(left.keys).union(right.keys).flatMap { key in
-                compare(left[key], right[key], path: path.isEmpty ? key : "\(path).\(key)")
-            }
+        let hasText = hasMultilineText(old) || hasMultilineText(new)
+        guard hasText || (old?.object != nil && new?.object != nil) else {
+            if let entries = entries(old ?? [], new ?? []) { return ["\(path): \(entries)"] }
+            return ["\(path): \(text(old)) → \(text(new))"]
         }
-        if let entries = entries(old ?? [], new ?? []) { return ["\(path): \(entries)"] }
-        return ["\(path): \(text(old)) → \(text(new))"]
+        if [old, new].allSatisfy({ $0.map { $0.string != nil } ?? true }) {
+            texts.addField(from: old?.string, to: new?.string, at: path)
+            return []
+        }
+        guard let left = members(of: old, at: path), let right = members(of: new, at: path) else {
+            // The field has changed its type, so one value is removed and the other is added.
+            return compare(old, .none, path: path, &texts) + compare(.none, new, path: path, &texts)
+        }
+        return Set(left.keys).union(right.keys).sorted().flatMap { key in
+            compare(left[key], right[key], path: path.isEmpty ? key : "\(path).\(key)", &texts)
+        }
+    }
+
+    private static func hasMultilineText(_ value: Value?) -> Bool {
+        if let text = value?.string { return text.utf8.dropLast().contains(UInt8(ascii: "\n")) }
+        if let items = value?.array { return items.contains { hasMultilineText($0) } }
+        return value?.object?.values.contains { hasMultilineText($0) } ?? false
+    }
+
+    /// The fields of an object or the entries of a list; `nil` for any other value that is set.
+    private static func members(of value: Value?, at path: String) -> [String: Value]? {
+        guard let value else { return [:] }
+        // A shell task without other settings is written as its command alone.
+        if path == TaskKind.shell.rawValue, value.string != nil { return ["command": value] }
+        guard let items = value.array else { return value.object }
+        return Dictionary(uniqueKeysWithValues: items.indices.map { ("\($0)", items[$0]) })
     }
 
     /// The additions to and removals from a long list of strings: `+ 2026-02-14  - 2026-02-13`.

@@ -26,6 +26,31 @@ import Vocabulary
         )
     }
 
+    @Test func `has only the changed lines of any multi-line field`() {
+        let (old, new): (Value, Value) = ("a\nb\nc\n", "a\nB\nc\n")
+        let cases: [(Value, Value, String)] = [
+            (["shell": old], ["shell": new], "shell"),
+            (["shell": old], ["shell": ["command": new]], "shell.command"),
+            (["http": ["body": old]], ["http": ["body": new]], "http.body"),
+            (["args": ["-c", old]], ["args": ["-c", new]], "args.1"),
+        ]
+        for (before, after, path) in cases {
+            #expect(
+                SpecDiff.lines(from: before, to: after) == ["\(path):2: - b", "\(path):2: + B"]
+            )
+        }
+        let retyped = SpecDiff.lines(from: ["body": 1], to: ["body": "a\nb"])
+        #expect(retyped == ["body: 1 → (default)", "body:1: + a", "body:2: + b"])
+        let added = SpecDiff.lines(from: [:], to: ["shell": .string(long.joined(separator: "\n"))])
+        #expect(added.count == 41 && added.last == "shell: and more")
+    }
+
+    @Test func `shows a change at the end of a long line`() {
+        let start = String(repeating: "中", count: 500)
+        let lines = SpecDiff.lines(from: spec([start + "1"]), to: spec([start + "2"]))
+        #expect(lines.last == "shell.script:1: + …\(start.prefix(33))2")
+    }
+
     @Test func `stays short if all is new`() {
         let other = long.map { $0 + String(repeating: "x", count: 1_000) }
         let lines = SpecDiff.lines(from: spec(long), to: spec(Array(other.prefix(200))))

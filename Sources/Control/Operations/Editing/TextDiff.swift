@@ -1,25 +1,32 @@
-// What an edit changes in the script and the files of a job, line by line.
+// What an edit changes in scripts, files and other multi-line texts, line by line.
 
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Compares the scripts and attached files of two specs, byte for byte.
-struct AttachedDiff {
+/// Compares the texts of two specs byte for byte, with one limit on the lines shown for all.
+struct TextDiff {
     private typealias Lines = ArraySlice<ArraySlice<UInt8>>
 
-    /// The most changed lines shown for one job, and how far ahead a matching line is sought.
+    /// The most changed lines shown for one spec, and how far ahead a matching line is sought.
     private static let shownLines = 40
     private static let lineBytes = 200
     private static let task = TaskKind.shell.rawValue
     private static let script = ShellTask.name(of: \.script)
     private static let files = ShellTask.name(of: \.files)
 
-    /// The sizes of each changed file, followed by lines such as `shell.script:12: + exit 1`.
+    /// Lines such as `shell.script:12: + exit 1`; those of an attachment follow its sizes.
     private(set) var lines: [String] = []
     private var linesLeft = shownLines
 
-    init(from old: Value, to new: Value) {
+    /// Adds the changed lines of the field at `path`; `nil` means that it is not set.
+    mutating func addField(from old: String?, to new: String?, at path: String) {
+        let split = { (text: String?) -> Lines in text.map { Self.split(Array($0.utf8)) } ?? [] }
+        compare(split(old), split(new), at: path)
+    }
+
+    /// Adds the changes to the script and the attached files of a spec.
+    mutating func addAttachments(from old: Value, to new: Value) {
         let before = Self.texts(in: old)
         let after = Self.texts(in: new)
         let paths = Set(before.keys).union(after.keys).sorted { $0.lexicographicallyPrecedes($1) }
@@ -66,19 +73,31 @@ struct AttachedDiff {
                 continue
             }
             let change = Self.shortestChange(from: old, to: new)
-            let parts = [("-", old.prefix(change.removed)), ("+", new.prefix(change.added))]
-            for (sign, part) in parts {
+            let (removed, added) = (old.prefix(change.removed), new.prefix(change.added))
+            for (sign, part, others) in [("-", removed, added), ("+", added, removed)] {
                 for index in part.indices {
                     guard linesLeft > 0 else { return lines.append("\(path): and more") }
                     linesLeft -= 1
-                    let text = String(decoding: part[index], as: UTF8.self)
-                    let shown = text.truncated(to: Self.lineBytes)
+                    let other = others.dropFirst(index - part.startIndex).first ?? []
+                    let shown = Self.excerpt(of: part[index], beside: other)
                     lines.append("\(path):\(index + 1): \(sign) \(shown)")
                 }
             }
             old = old.dropFirst(change.removed)
             new = new.dropFirst(change.added)
         }
+    }
+
+    /// `line`, or if it is too long, a part that has its first difference from `other`.
+    private static func excerpt(
+        of line: ArraySlice<UInt8>,
+        beside other: ArraySlice<UInt8>
+    ) -> String {
+        let common = zip(line, other).prefix { $0.0 == $0.1 }.count
+        let skipped = max(line.count, other.count) > lineBytes ? max(0, common - lineBytes / 2) : 0
+        let rest = line.dropFirst(skipped).drop(while: UTF8.isContinuation)
+        let text = (skipped > 0 ? "…" : "") + String(decoding: rest, as: UTF8.self)
+        return text.truncated(to: lineBytes)
     }
 
     /// The fewest lines to remove and add before both sides match again, or end.
