@@ -41,19 +41,24 @@ package struct ChainState: Sendable {
         guard facts.createdAt < facts.at || facts.step != nil || !facts.waiting.isEmpty,
             facts.at <= facts.now
         else { return nil }
-        var (needed, names) = (Set<String>(), [facts.name])
-        while let name = names.popLast() {
-            guard needed.insert(name).inserted else { continue }
-            if let step = steps.first(where: { $0.name == name }) {
-                names += step.job.spec.flow.after.keys
-            }
-        }
-        let others = steps.filter { !needed.contains($0.name) }
-        for step in steps.filter({ needed.contains($0.name) }) + others {
+        let upstream = related(to: facts.name) { Array($0.spec.flow.after.keys) }
+        let downstream = related(to: facts.name) { Array($0.links.followers.keys) }
+        for step in upstream + downstream {
             guard let found = obstacle(at: step, facts) else { continue }
             return found.job == facts.name && found.time == facts.at ? nil : found
         }
         return nil
+    }
+
+    /// The step called `name`, and all that can be reached from it through `neighbours`.
+    private func related(to name: String, through neighbours: (Job) -> [String]) -> [Step] {
+        var (found, names) = (Set<String>(), [name])
+        while let next = names.popLast() {
+            guard found.insert(next).inserted, let step = steps.first(where: { $0.name == next })
+            else { continue }
+            names += neighbours(step.job)
+        }
+        return steps.filter { found.contains($0.name) }
     }
 
     /// What keeps `step` from finishing the time in question, or has made it skip that time.
@@ -80,7 +85,10 @@ package struct ChainState: Sendable {
             return Obstacle(job: step.name, time: time, reason: reason)
         }
         guard skip == .overlap else { return nil }
-        let keys = step.openRuns.map(\.key) + step.waiting.map(\.key)
+        // A backfill has an old scheduled time, but was not there when later times were skipped.
+        let keys =
+            step.openRuns.filter { !$0.cause.isBackfill }.map(\.key)
+            + step.waiting.filter { !$0.cause.isBackfill }.map(\.key)
         let own = keys.map(\.scheduledTime).min().flatMap { step.obstacle(to: $0, at: now) }
         let earlier = isSerial ? oldestWork(at: now) ?? own : own
         return earlier.flatMap { $0.time < time ? $0 : nil }
