@@ -185,7 +185,7 @@ extension DispatchMachine {
     /// One half of its slots is then refilled while the other works. Claiming each slot as it
     /// becomes free would cost a transaction for every few timers.
     private func awaitsBatch(of job: UID, free: Int, at now: Moment) -> Bool {
-        free < TimerQueues.batchLimit && timers.queues.mayAwaitBatch(of: job, at: now)
+        timers.queues.mayAwaitBatch(of: job, free: free, at: now)
             && free < timers.runs.values.count { $0 == job }
     }
 

@@ -37,6 +37,7 @@ struct TimerQueues: Sendable {
         var scope: CapacityScope?
         /// Until when the next claim may wait for more slots, since the last one left a backlog.
         var batchDeadline: Instant?
+        var lastGrantCount = 0
 
         var wake: Instant? {
             guard sent == nil, let next else { return nil }
@@ -46,7 +47,7 @@ struct TimerQueues: Sendable {
 
     /// How often the node reads the store's summary of all jobs' timers.
     static let summaryInterval = Duration.seconds(2)
-    static let batchLimit = 250
+    private static let batchLimit = 250
     /// How overdue a timer must be before this node claims it outside its own lanes.
     private static let stealDelay = Duration.milliseconds(250)
     /// How overdue a timer must be before a node with none of the job's lanes claims it.
@@ -139,9 +140,12 @@ struct TimerQueues: Sendable {
         return times.filter { $0 > clock }.min()
     }
 
-    /// Whether the next claim of `job` may still be put off to make it larger.
-    func mayAwaitBatch(of job: UID, at now: Moment) -> Bool {
-        queues[job]?.batchDeadline.map { clock(at: now) < $0 } ?? false
+    /// Whether a claim for only `free` timers may still be put off to make it larger.
+    ///
+    /// One as large as the last never waits, so that a job's slow runs do not delay its quick ones.
+    func mayAwaitBatch(of job: UID, free: Int, at now: Moment) -> Bool {
+        guard let queue = queues[job], let deadline = queue.batchDeadline else { return false }
+        return free < queue.lastGrantCount && clock(at: now) < deadline
     }
 
     /// Completes `draft` from the state of the job's queue, and records it as in flight.
@@ -181,6 +185,7 @@ struct TimerQueues: Sendable {
         queue.limit = Self.batchLimit
         let hasBacklog = queue.worker == nil && outcome.grants.count == sent.claim.limit
         queue.batchDeadline = hasBacklog ? outcome.clock + CompletionBatch.maxDelay : nil
+        queue.lastGrantCount = outcome.grants.count
         var next = outcome.next
         if outcome.blocker == .stale { next = outcome.clock + Self.pauseAfterFailure }
         if case .build(let through)? = outcome.blocker {

@@ -51,6 +51,8 @@ import Vocabulary
         #expect(node.timers(.done).count == 25)
         try node.wait(CompletionBatch.maxDelay)
         #expect(node.started.count == 48 + 25)
+        try node.end(try #require(node.started.last))
+        #expect(node.started.count == 48 + 26)
     }
 
     @Test(arguments: [(1, 1), (2, 1), (3, 2), (7, 5)])
