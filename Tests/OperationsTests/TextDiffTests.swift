@@ -36,12 +36,15 @@ import Vocabulary
         ]
         for (before, after, path) in cases {
             #expect(
-                SpecDiff.lines(from: before, to: after) == ["\(path):2: - b", "\(path):2: + B"]
+                SpecDiff.summary(from: before, to: after) == ["\(path):2: - b", "\(path):2: + B"]
             )
         }
-        let retyped = SpecDiff.lines(from: ["body": 1], to: ["body": "a\nb"])
+        let retyped = SpecDiff.summary(from: ["body": 1], to: ["body": "a\nb"])
         #expect(retyped == ["body: 1 → (default)", "body:1: + a", "body:2: + b"])
-        let added = SpecDiff.lines(from: [:], to: ["shell": .string(long.joined(separator: "\n"))])
+        let command: Value = ["shell": .string(long.joined(separator: "\n"))]
+        let whole = "shell: (default) → \"\(long.joined(separator: "\\n"))\""
+        #expect(SpecDiff.lines(from: [:], to: command) == [whole])
+        let added = SpecDiff.summary(from: [:], to: command)
         #expect(added.count == 41 && added.last == "shell: and more")
     }
 

@@ -75,7 +75,11 @@ package struct EditTrail {
     }
 
     /// The diff lines for two versions' specs, pauses, downstream jobs and `rota apply` sets.
-    static func diff(from old: Value, to new: Value) -> [String] {
+    static func diff(
+        from old: Value,
+        to new: Value,
+        using compare: (Value, Value) -> [String] = SpecDiff.lines(from:to:)
+    ) -> [String] {
         let planned = Job.name(of: \.plannedPauses)
         func fields(_ stored: Value) -> Value {
             // A pause's reason already describes all of its parts in readable form.
@@ -88,7 +92,7 @@ package struct EditTrail {
             return (object["spec"] ?? object).with(others.compactMapValues(\.self))
         }
         let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
-        return SpecDiff.lines(from: fields(old), to: fields(new))
+        return compare(fields(old), fields(new))
             + (isRewritten && new[EncryptedValues.timeField] != nil
                 ? [SpecDiff.encryptedValueChanged] : [])
     }

@@ -12,12 +12,23 @@ enum SpecDiff {
     private static let listedEntries = 8
 
     /// Lines such as `schedule: "*/15 * * * *" → "*/5 * * * *"`, in the fields' order,
-    /// followed by the changed lines of multi-line texts.
+    /// followed by the changed lines of the script and the attached files.
     ///
     /// No line has the UUID of a ping: they go into the audit log, histories and the logs of CI.
     static func lines(from old: Value, to new: Value) -> [String] {
+        lines(from: old, to: new, texts: TextDiff(includesFields: false))
+    }
+
+    /// Like ``lines(from:to:)``, but with only the first changed lines of a multi-line field.
+    ///
+    /// Plans and the audit log must not use this, since it may leave out a part of a command.
+    static func summary(from old: Value, to new: Value) -> [String] {
+        lines(from: old, to: new, texts: TextDiff(includesFields: true))
+    }
+
+    private static func lines(from old: Value, to new: Value, texts: TextDiff) -> [String] {
         let shown = { TextDiff.withoutAttachments(of: PingUUID.hidden(inSpec: $0)) }
-        var texts = TextDiff()
+        var texts = texts
         var lines = compare(shown(old), shown(new), path: "", &texts)
         if let former = PingUUID.text(in: old), let next = PingUUID.text(in: new), former != next {
             lines.append("ping.uuid: another one")
@@ -34,7 +45,7 @@ enum SpecDiff {
         _ texts: inout TextDiff
     ) -> [String] {
         if old == new { return [] }
-        let hasText = hasMultilineText(old) || hasMultilineText(new)
+        let hasText = texts.includesFields && (hasMultilineText(old) || hasMultilineText(new))
         guard hasText || (old?.object != nil && new?.object != nil) else {
             if let entries = entries(old ?? [], new ?? []) { return ["\(path): \(entries)"] }
             return ["\(path): \(text(old)) → \(text(new))"]

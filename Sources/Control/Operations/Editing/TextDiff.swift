@@ -18,6 +18,10 @@ struct TextDiff {
     /// Lines such as `shell.script:12: + exit 1`; those of an attachment follow its sizes.
     private(set) var lines: [String] = []
     private var linesLeft = shownLines
+    /// Whether multi-line fields are compared by line too, and not only attachments.
+    let includesFields: Bool
+
+    init(includesFields: Bool) { self.includesFields = includesFields }
 
     /// Adds the changed lines of the field at `path`; `nil` means that it is not set.
     mutating func addField(from old: String?, to new: String?, at path: String) {

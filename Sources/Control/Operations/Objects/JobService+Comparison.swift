@@ -77,7 +77,7 @@ private struct VersionsBetween {
         guard old != new else { return view }
         if let former = before?.spec, let latter = after?.spec {
             guard former != latter else { return view }
-            view.edits = SpecDiff.lines(from: former.value, to: latter.value)
+            view.edits = SpecDiff.summary(from: former.value, to: latter.value)
         }
         var change = RunDiffView.Change()
         change.kind = OpenEnum(.version)

@@ -29,7 +29,7 @@ extension JobService {
                 let name = ObjectHead(lenient: all[index - 1]).name
                 version.diff =
                     SpecDiff.lines(fromName: name, to: version.head.name)
-                    + EditTrail.diff(from: all[index - 1], to: all[index])
+                    + EditTrail.diff(from: all[index - 1], to: all[index], using: SpecDiff.summary)
             }
             guard page.add(version, cursor: "\(version.head.version)") else { return page }
         }
