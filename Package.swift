@@ -321,8 +321,8 @@ let package = Package(
         ),
 
         // Layer 12: a main file each.
-        program("rota-node", on: ["PeerNode"]),
-        program("rota-master", on: ["Master"]),
+        program("rota-node", on: ["PeerNode", "Platform"]),
+        program("rota-master", on: ["Master", "Platform"]),
         program("rota", on: ["RotaCLI"]),
         .target(
             name: "Programs",

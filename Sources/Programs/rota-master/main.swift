@@ -1,6 +1,6 @@
 // The entry point of `rota-master`.
 
-internal import Glibc
 internal import Master
+internal import Platform
 
-exit(await MasterCommand.main(Array(CommandLine.arguments.dropFirst())))
+Terminal.exit(await MasterCommand.main(Array(CommandLine.arguments.dropFirst())))

@@ -1,6 +1,6 @@
 // The entry point of `rota-node`.
 
-internal import Glibc
 internal import PeerNode
+internal import Platform
 
-exit(await NodeCommand.main(Array(CommandLine.arguments.dropFirst())))
+Terminal.exit(await NodeCommand.main(Array(CommandLine.arguments.dropFirst())))

@@ -80,13 +80,13 @@ package enum Terminal {
         _ = signal(SIGINT) { _ in _exit(130) }
     }
 
-    /// Exits without running the exit handlers that libraries have registered.
-    package static func exitAtOnce(_ code: Int32) -> Never {
-        _exit(code)
-    }
-
+    /// Flushes what `print` has buffered, and exits without running libraries' exit handlers.
+    ///
+    /// Those handlers free memory that other threads may still use. OpenSSL's crashes the process
+    /// if a thread that has used TLS ends at the same moment.
     package static func exit(_ code: Int32) -> Never {
-        Glibc.exit(code)
+        fflush(nil)
+        _exit(code)
     }
 
     /// Runs `line` with `/bin/sh` on this terminal, and waits for it to exit.

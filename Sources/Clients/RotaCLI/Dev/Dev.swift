@@ -75,7 +75,7 @@ struct Dev: Sendable {
         let listener = Task {
             for await _ in signals.requests {
                 // The kernel terminates the members when this process exits.
-                if clusterTask.isCancelled { Terminal.exitAtOnce(ExitCode.failed.rawValue) }
+                if clusterTask.isCancelled { Terminal.exit(ExitCode.failed.rawValue) }
                 clusterTask.cancel()
             }
         }

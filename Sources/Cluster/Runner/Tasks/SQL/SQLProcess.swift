@@ -24,9 +24,9 @@ package enum SQLProcess {
         let hooks = Hooks()
         do throws(SystemError) {
             try DetachedThread.start("rota-sql") {
-                guard let request = readRequest() else { Terminal.exitAtOnce(2) }
+                guard let request = readRequest() else { Terminal.exit(2) }
                 hooks.send(.ended(SQLWork(request: request, hooks: hooks).run()))
-                Terminal.exitAtOnce(0)
+                Terminal.exit(0)
             }
         } catch {
             hooks.send(.ended(.failed("\(error)")))
@@ -122,7 +122,7 @@ package enum SQLProcess {
             var rest = (reply.line + [0x0A])[...]
             while !rest.isEmpty {
                 // Without a runner nothing may go on; the database rolls back by itself.
-                guard let count = Socket.standardInput.write(rest) else { Terminal.exitAtOnce(1) }
+                guard let count = Socket.standardInput.write(rest) else { Terminal.exit(1) }
                 rest = rest.dropFirst(count)
             }
         }
