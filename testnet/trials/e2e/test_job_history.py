@@ -172,6 +172,36 @@ def test_every_job_of_a_chain_names_the_step_that_holds_it_up(cluster: Cluster, 
         explanation(cluster, last, f"{first}, was paused")
 
 
+def test_a_job_is_not_held_up_by_another_branch_of_its_chain(cluster: Cluster) -> None:
+    branches = {"stuck": OBSTACLES["node"][0] | {"after": "fork"}, "free": {"after": "fork", "shell": "true"}}
+    cluster.add({"fork": {"schedule": "@every 2s", "serial": True, "shell": "true"}} | branches)
+    explanation(cluster, "fork", "stuck, which is")
+    (done,) = eventually(lambda: times(cluster, "free", "succeeded"))
+    assert "stuck" not in json.dumps([done, cluster.ask("GET", "jobs/free/why", at=done["at"])])
+    cluster.rota("job", "pause", "fork")
+
+
+def test_a_backfill_is_not_blamed_for_earlier_skips(cluster: Cluster) -> None:
+    cluster.add({"load": {"schedule": "* * * * * *", "shell": "sleep 600"}, "index": {"after": "load", "shell": "true"}})
+    skip = eventually(lambda: times(cluster, "load", "skipped"))[0]
+    cluster.add({"load": {"schedule": "0 0 29 2 *", "shell": "sleep 600"}})
+    cluster.rota("run", "kill", times(cluster, "load", "running")[0]["run"], "--yes")
+    cluster.rota("job", "backfill", "load", "--from", "2020-02-01", "--to", "2020-03-02", "--yes")
+    eventually(lambda: any(run["instant"].startswith("2020") for run in cluster.all("runs", job="load")))
+    assert "load, which is" not in json.dumps(cluster.ask("GET", "jobs/index/why", at=skip["at"]))
+
+
+def test_an_app_learns_nothing_of_the_other_jobs_in_its_chain(cluster: Cluster) -> None:
+    start = {"schedule": "@every 2s", "serial": True, "shell": "true"}
+    cluster.add({"store/orders": start, "payroll": OBSTACLES["node"][0] | {"after": "store/orders"}})
+    explanation(cluster, "store%2Forders", "payroll, which is", "skipped")
+    token = cluster.ask("POST", "tokens", {"name": "store", "role": "reader", "app": "store"})["token"]
+    for route in "history", "why":
+        answer = cluster.session.get(f"{cluster.url}/v1/jobs/store%2Forders/{route}", headers={"Authorization": f"Bearer {token}"})
+        assert answer.status_code == 200 and "payroll" not in answer.text, answer.text
+    cluster.rota("job", "pause", "store/orders")
+
+
 def test_other_tenants_and_apps_cannot_read_it(cluster: Cluster) -> None:
     cluster.add({"private": {"shell": "true"}})
     cluster.rota("tenant", "set", "other")
