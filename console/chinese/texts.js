@@ -116,6 +116,7 @@ export default {
   'Affected runs: {0}': '涉及 {0} 次启动',
   After: '前置任务',
   'after retries': '经过重试',
+  'The last of these runs printed:': '其中最近一次运行的输出：',
   'after {0}': '在 {0} 之后',
   'After {0} failures in a row': '连续失败 {0} 次后',
   'After the deadline': '到期后',

@@ -149,6 +149,7 @@ function foldedRow(job, entries, key) {
           h('b', label),
           notes([countText(entries), where, newest.runs.some(({ cause }) => cause === 'retry') && t`after retries`]),
           h('p', sentence(newest.reason_coded ?? '')),
+          decidingRun(newest)?.said && h('p.quiet', t`The last of these runs printed:`),
           lastLine(decidingRun(newest)?.said),
         ),
       ),

@@ -90,6 +90,7 @@ package struct HistoryFacts: Sendable {
         (facts.step, facts.window, facts.podWait) = (steps[time], windows[time], podWaits[time])
         let isExpected = chainTimes.contains(time) || facts.isUnclaimed(after: common.cursor)
         facts.chainRoot?.isExpected = isExpected
+        facts.chainSkip = chainSkips.first { $0.covers(time) }?.reason
         facts.newerRuns = newerRuns[time]
         return facts
     }

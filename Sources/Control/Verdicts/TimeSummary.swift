@@ -27,6 +27,10 @@ struct TimeSummary {
         let ending = deciding.flatMap { Self.ending(of: $0, facts) }
         var causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
         if let obstacle = report.chainObstacle { causes.append(obstacle) }
+        // A downstream job is never late, since it has to wait for others, but the wait may matter.
+        if facts.runs.first?.cause == .after, let delay = report.lateness, delay >= .seconds(60) {
+            causes.append(Reasons.why.stepStartedAfter(.seconds(delay.milliseconds / 60_000 * 60)))
+        }
         let reasons = (ending.map { [$0] } ?? []) + causes
         (entry.at, entry.count, entry.outcome) = (facts.at, 1, OpenEnum(outcome))
         entry.reason = reasons.first.map { reasons.dropFirst().reduce($0) { $0.adding(note: $1) } }

@@ -98,6 +98,8 @@ package struct WhyFacts: Sendable {
     package var quotas: [Reason] = []
     /// For a downstream job, its chain's first job, and whether that ran or will run this time.
     package var chainRoot: (name: String, isExpected: Bool)?
+    /// For a downstream job, why its chain's first job skipped this time.
+    package var chainSkip: SkipReason?
     /// The job's progress in its chain for this scheduled time.
     package var step: FlowStep?
     /// The reason why the open run's Pod is waiting.

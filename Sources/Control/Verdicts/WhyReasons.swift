@@ -93,6 +93,18 @@ package final class WhyReasons: Catalogue {
         "chain-not-begun",
         "the chain's first job, {first}, has no recorded run for this scheduled time"
     )
+    package let firstJobOverlapped = Sentence<String>(
+        "first-job-overlapped",
+        "{first} skipped it because earlier work or a cooldown had not ended"
+    )
+    package let firstJobMissed = Sentence<String>(
+        "first-job-missed",
+        "no node started {first} in time"
+    )
+    package let stepStartedAfter = Sentence<Duration>(
+        "step-started-after",
+        "this step of the chain started {delay} after the scheduled time"
+    )
     package let firstJobPaused = Sentence<String>(
         "first-job-paused",
         "the chain's first job, {first}, was paused then"

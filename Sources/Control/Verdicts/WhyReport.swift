@@ -117,9 +117,12 @@ package struct WhyReport: Equatable, Sendable {
         guard facts.runs.isEmpty, obstacle.job != facts.name || facts.chainRoot != nil else {
             return
         }
-        // Neither another overlap policy nor a look at the first job would remove the obstacle.
+        // Neither another overlap policy nor a look at the first job would remove the obstacle,
+        // and a backfill would wait behind it.
         if verdict == .skipped, facts.skip == nil || facts.skip?.reason == .overlap {
-            remedies.removeAll { $0.action == .edit || $0.action == .look }
+            remedies.removeAll {
+                $0.action == .edit || $0.action == .look || $0.action == .backfill
+            }
         }
         let command = "rota why \(obstacle.job) --at \(obstacle.time)"
         remedies.insert(.init(.look, command, Reasons.remedies.seeWhy()), at: 0)
@@ -263,6 +266,11 @@ package struct WhyReport: Equatable, Sendable {
             let sentence =
                 facts.effective.isPaused ? Reasons.why.firstJobPaused : Reasons.why.chainNotBegun
             add(.notRun, sentence(first.name))
+            switch facts.chainSkip {
+            case .overlap: add(.notRun, Reasons.why.firstJobOverlapped(first.name))
+            case .misfire, .window, .limit: add(.notRun, Reasons.why.firstJobMissed(first.name))
+            case .paused, .quota, .after, .superseded, .store, .history, nil: break
+            }
             let command = "rota why \(first.name) --at \(facts.at)"
             remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
         }

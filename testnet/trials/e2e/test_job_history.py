@@ -164,7 +164,7 @@ def test_every_job_of_a_chain_names_the_step_that_holds_it_up(cluster: Cluster, 
         words = OBSTACLES[name][1]
         named = f"{middle}, which is .*{words}"
         outcome = "skipped" if serial and name != "pause" else "succeeded"
-        assert "overlap=queue" not in explanation(cluster, first, named, outcome)
+        assert not re.search("overlap=queue|job backfill", explanation(cluster, first, named, outcome))
         explanation(cluster, middle, words)
         assert f"rota why {middle} --at" in explanation(cluster, last, named)
         cluster.rota("job", "pause", first)
@@ -188,7 +188,22 @@ def test_a_backfill_is_not_blamed_for_earlier_skips(cluster: Cluster) -> None:
     cluster.rota("run", "kill", times(cluster, "load", "running")[0]["run"], "--yes")
     cluster.rota("job", "backfill", "load", "--from", "2020-02-01", "--to", "2020-03-02", "--yes")
     eventually(lambda: any(run["instant"].startswith("2020") for run in cluster.all("runs", job="load")))
-    assert "load, which is" not in json.dumps(cluster.ask("GET", "jobs/index/why", at=skip["at"]))
+    for answer in cluster.ask("GET", "jobs/index/why", at=skip["at"]), cluster.ask("GET", "jobs/index/history", to=skip["at"], limit=1):
+        assert "load, which is" not in json.dumps(answer)
+        assert "load skipped it because earlier work or a cooldown had not ended" in json.dumps(answer)
+
+
+def test_a_step_says_how_long_it_waited_for_its_turn(cluster: Cluster) -> None:
+    cluster.add({"leap": {"schedule": "0 0 29 2 *", "shell": "true"}, "after-leap": {"after": "leap", "shell": "true"}})
+    cluster.rota("job", "backfill", "leap", "--from", "2020-02-01", "--to", "2020-03-02", "--yes")
+    (entry,) = eventually(lambda: times(cluster, "after-leap", "succeeded"))
+    assert entry["reason_coded"]["code"] == "step-started-after"
+
+
+def test_a_folded_line_attributes_its_output_to_the_last_run(cluster: Cluster) -> None:
+    cluster.add({"noisy": {"schedule": "@every 1s", "shell": "echo full; exit 1"}})
+    eventually(lambda: "the last run printed: full" in cluster.rota("job", "show", "noisy"))
+    cluster.rota("job", "pause", "noisy")
 
 
 def test_an_app_learns_nothing_of_the_other_jobs_in_its_chain(cluster: Cluster) -> None:

@@ -111,7 +111,7 @@ extension HistoryEntryView {
         let node = deciding.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
         let parts: [String?] = [
             author.map { version == 1 && kind == .edit ? "created by \($0)" : "by \($0)" },
-            reasonText, deciding?.lastLine,
+            reasonText, deciding?.lastLine.map { count > 1 ? "the last run printed: \($0)" : $0 },
             node.map { (count > 1 ? "last on " : "on ") + $0 },
             runs.contains(where: \.isBackfill) ? "backfilled" : nil,
             runCount > 1 ? "\(runCount) runs" : nil,

@@ -58,15 +58,7 @@ struct WhyRoutes: RouteGroup {
             )
         }
         try await addRecords(of: record, to: &facts)
-        if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
-            let forgotten = try await operations.backfills.prunedBackfillRanges(
-                of: record,
-                in: facts.at...facts.at,
-                keeping: job.spec.keep,
-                along: timeline
-            )
-            facts.mayBeBackfilled = !forgotten.isEmpty
-        }
+        facts.mayBeBackfilled = try await mayBeBackfilled(record, facts, along: timeline)
         if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
             let held = clock.isPaused ? first.record : record
             facts.window = try await operations.windows.window(catchingUp: facts.at, of: held)
@@ -74,6 +66,7 @@ struct WhyRoutes: RouteGroup {
         if job.spec.isFollower {
             let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
             facts.chainRoot = (first.record.key.name, isExpected)
+            facts.chainSkip = try await skip(of: root, at: facts.at)?.reason
         }
         try await addWaits(of: record, to: &facts)
         try await addQuotas(request.call, to: &facts)
@@ -92,6 +85,24 @@ struct WhyRoutes: RouteGroup {
             as: caller(request)
         )
         return VerdictView(facts, of: record.uid)
+    }
+
+    /// Whether a time without runs may have had one in a backfill whose records were pruned.
+    private func mayBeBackfilled(
+        _ record: ObjectRecord,
+        _ facts: WhyFacts,
+        along timeline: JobTimeline
+    ) async throws(Problem) -> Bool {
+        guard facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt else {
+            return false
+        }
+        let pruned = try await operations.backfills.prunedBackfillRanges(
+            of: record,
+            in: facts.at...facts.at,
+            keeping: facts.job.spec.keep,
+            along: timeline
+        )
+        return !pruned.isEmpty
     }
 
     /// Picks the scheduled time to explain: the one that matches `given`, or else the newest.
@@ -255,10 +266,7 @@ struct WhyRoutes: RouteGroup {
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
-        let skips = try await master.withStore {
-            try await $0.skips(of: uid, from: at, through: at, limit: 10)
-        }
-        facts.skip = skips.first { $0.covers(at) }
+        facts.skip = try await skip(of: uid, at: at)
         if facts.skip?.reason == .overlap {
             facts.findOverlappingRun(among: try await runs(uid, in: (at - .seconds(86_400))...at))
         }
@@ -273,6 +281,13 @@ struct WhyRoutes: RouteGroup {
             facts.podWait = await podWaitReason(run)
         }
         facts.placement = Placement(of: record, facts.job, among: master.members)
+    }
+
+    private func skip(of job: UID, at time: Instant) async throws(Problem) -> SkipRange? {
+        let skips = try await master.withStore {
+            try await $0.skips(of: job, from: time, through: time, limit: 10)
+        }
+        return skips.first { $0.covers(time) }
     }
 
     private func runs(
