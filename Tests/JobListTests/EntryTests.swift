@@ -218,6 +218,38 @@ import Vocabulary
         #expect(try await actual(replica) == expected(more.records))
     }
 
+    @Test func `a job is read once, and again after each change`() async throws {
+        var history = JobHistory()
+        let replica = try open()
+        let uid = JobHistory.uid(1)
+        for command in ["first", "second", nil, "third"] {
+            let spec = command.map { JobSpec(task: .shell(ShellTask(command: $0))) }
+            history.commit(1, spec.map { JobDocument.encodeBody(Job(spec: $0)) })
+            _ = try await replica.apply(history.batches.suffix(1))
+            let record = try #require(history.batches.last?.records.first)
+            for _ in 0..<2 {
+                #expect(try await replica.definitions(of: [uid])[uid]?.get().spec == spec)
+                #expect(try await replica.record(record.key) == (spec == nil ? nil : record))
+            }
+        }
+        let key = history.batches[0].records[0].key
+        // Only the caches can respond without the reader.
+        await replica.reader.close()
+        #expect(try await replica.definitions(of: [uid]).count == 1)
+        #expect(try await replica.record(key) != nil)
+        #expect(try await replica.fix([(key, nil)]) == [key])
+        await #expect(throws: ReplicaError.self) { try await replica.record(key) }
+        await #expect(throws: ReplicaError.self) { try await replica.definitions(of: [uid]) }
+    }
+
+    @Test func `the cache of reads is bounded`() {
+        let cache = ReadCache<Int, Int>()
+        let version = ReplicaVersion(position: .start, changeCount: 0)
+        for key in 0..<4 { cache.keep(key, of: key, bytes: 400_000, at: version) }
+        cache.keep(4, of: 4, bytes: 2 << 20, at: version)
+        #expect((0...4).compactMap { cache.content(of: $0, at: version) } == [2, 3])
+    }
+
     @Test func `definitions are found by uid, and what cannot be read is told apart`()
         async throws
     {

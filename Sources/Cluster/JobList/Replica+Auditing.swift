@@ -59,6 +59,7 @@ extension Replica: AuditedList {
             }
         }
         guard !fixed.isEmpty else { return [] }
+        invalidateCaches()
         // Readers have seen the old rows, and no new revision will notify them of the fix.
         fixCount.withLock { $0 += 1 }
         notifyObservers()

@@ -118,12 +118,19 @@ extension Replica {
     /// Returns the definitions of the existing jobs in `uids`, each parsed and validated
     /// separately.
     ///
-    /// - Complexity: One lookup per job, on the reader's thread.
+    /// - Complexity: One lookup per job that is not cached, on the reader's thread.
     package nonisolated func definitions(
         of uids: [UID]
     ) async throws(ReplicaError) -> [UID: Result<JobDefinition, FieldErrors>] {
-        try await reading { connection in
-            var found: [UID: Result<JobDefinition, FieldErrors>] = [:]
+        let version = version
+        var cached: [UID: Result<JobDefinition, FieldErrors>] = [:]
+        for uid in uids {
+            guard let known = definitionCache.content(of: uid, at: version) else { continue }
+            cached[uid] = .success(known)
+        }
+        if uids.allSatisfy(cached.keys.contains) { return cached }
+        return try await reading { [cached] connection in
+            var found = cached
             for uid in uids where found[uid] == nil {
                 guard let record = try connection.record(uid: uid) else { continue }
                 let job: Job
@@ -142,6 +149,7 @@ extension Replica {
                     definition.upstreamCreatedAt[root] = try connection.record(uid: root)?.createdAt
                 }
                 found[uid] = .success(definition)
+                definitionCache.keep(definition, of: uid, bytes: 2 * record.body.count, at: version)
             }
             return found
         }

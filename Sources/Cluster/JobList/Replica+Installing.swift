@@ -93,6 +93,7 @@ extension Replica {
     }
 
     private func reopen() throws(ReplicaError) {
+        invalidateCaches()
         reader.generation.withLock { $0 += 1 }
         let (file, damaged) = try ReplicaFile.open(settings.path)
         self.file = file

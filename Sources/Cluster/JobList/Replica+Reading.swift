@@ -14,8 +14,13 @@ extension Replica {
     package nonisolated func record(
         _ key: ObjectKey
     ) async throws(ReplicaError) -> ObjectRecord? {
+        let version = version
+        if let known = recordCache.content(of: key, at: version) { return known }
         let condition = "\(ObjectKey.isEqual) AND deleted=0"
-        return try await reading { try $0.records(where: condition, key.columns).first }
+        let record = try await reading { try $0.records(where: condition, key.columns).first }
+        let bytes = key.tenant.utf8.count + key.name.utf8.count + (record?.body.count ?? 0)
+        recordCache.keep(record, of: key, bytes: bytes, at: version)
+        return record
     }
 
     /// The object whose uid is `uid`; `nil` if there is none or it is deleted.

@@ -25,6 +25,9 @@ package actor Replica: ReplicatedList {
     nonisolated let reader: ReplicaReader
     /// A cache of the newest changes, for readers that are nearly up to date.
     nonisolated let recent: RecentChanges
+    nonisolated let recordCache = ReadCache<ObjectKey, ObjectRecord?>()
+    nonisolated let definitionCache = ReadCache<UID, JobDefinition>()
+    private nonisolated let changeState = Mutex((count: 0, isCommitting: false))
     private let lock: FileLock
     /// How long the objects may lag the log, unless a read forces them to catch up.
     private static let flushDelay = Duration.milliseconds(200)
@@ -92,6 +95,7 @@ package actor Replica: ReplicatedList {
         isClosed = true
         recent.close()
         await reader.close()
+        invalidateCaches()
         if let replacement { await replacement.copy.discard() }
         replacement = nil
         // Apply the pending log entries; if this fails, the next process applies them.
@@ -126,6 +130,8 @@ package actor Replica: ReplicatedList {
 
     /// Applies `batches` in one transaction and notifies the observers.
     private func commit(_ batches: [ChangeBatch]) throws(ReplicaError) -> ReplicaFile.ApplyResult {
+        changeState.withLock { $0.isCommitting = true }
+        defer { changeState.withLock { $0.isCommitting = false } }
         let (result, applied) = try attempt { try $0.apply(batches, mayDefer: true) }
         if let last = applied.last {
             file.newestAt = last.committedAt
@@ -214,7 +220,19 @@ package actor Replica: ReplicatedList {
         quarantineCount = file.quarantineCount
     }
 
+    nonisolated var version: ReplicaVersion {
+        let count = changeState.withLock { state in
+            // The file is ahead of the position during a commit, so no read may be reused then.
+            if state.isCommitting { state.count += 1 }
+            return state.count
+        }
+        return ReplicaVersion(position: recent.position, changeCount: count)
+    }
+
+    func invalidateCaches() { changeState.withLock { $0.count += 1 } }
+
     func notifyObservers() {
+        invalidateCaches()
         let position = file.meta.position
         if recent.position != position { recent.restart(at: position) }
         for observer in observers.withLock({ $0 }) { observer(position) }
@@ -249,6 +267,7 @@ package actor Replica: ReplicatedList {
     }
 
     private func recreateFile() throws(ReplicaError) {
+        invalidateCaches()
         reader.generation.withLock { $0 += 1 }
         let (replacement, damaged) = try ReplicaFile.replace(settings.path)
         file = replacement
