@@ -22,6 +22,8 @@ package final class Authorizer: Sendable {
     private let store: any LeaseStore
     /// When the use of each token was last recorded.
     private let recorded = Mutex<[String: MonotonicInstant]>([:])
+    /// The token that was decoded last, since a busy client sends the same one again and again.
+    private let lastToken = Mutex<(record: ObjectRecord, scope: TokenScope?)?>(nil)
 
     package init(replica: Replica, keys: GossipKeys, store: any LeaseStore) {
         self.replica = replica
@@ -59,7 +61,7 @@ package final class Authorizer: Sendable {
             // A distinct error, or the token's open responses would end as if it had been revoked.
             throw Problems.callers.tokensUnreadable()
         }
-        guard let record = found, let scope = TokenScope(record) else {
+        guard let record = found, let scope = decodedScope(of: record) else {
             throw Problems.callers.tokenUnknown()
         }
         if let end = scope.expires, end <= SystemClock.wall {
@@ -70,6 +72,13 @@ package final class Authorizer: Sendable {
         (principal.token, principal.scope) = (digest, scope)
         principal.tokenRevision = record.revision
         return principal
+    }
+
+    private func decodedScope(of record: ObjectRecord) -> TokenScope? {
+        if let last = lastToken.withLock({ $0 }), last.record == record { return last.scope }
+        let scope = TokenScope(record)
+        lastToken.withLock { $0 = (record, scope) }
+        return scope
     }
 
     /// Records a token's use once a minute, in the background so that it works in a store outage.

@@ -65,12 +65,13 @@ package struct StoreDelta: Equatable {
 
     /// The change in the number of timers in each state; `before` is the delta's original slice.
     package func timerCounts(from before: StoreModel) -> [(state: TimerState, change: Int64)] {
-        var counts: [TimerState: Int64] = [:]
-        for entry in timers.put { counts[entry.value.state, default: 0] += 1 }
+        // Codes are counted, because hashing a state would hash its name.
+        var counts = [Int64](repeating: 0, count: TimerState.allCases.count)
+        for entry in timers.put { counts[Int(entry.value.state.code)] += 1 }
         for id in timers.put.map(\.key) + timers.removed {
-            if let state = before.timers[id]?.state { counts[state, default: 0] -= 1 }
+            if let state = before.timers[id]?.state { counts[Int(state.code)] -= 1 }
         }
-        return TimerState.allCases.map { ($0, counts[$0] ?? 0) }.filter { $1 != 0 }
+        return TimerState.allCases.map { ($0, counts[Int($0.code)]) }.filter { $1 != 0 }
     }
 
     private static func skips(

@@ -25,6 +25,8 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
     /// Returns the index of the next column, and moves past it.
     package mutating func next() -> Int { exchange(&index, with: index + 1) }
 
+    // Without inlining, every column looks up its type's metadata at run time.
+    @inline(__always)
     private mutating func require<Value>(_ value: Value?, or placeholder: Value) -> Value {
         if value == nil { isValid = false }
         return value ?? placeholder

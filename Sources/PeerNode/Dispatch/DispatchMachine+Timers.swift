@@ -273,6 +273,7 @@ extension DispatchMachine {
             )
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
+        var localTimes: [Instant: LocalTime] = [:]
         for var grant in outcome.grants {
             for (name, parameter) in definition.spec.flow.parameters
             where grant.inputs[InputName.parameter(name)] == nil {
@@ -283,7 +284,10 @@ extension DispatchMachine {
             } else if let report = definition.spec.failure(ofInputsOf: grant) {
                 actions += end(report, at: now)
             } else {
-                actions.append(.start(order(grant, of: definition, by: claim.session, at: now)))
+                let known = localTimes[grant.key.scheduledTime]
+                let run = order(grant, of: definition, by: claim.session, localTime: known, at: now)
+                if known == nil { localTimes[grant.key.scheduledTime] = run.localTime }
+                actions.append(.start(run))
             }
         }
         return actions + schedule(.slots(free: freeSlots), at: now)

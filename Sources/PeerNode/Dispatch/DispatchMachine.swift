@@ -454,6 +454,7 @@ package struct DispatchMachine: Sendable {
         _ grant: Grant,
         of job: JobDefinition,
         by session: SessionID,
+        localTime: LocalTime? = nil,
         at now: Moment
     ) -> RunOrder {
         let (name, spec) = (job.name, job.spec)
@@ -464,7 +465,7 @@ package struct DispatchMachine: Sendable {
         }
         order.body = job.body
         order.secrets = job.secrets
-        order.localTime = scheduler.localTime(of: grant, spec)
+        order.localTime = localTime ?? scheduler.localTime(of: grant, spec)
         order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order
     }

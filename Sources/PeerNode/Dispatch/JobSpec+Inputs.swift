@@ -19,6 +19,7 @@ extension JobSpec {
     }
 
     private func missingInputMessage(of grant: Grant) -> String? {
+        guard !grant.withheld.isEmpty else { return nil }
         let names = inputNames
         return grant.withheld.filter { names.contains($0.key) }.min { $0.key < $1.key }
             .map { "{{\($0)}} \($1.reason.text)" }

@@ -40,6 +40,9 @@ struct Slice {
 /// They are separate so that, under READ COMMITTED, each sees what was committed while the previous
 /// one waited for its locks.
 enum SliceQuery {
+    private static let cursorColumns = JobCursor.postgresColumns.names()
+    private static let runColumns = StoredRun.postgresColumns.names()
+
     /// SQL for the server's clock in milliseconds, unless parameter `number` overrides it.
     static func clock(_ number: Int) -> String {
         "coalesce($\(number), floor(extract(epoch FROM clock_timestamp()) * 1000)::int8)"
@@ -47,8 +50,7 @@ enum SliceQuery {
 
     /// SQL for the jobs' own rows (cursors), which must be read before their runs and triggers.
     static func cursors(where condition: String, _ lockMode: SliceLockMode) -> String {
-        let columns = JobCursor.postgresColumns.names()
-        let optimistic = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"
+        let optimistic = "SELECT \(cursorColumns), flow, turn FROM cursor WHERE \(condition)"
         return switch lockMode {
         case .optimistic: optimistic
         case .locking: "\(optimistic) ORDER BY uid FOR NO KEY UPDATE"
@@ -56,7 +58,7 @@ enum SliceQuery {
     }
 
     static func openRuns(where condition: String) -> String {
-        "SELECT \(StoredRun.postgresColumns.names()) FROM open_run WHERE \(condition)"
+        "SELECT \(runColumns) FROM open_run WHERE \(condition)"
     }
 
     /// SQL for the object with the key in the first three parameters.

@@ -18,6 +18,16 @@ import Vocabulary
         #expect(node.claims == 1)
     }
 
+    @Test func `gives each timer of one claim its own local time`() throws {
+        var node = try TimerNode()
+        try node.handle(.draining(true))
+        for seconds in 1...2 { try node.set(2, in: .seconds(seconds)) }
+        try node.wait(.seconds(3))
+        try node.handle(.draining(false))
+        let times = node.started.map(\.localTime?.time)
+        #expect(times == ["00:00:01", "00:00:01", "00:00:02", "00:00:02"])
+    }
+
     @Test func `finds one that is due at once by itself, if word of it is lost`() throws {
         var node = try TimerNode()
         try node.set(in: .zero, isTold: false)

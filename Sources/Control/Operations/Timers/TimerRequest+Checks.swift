@@ -114,7 +114,7 @@ extension TimerItem {
             change.requestToken = requestToken.byteSwapped &+ 2
             (unused.at, unused.delay) = (nil, nil)
         }
-        if let field = unused.value.object?.keys.min() {
+        if unused != TimerRequest(), let field = unused.value.object?.keys.min() {
             throw .field(field, Problems.timers.fieldOnlyForSet())
         }
         change.expectedState = expectedState?.known
