@@ -54,6 +54,8 @@ extension PostgresLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
+        let deadline = client.deadline()
+        if writes.isEmpty, let outcome = try createTimers(order, until: deadline) { return outcome }
         let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
         var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
             try model.execute(order, at: now)
@@ -63,7 +65,7 @@ extension PostgresLeaseStore {
         case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
-        return try write(call, until: client.deadline()) { _ in try load(for: order) }
+        return try write(call, until: deadline) { _ in try load(for: order) }
     }
 
     /// Returns the statement that keeps two members from storing a request under both its keys.
@@ -109,7 +111,9 @@ extension PostgresLeaseStore {
             }
         }
         var slice = Slice(settings: settings)
+        let requestedAt = ContinuousClock.now
         let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
+        remember(slice, for: order, requestedAt: requestedAt)
         let job = slice.model.jobs[order.job]?.cursor
         limitedTimers[order.job] =
             limited.isEmpty && job?.isInPool != true ? nil : job?.name.tenant

@@ -44,6 +44,7 @@ package actor PostgresLeaseStore: LeaseStore {
     ///
     /// The next claim or finish of its timers takes that tenant's lock at once, saving a retry.
     var limitedTimers: [UID: String] = [:]
+    var newTimerBases: [UID: NewTimerBasis] = [:]
 
     /// Creates a store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///

@@ -148,12 +148,12 @@ enum TimerStatements {
 
 extension StoreDelta {
     /// SQL that inserts timers; it fails if one was created concurrently, and the call is retried.
-    private static let insert = """
+    static let insertTimers = """
         INSERT INTO timer(job, mark, key, state, at, body)
         SELECT $1, * FROM unnest($2::int8[], $3::text[], $4::int8[], $5::int8[], $6::bytea[])
         """
     private static let update = """
-        \(insert) ON CONFLICT (mark, job, key)
+        \(insertTimers) ON CONFLICT (mark, job, key)
         DO UPDATE SET state=excluded.state, at=excluded.at, body=excluded.body
         """
     /// SQL that updates counts in about one row per connection; a single row would serialize
@@ -167,19 +167,23 @@ extension StoreDelta {
         DELETE FROM timer_count WHERE job=$1 AND NOT EXISTS(SELECT 1 FROM timer WHERE job=$1)
         """
 
+    /// The values for ``insertTimers``.
+    static func parameters(for timers: [TimerRecord], of job: UID) -> [Parameter] {
+        [
+            .text(job), .integers(timers.map(\.id.keyHash.rawValue)),
+            .texts(timers.map(\.id.key.text)), .integers(timers.map(\.state.code)),
+            .integers(timers.map(\.at.unixMilliseconds)), .blobs(timers.map { $0.bytes }),
+        ]
+    }
+
     /// The statements that write the delta's timers, which all belong to one job.
     func timerSteps(from before: StoreModel) -> [Step] {
         guard let job = (timers.put.first?.key ?? timers.removed.first)?.job else { return [] }
         var steps: [Step] = []
-        for (sql, isNew) in [(Self.update, false), (Self.insert, true)] {
+        for (sql, isNew) in [(Self.update, false), (Self.insertTimers, true)] {
             let rows = timers.put.filter { $0.isNew == isNew }.map(\.value)
             guard !rows.isEmpty else { continue }
-            let columns: [Parameter] = [
-                .integers(rows.map(\.id.keyHash.rawValue)), .texts(rows.map(\.id.key.text)),
-                .integers(rows.map(\.state.code)), .integers(rows.map(\.at.unixMilliseconds)),
-                .blobs(rows.map(\.bytes)),
-            ]
-            steps.append(Step(sql, [.text(job)] + columns))
+            steps.append(Step(sql, Self.parameters(for: rows, of: job)))
         }
         let gone = timers.removed
         if !gone.isEmpty {

@@ -1,0 +1,55 @@
+import LockLease
+import PostgresStore
+import TestSupport
+import Testing
+import Vocabulary
+
+/// Timers that are set after another one, and so without a read.
+@Suite(.tags(.integration))
+struct PostgresNewTimerTests {
+    private let bench: PostgresBench
+    private let job: ObjectRecord
+
+    init() async throws {
+        bench = try PostgresBench()
+        job = try await bench.put()
+        _ = try await set(["first"])
+    }
+
+    private func set(_ keys: [String], capacity: Int = .max) async throws -> TimerOutcome {
+        let setting = TimerSetting(.after(.seconds(60)), requestToken: 1)
+        let changes = keys.map { TimerChange(.set(setting), TimerKey($0)) }
+        let action = TimerOrder.Action.change(changes, revision: job.revision, capacity: capacity)
+        return try await bench.store.timers(TimerOrder(action, of: job.uid), posting: [])
+    }
+
+    private func storedCount() async throws -> Int? {
+        try await bench.other.timerSummary().jobs[job.uid]?.total
+    }
+
+    @Test func `the first round trip is the commit`() async throws {
+        #expect(try await set(["a", "b"]).added == 2)
+        #expect(try await storedCount() == 3)
+        bench.proxy.loseNextQuestion()
+        await expectFailure(\.isUnknown) { try await set(["c"]) }
+    }
+
+    @Test(arguments: [1, 9])
+    func `an existing key is kept, and the others are created once`(capacity: Int) async throws {
+        let outcome = try await set(["a", "first"], capacity: capacity)
+        #expect(outcome.responses.map(\.result) == [.created, .kept])
+        #expect(try await storedCount() == 2)
+    }
+
+    @Test func `an edit by another member is noticed`() async throws {
+        _ = try await bench.put(policy: Bench.policy(.forbid))
+        #expect(try await set(["a"]).blocker == .stale)
+        #expect(try await storedCount() == 1)
+    }
+
+    @Test func `a new epoch is noticed`() async throws {
+        let acceptance = HistoryAcceptance(ofEpoch: 7, at: Bench.start)
+        try await bench.other.post([.put(HistoryAcceptance.key, acceptance.bytes)])
+        #expect(try await set(["a"]).responses.first?.timer?.epoch == 7)
+    }
+}
