@@ -275,6 +275,8 @@ package protocol LeaseStore: Sendable {
     func timerSummary() async throws(StoreError) -> TimerSummary
     /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.
     var timerLimit: Int? { get }
+    /// How many changes of timers this process can usefully commit at the same time.
+    var concurrentTimerChanges: Int { get }
 
     // MARK: Kills and records
 

@@ -144,6 +144,12 @@ struct PostgresFlowLockTests {
 }
 
 @Suite struct LanePoolTests {
+    @Test func `calls are spread over no more lanes than their width`() {
+        let lanes = LanePool<Int>(limit: 4)
+        let places = (0..<4).map { _ in lanes.enter(for: "a", width: 2) { 0 }.place }
+        #expect(places == [0, 1, 0, 1])
+    }
+
     @Test func `a tenant keeps its lane, and others share one only beyond the limit`() {
         let lanes = LanePool<Int>(limit: 2)
         var created = 0

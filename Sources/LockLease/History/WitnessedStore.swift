@@ -319,6 +319,7 @@ extension WitnessedStore {
     }
 
     package var timerLimit: Int? { store.timerLimit }
+    package var concurrentTimerChanges: Int { store.concurrentTimerChanges }
 
     package func timers(
         _ order: TimerOrder,

@@ -146,7 +146,7 @@ package struct TimerChange: Equatable, Sendable {
     }
 
     /// The keys of all timers that the change may write.
-    fileprivate var keys: [TimerKey] {
+    package var keys: [TimerKey] {
         switch request {
         case .resolve(.accept(_, let target), _): [key, target]
         case .set(let setting): [key, setting.alias?.key ?? key]

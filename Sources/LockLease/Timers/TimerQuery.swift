@@ -83,6 +83,8 @@ package struct RunningTimers: Sendable {
 }
 
 extension LeaseStore {
+    package var concurrentTimerChanges: Int { 1 }
+
     package func timer(_ id: TimerID) async throws(StoreError) -> TimerRecord? {
         try await timers(.withHash(id.keyHash)).first { $0.id == id }
     }

@@ -19,11 +19,19 @@ final class LanePool<Lane: Sendable>: Sendable {
     init(limit: Int) { self.limit = limit }
 
     /// Returns the lane for a call of `tenant`, and its index to pass to ``leave(_:for:)``.
-    func enter(for tenant: String, making make: () -> Lane) -> (place: Int, lane: Lane) {
+    ///
+    /// The calls of `tenant` are spread over at most `width` lanes.
+    func enter(
+        for tenant: String,
+        width: Int = 1,
+        making make: () -> Lane
+    ) -> (place: Int, lane: Lane) {
         entries.withLock { entries in
+            let own = entries.indices.filter { entries[$0].tenants.contains(tenant) }
+            let leastBusy = own.min { entries[$0].tenants.count < entries[$1].tenants.count }
             var laneIndex =
-                entries.firstIndex { $0.tenants.contains(tenant) }
-                ?? entries.firstIndex(where: \.tenants.isEmpty) ?? entries.count
+                (own.count < width ? nil : leastBusy)
+                ?? entries.firstIndex { $0.tenants.isEmpty } ?? entries.count
             if laneIndex == limit {
                 laneIndex =
                     entries.indices.min { entries[$0].tenants.count < entries[$1].tenants.count }

@@ -13,14 +13,14 @@ extension PostgresLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
-        let kind =
+        let (kind, width): (String, Int) =
             switch order.action {
-            case .claim: "claims"
-            case .finish: "ends"
-            case .change, .kill, .purge, .restore: "changes"
+            case .claim: ("claims", 1)
+            case .finish: ("ends", 1)
+            case .change, .kill, .purge, .restore: ("changes", concurrentTimerChanges)
             }
         return try await order.inParts(posting: writes) { part, writes throws(StoreError) in
-            try await inTimerLane(for: kind) { lane throws(StoreError) in
+            try await inTimerLane(for: kind, width: width) { lane throws(StoreError) in
                 try await lane.execute(part, posting: writes)
             }
         }

@@ -38,7 +38,7 @@ package actor PostgresLeaseStore: LeaseStore {
     private let loop: EventLoop
     private let shared: ConnectionState
     private let flowLanes = LanePool<PostgresLeaseStore>(limit: 4)
-    private let timerLanes = LanePool<PostgresLeaseStore>(limit: 3)
+    private let timerLanes = LanePool<PostgresLeaseStore>(limit: 4)
     private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
     /// The tenant of each job that was in a pool or under a quota when its timers were last loaded.
     ///
@@ -104,12 +104,18 @@ package actor PostgresLeaseStore: LeaseStore {
         return try await call(lane)
     }
 
-    /// Makes `call` in a lane for timers; calls of the same `kind` share one.
+    /// Two, if that many connections are available to background work.
+    package nonisolated var concurrentTimerChanges: Int { shared.connectionLimit > 2 ? 2 : 1 }
+
+    /// Makes `call` in a lane for timers; calls of the same `kind` share `width` lanes.
     nonisolated func inTimerLane<Answer>(
         for kind: String,
+        width: Int,
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        let (index, lane) = timerLanes.enter(for: kind) { PostgresLeaseStore(beside: self) }
+        let (index, lane) = timerLanes.enter(for: kind, width: width) {
+            PostgresLeaseStore(beside: self)
+        }
         defer { timerLanes.leave(index, for: kind) }
         return try await call(lane)
     }

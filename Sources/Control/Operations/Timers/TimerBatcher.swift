@@ -6,14 +6,11 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Keeps one commit per job in flight, and batches requests that arrive meanwhile into the next.
+/// Keeps few commits per job in flight, and batches requests that arrive meanwhile into the next.
 final class TimerBatcher: OperationService {
     typealias Result = Swift.Result<[TimerResponse], Problem>
 
-    private struct Request {
-        let changes: [TimerChange]
-        let continuation: CheckedContinuation<Result, Never>
-    }
+    private typealias Queue = TimerCommitQueue<CheckedContinuation<Result, Never>>
 
     private struct QueueKey: Hashable {
         let job: UID
@@ -21,8 +18,6 @@ final class TimerBatcher: OperationService {
         let tenant: String
     }
 
-    private static let batchLimit = 1_000
-    private static let batchBytes = 4 << 20
     /// How long a tenant's quota and usage are cached.
     private static let quotaCacheLifetime = Duration.seconds(1)
     private static let jobCacheLimit = 256
@@ -31,9 +26,9 @@ final class TimerBatcher: OperationService {
     let editor: Editor
     let formerNames = FormerNameCache()
     /// The queued requests; a key is present as long as its commits are being sent.
-    private let queues = Mutex<[QueueKey: [Request]]>([:])
-    /// How many more timers each tenant may set, and until when that number is cached.
-    private let capacities = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
+    private let queues = Mutex<[QueueKey: Queue]>([:])
+    /// How many more timers each tenant may set (`nil`: any), and until when that is cached.
+    private let capacities = Mutex<[String: (count: Int?, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
     private let lastRefresh = Mutex<MonotonicInstant?>(nil)
 
@@ -72,26 +67,24 @@ final class TimerBatcher: OperationService {
         let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
         let result: Result = await withCheckedContinuation { continuation in
-            let request = Request(changes: changes, continuation: continuation)
-            let isFirst = queues.withLock { queues -> Bool in
-                defer { queues[key, default: []].append(request) }
-                return queues[key] == nil
-            }
+            let batch = nextBatch(of: key) { $0.add(changes, for: continuation) }
             // Use a separate task, so that one caller's cancellation cannot abort the shared
             // commit.
-            if isFirst { Task { await sendAll(key) } }
+            if let batch { Task { await sendAll(key, from: batch) } }
         }
         return try result.get()
     }
 
-    private func sendAll(_ key: QueueKey) async {
-        while let batch = nextBatch(of: key) {
-            let results = await Self.results(of: batch.map(\.changes)[...]) {
+    private func sendAll(_ key: QueueKey, from first: Queue.Batch) async {
+        var next: Queue.Batch? = first
+        while let batch = next {
+            let results = await Self.results(of: batch.requests.map { $0.changes }[...]) {
                 changes throws(Problem) in try await commit(changes, key, posting: [])
             }
-            for (request, result) in zip(batch, results) {
-                request.continuation.resume(returning: result)
+            for (request, result) in zip(batch.requests, results) {
+                request.waiter.resume(returning: result)
             }
+            next = nextBatch(of: key) { $0.finish(batch) }
         }
     }
 
@@ -116,21 +109,18 @@ final class TimerBatcher: OperationService {
         return first + second
     }
 
-    private func nextBatch(of key: QueueKey) -> [Request]? {
-        queues.withLock { queues in
-            var count = 0
-            var bytes = 0
-            var batch: [Request] = []
-            for request in queues[key] ?? [] {
-                let fits = count + request.changes.count <= Self.batchLimit
-                guard count == 0 || fits && bytes < Self.batchBytes else { break }
-                batch.append(request)
-                count += request.changes.count
-                bytes += request.changes.reduce(0) { $0 + ($1.data?.byteCount ?? 0) }
-            }
-            queues[key]?.removeFirst(batch.count)
-            if batch.isEmpty { queues[key] = nil }
-            return batch.isEmpty ? nil : batch
+    private func nextBatch(of key: QueueKey, after change: (inout Queue) -> Void) -> Queue.Batch? {
+        // Under a quota, each commit must know how many timers the one before has added.
+        let hasNoQuota = capacities.withLock { capacities in
+            capacities[key.tenant].map { $0.count == nil && SystemClock.monotonic < $0.until }
+        }
+        let limit = hasNoQuota == true ? store.concurrentTimerChanges : 1
+        return queues.withLock { queues in
+            var queue = queues.removeValue(forKey: key) ?? Queue()
+            change(&queue)
+            let batch = queue.next(commitLimit: limit)
+            if !queue.isIdle { queues[key] = queue }
+            return batch
         }
     }
 
@@ -139,7 +129,7 @@ final class TimerBatcher: OperationService {
         _ key: QueueKey,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let capacity = try await capacity(of: key.tenant)
+        let capacity = try await capacity(of: key.tenant) ?? .max
         let order = TimerOrder(
             .change(changes, revision: key.revision, capacity: capacity),
             of: key.job
@@ -149,16 +139,16 @@ final class TimerBatcher: OperationService {
             changes.allSatisfy(\.isDelivery)
             ? try await retryingUnknownOutcome { try await store.timers(order, posting: writes) }
             : try await withStore { try await $0.timers(order, posting: writes) }
-        capacities.withLock { $0[key.tenant]?.count -= outcome.added }
+        capacities.withLock { $0[key.tenant]?.count? -= outcome.added }
         if let hint = TimerHint(outcome.dueSoon, of: key.job) { await fleet.announce(hint) }
         return outcome.responses
     }
 
     /// The remaining timer quota of `tenant`; other members' additions show up a second later.
-    private func capacity(of tenant: String) async throws(Problem) -> Int {
+    private func capacity(of tenant: String) async throws(Problem) -> Int? {
         let now = SystemClock.monotonic
         if let known = capacities.withLock({ $0[tenant] }), now < known.until { return known.count }
-        var count = Int.max
+        var count: Int?
         if let limit = try await store.timerQuota(of: tenant) {
             count = limit - (try await editor.use(of: .timers, in: tenant))
         }
