@@ -158,8 +158,8 @@ extension NodeContext {
             await publishTags()
             await updateCandidates(gossip.members)
         case .failuresPosted: await wakeNotifier()
-        case .timersEnded(let job, let hint):
-            await dispatcher.handle(.timers(.recorded(job)))
+        case .timersEnded(let job, let hint, let runs):
+            await dispatcher.handle(.timers(.recorded(job, runs: runs)))
             if let hint { await gossip.announce(.timers(hint)) }
         case .session(let update): await route(update)
         case .runner(.known(let orders)):

@@ -84,7 +84,9 @@ package enum NodeCommand {
         } else if invocation.text("after-stop") == "forgotten" {
             settings.tags.merge(Member.Transience.forgottenAfterStop.tags) { $1 }
         }
-        settings.slots = invocation.number("slots") ?? settings.slots
+        if let slots = invocation.number("slots") {
+            (settings.slots, settings.slowCallLimit) = (slots, 0)
+        }
         if let rate = invocation.number("catch-up-rate") { settings.scheduling.catchUpRate = rate }
         if let term = invocation.duration("session-term") {
             guard term >= .milliseconds(500) else {

@@ -128,9 +128,9 @@ private struct NodeBuilder {
             case .triggered: eventQueue.post(.dispatcher(.triggered))
             case .failed: eventQueue.post(.failuresPosted)
             case .spanEnded(let run): spans?.add(ended: run)
-            case .timersEnded(let job, let outcome):
+            case .timersEnded(let job, let outcome, let runs):
                 spans?.add(outcome.spans)
-                eventQueue.post(.timersEnded(job, TimerHint(outcome.dueSoon, of: job)))
+                eventQueue.post(.timersEnded(job, TimerHint(outcome.dueSoon, of: job), runs: runs))
             }
         }
     }
@@ -239,7 +239,13 @@ private struct NodeBuilder {
             // The dispatcher identifies jobs by uid, so its reads need not wait for name
             // resolution.
             store: services.store.namingJobs(by: .stored),
-            machine: .init(me: me, scheduler: scheduler, slots: slots, seed: SecureRandom.seed()),
+            machine: .init(
+                me: me,
+                scheduler: scheduler,
+                slots: slots,
+                slowCallLimit: settings.slowCallLimit,
+                seed: SecureRandom.seed()
+            ),
             log: log,
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica)

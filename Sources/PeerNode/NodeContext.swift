@@ -112,5 +112,5 @@ enum NodeEvent: Sendable {
     /// The store has failures for the notifier.
     case failuresPosted
     /// The store has recorded completions of a job's timers, some of which may await a retry.
-    case timersEnded(UID, TimerHint?)
+    case timersEnded(UID, TimerHint?, runs: [RunID])
 }

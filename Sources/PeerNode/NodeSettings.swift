@@ -12,6 +12,8 @@ package struct NodeSettings: Sendable {
     package var tags: [String: String] = [:]
     /// How many runs this node takes at once.
     package var slots = 64
+    /// How many slow HTTP calls of timers need no slot; none if the user has set ``slots``.
+    package var slowCallLimit = 256
     package var session = SessionSettings()
     package var retention = NodeRetention()
     package var host = RunnerHost()

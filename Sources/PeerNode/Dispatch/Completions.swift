@@ -39,7 +39,7 @@ package actor Completions: EventLoopActor {
         case triggered
         /// Some of the runs have failed.
         case failed
-        case timersEnded(UID, TimerOutcome)
+        case timersEnded(UID, TimerOutcome, runs: [RunID])
         /// This node is to export the run's trace span.
         case spanEnded(RunID)
     }
@@ -164,7 +164,7 @@ package actor Completions: EventLoopActor {
             waiting.remove(end.completion.run)
             notify(.recorded(end.completion.run))
         }
-        notify(.timersEnded(job, outcome))
+        notify(.timersEnded(job, outcome, runs: ends.map(\.completion.run)))
     }
 
     private func deliver(_ batch: [Item]) async throws(StoreError) {

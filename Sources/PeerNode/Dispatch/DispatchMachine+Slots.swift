@@ -1,5 +1,6 @@
 // Counts how many more runs a node accepts. Each run takes one of its slots, unless it only waits
 // for a person's approval or executes in a worker (an application process that polls for runs).
+// A timer's slow HTTP call gives its slot back: see `SlowCalls`.
 
 internal import Scheduler
 internal import Vocabulary
@@ -12,6 +13,7 @@ extension DispatchMachine {
 
     var takenSlots: Int {
         openRuns.count - workerRuns.count - min(approvals.count, Self.freeApprovals)
+            - slowCalls.open.count
     }
 
     /// The slots that are neither in use nor reserved for claims of timers (one-off runs).

@@ -13,7 +13,7 @@ package enum TimerEvent: Sendable {
     /// Another member reports that a job has a timer due soon.
     case hint(TimerHint)
     /// The store has recorded this node's completions of the job's timers.
-    case recorded(UID)
+    case recorded(UID, runs: [RunID] = [])
     case claimed(UID, TimerOutcome, JobDefinition)
     /// A claim failed; with `isUnknown`, the store may still have committed it.
     case failed(UID, isUnknown: Bool)
@@ -90,7 +90,8 @@ extension DispatchMachine {
                 timers.queues.recordHint(hint, assignment)
             }
             return []
-        case .recorded(let job):
+        case .recorded(let job, let runs):
+            slowCalls.markRecorded(runs)
             timers.queues.release(job)
             return []
         case .claimed(let job, let outcome, let definition):
@@ -123,6 +124,9 @@ extension DispatchMachine {
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
+        if slowCalls.releaseSlots(at: now.monotonic) {
+            actions += schedule(.slots(free: freeSlots), at: now)
+        }
         if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true
         {
             timers.summaryRequestedAt = now.monotonic
@@ -132,6 +136,7 @@ extension DispatchMachine {
         let clock = timers.queues.clock(at: now)
         actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
         let times = [
+            slowCalls.nextRelease,
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             timers.queues.wake(after: clock).map {
                 now.monotonic + clock.duration(to: $0)
@@ -154,7 +159,8 @@ extension DispatchMachine {
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
         let running = timers.runs.keys.count { !workerRuns.contains($0) }
-        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
+        let taken = running - slowCalls.open.count + slowCalls.unrecorded.count
+        let share = TimerUsage.share(of: slots) - taken - timers.queues.reserved
         var nodeCapacity = min(share, scheduler.spareSlots)
         let needs = jobs.map(scheduler.workerRequirement)
         // The jobs of an app share its workers' slots, and all other jobs share the node's.
@@ -264,6 +270,7 @@ extension DispatchMachine {
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
+            slowCalls.add(grant.run, ifItIs: definition.spec.task, at: now.monotonic)
             exemptFromSlots(grant.run, ifItIs: definition.spec.task)
             openRuns[grant.run] = OpenRun(
                 session: claim.session,

@@ -119,6 +119,7 @@ package struct DispatchMachine: Sendable {
     /// The job definitions for the claim whose response is being processed.
     private var granted: [UID: JobDefinition] = [:]
     var timers: TimerDispatch
+    var slowCalls: SlowCalls
     var openRuns: [RunID: OpenRun] = [:]
     /// The open runs that are only waiting for approval, and take no slot.
     var approvals: Set<RunID> = []
@@ -141,7 +142,14 @@ package struct DispatchMachine: Sendable {
 
     /// Creates the machine; `seed` generates timer claim nonces, and must differ in each node
     /// process.
-    package init(me: NodeName, scheduler: SchedulerMachine, slots: Int, seed: UInt64 = 0) {
+    package init(
+        me: NodeName,
+        scheduler: SchedulerMachine,
+        slots: Int,
+        slowCallLimit: Int = 0,
+        seed: UInt64 = 0
+    ) {
+        slowCalls = SlowCalls(limit: slowCallLimit)
         timers = TimerDispatch(random: SeededGenerator(seed: seed))
         self.me = me
         self.scheduler = scheduler
@@ -174,7 +182,7 @@ package struct DispatchMachine: Sendable {
         case .stopping:
             isStopping = true
             isDraining = true
-        case .adopted(let orders): for order in orders { adopt(order) }
+        case .adopted(let orders): for order in orders { adopt(order, at: now.monotonic) }
         case .ended(let reports):
             let unwritable = Reasons.endings.journalUnwritable.code
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
@@ -434,7 +442,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Runs
 
-    private mutating func adopt(_ order: RunOrder) {
+    private mutating func adopt(_ order: RunOrder, at now: MonotonicInstant) {
         let grant = order.grant
         successors.adopt(order)
         openRuns[grant.run] = OpenRun(
@@ -444,7 +452,10 @@ package struct DispatchMachine: Sendable {
             lane: .flows(tenant: order.name.tenant),
             timer: grant.cause.timer
         )
-        if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
+        if grant.cause.timer != nil {
+            timers.runs[grant.run] = grant.key.job
+            slowCalls.add(grant.run, ifItIs: order.spec.task, at: now)
+        }
         exemptFromSlots(grant.run, ifItIs: order.spec.task)
     }
 
@@ -514,6 +525,7 @@ package struct DispatchMachine: Sendable {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         workerRuns.remove(report.run)
+        slowCalls.end(report.run)
         successors.remove(report.run)
         timers.runs[report.run] = nil
         return EndedRun(

@@ -72,6 +72,42 @@ import Vocabulary
         #expect(node.started.count == taken)
     }
 
+    private func burst(ofCalls: Bool = true, slowCallLimit: Int = 20) throws -> TimerNode {
+        var node = try TimerNode(slowCallLimit: slowCallLimit) {
+            if ofCalls { $0.spec.task = .http(HTTPTask(url: "http://localhost/")) }
+        }
+        try node.set(100, in: .zero)
+        return node
+    }
+
+    @Test(arguments: [(true, 20, 26), (true, 0, 6), (false, 20, 6)])
+    func `frees the slots of some slow calls`(areCalls: Bool, limit: Int, open: Int) throws {
+        var node = try burst(ofCalls: areCalls, slowCallLimit: limit)
+        try node.wait(.milliseconds(1_500))
+        #expect(node.started.count == open)
+    }
+
+    @Test func `has no more quick calls open in the store than its share of slots`() throws {
+        var node = try burst()
+        for round in 0..<10 {
+            try node.wait(SlowCalls.threshold / 2)
+            #expect(node.timers(.running).count == 6)
+            for order in node.started.dropFirst(6 * round) { try node.end(order) }
+        }
+    }
+
+    @Test func `claims nothing while slow calls' unrecorded ends fill its share`() throws {
+        var node = try burst()
+        try node.wait(SlowCalls.threshold)
+        node.confirmsEnds = false
+        let ended = node.started.prefix(6)
+        for order in ended { try node.end(order) }
+        try node.wait(.seconds(1))
+        #expect(node.started.count == 12)
+        try node.handle(.timers(.recorded(TimerNode.uid, runs: ended.map(\.grant.run))))
+        #expect(node.started.count == 18)
+    }
+
     @Test func `leaves other lanes to their nodes for a moment`() throws {
         var node = try TimerNode(slots: 100, beside: ["n2", "n3"])
         try node.set(60, in: .seconds(1))

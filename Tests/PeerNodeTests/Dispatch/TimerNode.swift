@@ -26,6 +26,8 @@ struct TimerNode {
     private(set) var claims = 0
     /// Whether the answer to the next claim is lost.
     var losesAnswer = false
+    /// Whether the machine is told at once that an end is recorded.
+    var confirmsEnds = true
     let session: SessionID
     private var machine: DispatchMachine
     private var alarm: MonotonicInstant?
@@ -36,6 +38,7 @@ struct TimerNode {
     /// `skew`: How far its wall clock is ahead of the store's.
     init(
         slots: Int = 8,
+        slowCallLimit: Int = 0,
         beside others: [String] = [],
         skew: Duration = .zero,
         _ change: (inout Job) -> Void = { _ in }
@@ -63,7 +66,12 @@ struct TimerNode {
             zones: ZoneCatalog { _ in nil },
             seed: 1
         )
-        machine = DispatchMachine(me: name, scheduler: scheduler, slots: slots)
+        machine = DispatchMachine(
+            me: name,
+            scheduler: scheduler,
+            slots: slots,
+            slowCallLimit: slowCallLimit
+        )
         try handle(.began)
         try handle(.trusted(session, until: MonotonicInstant(sinceBoot: .seconds(3_600))))
         try handle(.scheduler(.members((["n1"] + others).map { Candidate(name: NodeName($0)) })))
@@ -155,7 +163,9 @@ struct TimerNode {
 
     private mutating func finish(_ end: TimerEnd) throws -> [TimerEvent] {
         let hint = TimerHint(try order(.finish([end])).dueSoon, of: Self.uid)
-        return [.recorded(Self.uid)] + [hint].compactMap { $0.map(TimerEvent.hint) }
+        guard confirmsEnds else { return [] }
+        return [.recorded(Self.uid, runs: [end.completion.run])]
+            + [hint].compactMap { $0.map(TimerEvent.hint) }
     }
 
     private mutating func perform(_ action: TimerAction) throws -> [TimerEvent] {
