@@ -140,4 +140,37 @@ final class BigOrderTests: Sendable {
         try await requireEventually { news.withLock { $0.contains(.callback(1, isKnown: false)) } }
         await runner.end()
     }
+
+    @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
+    func `a claim is one message, unless the runner is older`(
+        _ versions: ProtocolVersions
+    )
+        async throws
+    {
+        let runner = try ScriptedRunner(in: folder, on: loop, words: versions)
+        let link = await link(ordering: [])
+        let orders = (0..<5).map { _ in order(of: "bank", bytes: 1) }
+        let runs = orders.map(\.grant.run)
+        await link.schedule { for order in orders { $0.start(order) } }
+        try await requireEventually { runner.started == runs }
+        await link.schedule { for run in runs { $0.acknowledge(run) } }
+        let batch = try #require(OrderBatch(leading: orders[...]))
+        let expected: [RunnerRequest] =
+            versions == runnerProtocolVersions
+            ? [.startBatch(batch), .recordedBatch(runs)]
+            : orders.map { .start($0) } + runs.map { .recorded($0) }
+        try await requireEventually { runner.heard == expected }
+        await link.close()
+    }
+
+    @Test func `a batch is encoded again if one of its orders was killed meanwhile`() throws {
+        var queue = OrderQueue()
+        let orders = (0..<3).map { _ in order(of: "bank", bytes: 1) }
+        for order in orders { queue.add(order) }
+        let line = try #require(
+            OrderQueue.encode(of: queue.next, filling: 1, inBatches: true).first
+        )
+        let removals = [queue.remove(orders[1]), queue.removeOrders(of: line)]
+        #expect(removals == [true, false] && queue.next == [orders[0], orders[2]])
+    }
 }

@@ -19,7 +19,10 @@ final class ScriptedRunner: Sendable {
     /// All but greetings, in order.
     var heard: [RunnerRequest] { state.withLock(\.heard) }
     var started: [RunID] {
-        heard.compactMap { if case .start(let order) = $0 { order.grant.run } else { nil } }
+        heard.flatMap { request in
+            if case .startBatch(let batch) = request { return batch.orders.map(\.grant.run) }
+            return if case .start(let order) = request { [order.grant.run] } else { [] }
+        }
     }
 
     /// The numbers of the callbacks that it has heard.

@@ -37,7 +37,7 @@ import Vocabulary
         if hasExecutors { sent.grant.inputs[ExecutorTask.executorsInput] = "sesame" }
         let journal = try RunJournal(dataFolder: folder.path(""))
         journal.prepare(
-            try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intent)
+            try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intents.first)
         )
         try journal.recordIntent(sent)
         let entry = try #require(RunJournal(dataFolder: folder.path("")).entries.first)

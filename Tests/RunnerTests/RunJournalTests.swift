@@ -67,7 +67,8 @@ import Vocabulary
         func text(_ value: Value) -> String { String(decoding: JSON.bytes(value), as: UTF8.self) }
         let steps = [
             #"{"boot":"\#(ProcessTable.bootID)","order":\#(text(order.value))}"#,
-            #"{"pid":77,"start":9}"#, #"{"report":\#(text(report(of: order).value))}"#,
+            #"{"pid":77,"start":9}"#,
+            #"{"report":\#(text(report(of: order).value)),"word":"report"}"#,
         ]
         let written = String(decoding: try FileStore.read(folder + "/runs.journal"), as: UTF8.self)
         let lines = written.split(separator: "\n").map(String.init)
@@ -122,13 +123,16 @@ import Vocabulary
         let orders = (0..<2).map { _ in RunOrder.shell("exit 3") }
         for order in orders { try journal.recordIntent(order) }
         journal.forget(orders[0].grant.run)
+        try journal.flush()
         #expect(try RunJournal(dataFolder: folder).entries.map(\.order) == [orders[1]])
         journal.forget(orders[1].grant.run)
+        try journal.flush()
         #expect(try size() == 0)
         try journal.recordReport(report(of: orders[0]), of: orders[0])
         let again = try RunJournal(dataFolder: folder)
         #expect(again.entries.map(\.report) == [report(of: orders[0])])
         again.forget(orders[0].grant.run)
+        try again.flush()
         #expect(try size() == 0)
     }
 
@@ -141,6 +145,7 @@ import Vocabulary
             try journal.recordIntent(order)
             try journal.recordReport(report(of: order), of: order)
             journal.forget(order.grant.run)
+            try journal.flush()
         }
         #expect(try size() < 2 << 20)
         let last = RunOrder.shell("exit 3")
@@ -161,5 +166,12 @@ import Vocabulary
         if let text { try FileStore.rewrite(folder + "/runs.journal", with: Array(text.utf8)) }
         _ = try RunJournal(dataFolder: folder)
         #expect(FileStore.exists(RunnerFile.sessionPath(in: folder)) == isKept)
+    }
+}
+
+extension RunJournal {
+    fileprivate func recordReport(_ report: RunReport, of order: RunOrder) throws {
+        addReport(of: ReportedRun(report, of: order))
+        try flush()
     }
 }

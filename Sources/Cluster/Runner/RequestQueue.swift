@@ -9,13 +9,14 @@ struct RequestQueue {
         /// The request; `nil` if the line is not valid in this protocol version.
         let request: RunnerRequest?
         let byteCount: Int
-        /// The pre-encoded journal entry, if the request starts a run.
-        private(set) var intent: RunJournal.Intent?
+        /// The pre-encoded journal entries of the runs that the request starts.
+        private(set) var intents: [RunJournal.Intent] = []
 
         init(line: [UInt8]) {
             request = RunnerRequest(line: line)
             byteCount = line.count
-            if case .start(let order) = request { intent = RunJournal.Intent(order, from: line) }
+            if case .start(let order) = request { intents = [.init(order, from: line)] }
+            if case .startBatch(let batch) = request { intents = batch.intents }
         }
     }
 
@@ -51,7 +52,7 @@ extension RunnerRequest {
         switch self {
         case .trust, .kill: true
         case .hello, .hold, .start, .recorded, .callback, .deliver, .settled, .work, .giveBack,
-            .handOver, .successor, .prune, .stop:
+            .handOver, .successor, .prune, .stop, .startBatch, .recordedBatch:
             false
         }
     }

@@ -14,17 +14,55 @@ extension RunOrder {
         case waitStart = "wait_start"
     }
 
-    var value: Value {
-        var members = KeyedMapping<Key>(grant.key.value)
+    /// The decoded fields that the orders of one batch have in common.
+    struct SharedFields {
+        fileprivate let digest: Digest
+        fileprivate let name: ObjectKey
+        fileprivate let spec: JobSpec
+        fileprivate let node: NodeName
+        fileprivate let session: SessionID
+
+        /// Returns `nil` if the job is not one that this release can execute.
+        init?(_ value: Value) {
+            let members = KeyedMapping<Key>(value)
+            guard let digest = Digest(members.text(.digest)),
+                let tenant = members[.tenant]?.string, let name = members[.name]?.string,
+                let body = members[.body]?.string,
+                let spec = SpecTexts.shared.spec(of: body, digest),
+                let node = members[.node]?.string, let session = members[.session]?.integer
+            else { return nil }
+            self.digest = digest
+            self.name = ObjectKey(tenant: tenant, kind: .job, name: name)
+            self.spec = spec
+            self.node = NodeName(node)
+            self.session = SessionID(session)
+        }
+    }
+
+    var value: Value { runValue.with(sharedValue.object ?? [:]) }
+
+    var specText: String {
+        body.bytes.map { String(decoding: $0, as: UTF8.self) }
+            ?? SpecTexts.shared.text(of: spec, grant.digest)
+    }
+
+    /// The encoding of ``SharedFields``.
+    var sharedValue: Value {
+        let members: KeyedMapping<Key> = [
+            .digest: .string(grant.digest.description), .body: .string(specText),
+            .tenant: .string(name.tenant), .name: .string(name.name),
+            .node: .string(node.text), .session: .integer(session.rawValue),
+        ]
+        return members.value
+    }
+
+    /// The fields that differ from run to run.
+    var runValue: Value {
+        var members: KeyedMapping<Key> = grant.key.members()
         members[.run] = .string(grant.run.text)
         members[.cause] = .string(grant.cause.word)
         members[.detail] = .string(grant.cause.detail)
         members[.fence] = .integer(grant.fence.rawValue)
-        members[.digest] = .string(grant.digest.description)
-        members[.tenant] = .string(name.tenant)
-        members[.name] = .string(name.name)
-        let stored = body.bytes.map { String(decoding: $0, as: UTF8.self) }
-        members[.body] = .string(stored ?? SpecTexts.shared.text(of: spec, grant.digest))
         if !grant.inputs.isEmpty {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }
@@ -34,22 +72,21 @@ extension RunOrder {
         if successorAt != .epoch { members[.successor] = .integer(successorAt.unixMilliseconds) }
         members[.local] = localTime.map { .string($0.rfc3339) }
         members[.zone] = localTime.map { .string($0.zone) }
-        members[.node] = .string(node.text)
-        members[.session] = .integer(session.rawValue)
         return members.value
     }
 
     /// Decodes an order; `nil` if it is not one that this release can execute.
     init?(_ value: Value) {
+        guard let shared = SharedFields(value) else { return nil }
+        self.init(value, sharing: shared)
+    }
+
+    /// Decodes an order from its ``runValue``.
+    init?(_ value: Value, sharing shared: SharedFields) {
         let members = KeyedMapping<Key>(value)
         guard let run = members[.run]?.string, let key = RunKey(value),
             let cause = Cause(word: members.text(.cause), detail: members.text(.detail)),
-            let fence = members[.fence]?.integer,
-            let digest = Digest(members.text(.digest)),
-            let tenant = members[.tenant]?.string, let name = members[.name]?.string,
-            let body = members[.body]?.string,
-            let spec = SpecTexts.shared.spec(of: body, digest),
-            let node = members[.node]?.string, let session = members[.session]?.integer
+            let fence = members[.fence]?.integer
         else { return nil }
         self.init(
             grant: Grant(
@@ -57,12 +94,12 @@ extension RunOrder {
                 key: key,
                 cause: cause,
                 fence: FencingToken(fence),
-                digest: digest
+                digest: shared.digest
             ),
-            name: ObjectKey(tenant: tenant, kind: .job, name: name),
-            spec: spec,
-            node: NodeName(node),
-            session: SessionID(session)
+            name: shared.name,
+            spec: shared.spec,
+            node: shared.node,
+            session: shared.session
         )
         successorAt = Instant(unixMilliseconds: members[.successor]?.integer ?? 0)
         localTime = members[.local]?.string.map {
@@ -83,7 +120,7 @@ extension RunReport {
     }
 
     var value: Value {
-        var members = KeyedMapping<Key>(key.value)
+        var members: KeyedMapping<Key> = key.members()
         members[.run] = .string(run.text)
         members[.fence] = .integer(fence.rawValue)
         members[.state] = .string(state.rawValue)
@@ -144,13 +181,15 @@ extension RunKey {
     }
 
     /// The key's fields, which are inlined into those of an order or a report.
-    fileprivate var value: Value {
-        let members: KeyedMapping<Key> = [
-            .job: .string(job.text), .instant: .integer(scheduledTime.unixMilliseconds),
-            .shard: .integer(Int64(shard.index)), .shards: .integer(Int64(shard.count)),
-            .attempt: .integer(Int64(attempt)),
-        ]
-        return members.value
+    fileprivate func members<Outer>() -> KeyedMapping<Outer> {
+        // This leaves room for the other fields, so that adding them does not rehash the table.
+        var members = [String: Value](minimumCapacity: 20)
+        members[Key.job.rawValue] = .string(job.text)
+        members[Key.instant.rawValue] = .integer(scheduledTime.unixMilliseconds)
+        members[Key.shard.rawValue] = .of(shard.index)
+        members[Key.shards.rawValue] = .of(shard.count)
+        members[Key.attempt.rawValue] = .of(attempt)
+        return KeyedMapping(.object(members))
     }
 
     fileprivate init?(_ value: Value) {

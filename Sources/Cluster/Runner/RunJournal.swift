@@ -39,31 +39,45 @@ package final class RunJournal {
         fileprivate let line: String
 
         /// Encodes `order`, on any thread.
-        ///
-        /// `request` is the line in which it arrived, reused verbatim if nothing is left out.
-        init(_ order: RunOrder, from request: [UInt8]? = nil) {
+        init(_ order: RunOrder) {
+            var order = order
+            for name in order.unjournaledInputs { order.grant.inputs[name] = nil }
+            self.init(order, encodedAs: JSON.bytes(order.value))
+        }
+
+        /// Reuses `encoded`, the order's JSON, unless something must be left out.
+        init(_ order: RunOrder, encodedAs encoded: [UInt8]) {
+            if order.unjournaledInputs.isEmpty {
+                let text = String(decoding: encoded, as: UTF8.self)
+                self.init(order, members: #""\#(Key.order.rawValue)":\#(text)}"#)
+            } else {
+                self.init(order)
+            }
+        }
+
+        /// Reuses `request`, the line in which `order` arrived, unless something must be left out.
+        init(_ order: RunOrder, from request: [UInt8]) {
+            if request.first == UInt8(ascii: "{"), order.unjournaledInputs.isEmpty,
+                order.secrets.values.isEmpty
+            {
+                self.init(order, members: String(decoding: request.dropFirst(), as: UTF8.self))
+            } else {
+                self.init(order)
+            }
+        }
+
+        /// `members` is the rest of the step's JSON object, with its closing brace.
+        private init(_ order: RunOrder, members: String) {
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID)]
             if case .worker = order.spec.task { step[.barred] = false }
-            var order = order
-            // These hold the executors' access tokens, and a restarted runner calls no executor.
-            let executors = order.grant.inputs.removeValue(forKey: ExecutorTask.executorsInput)
-            // A restarted runner starts no task, and the whole journal must fit into memory.
-            let isLarge =
-                order.grant.inputs[InputName.payload]?.utf8.count ?? 0 > TimerData.byteLimit
-            if isLarge { order.grant.inputs[InputName.payload] = nil }
-            if let request, request.first == UInt8(ascii: "{"), executors == nil, !isLarge,
-                order.secrets.values.isEmpty
-            {
-                let members = JSON.bytes(step.value).dropLast() + ",".utf8 + request.dropFirst()
-                line = "\(run) " + String(decoding: members, as: UTF8.self)
-            } else {
-                step[.order] = order.value
-                line = RunJournal.line(step, of: run)
-            }
+            let opening = String(decoding: JSON.bytes(step.value).dropLast(), as: UTF8.self)
+            line = "\(run.text) \(opening),\(members)"
         }
     }
 
+    /// The most bytes of intents in one write, which bounds the time for starting their runs.
+    private static let batchSize = 32 << 10
     /// The file size above which the journal is compacted.
     private static let compactionSize = 1 << 20
     private static let bootID = ProcessTable.bootID
@@ -75,6 +89,8 @@ package final class RunJournal {
     /// The runs that have lines in the file and are not forgotten yet.
     private var journaled: Set<RunID> = []
     private var compactedSize = 0
+    /// The lines that wait for ``flush()``.
+    private var unwritten: [String] = []
 
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
@@ -94,10 +110,31 @@ package final class RunJournal {
         if !journaled.contains(intent.run) { prepared[intent.run] = intent }
     }
 
-    /// Records that `order` is about to be started.
+    /// Records that `order` is about to be started, unless that is already recorded.
     func recordIntent(_ order: RunOrder) throws(SystemError) {
-        try file.append((prepared.removeValue(forKey: order.grant.run) ?? Intent(order)).line)
+        guard !journaled.contains(order.grant.run) else { return }
+        try file.append(takeIntent(of: order).line)
         journaled.insert(order.grant.run)
+    }
+
+    /// Records the leading `runs` that are prepared and fit into one write; returns their number.
+    func recordPreparedIntents(of runs: some Sequence<RunID>) throws(SystemError) -> Int {
+        var (intents, size) = ([Intent](), 0)
+        for run in runs {
+            guard size < Self.batchSize, let intent = prepared[run] else { break }
+            intents.append(intent)
+            size += intent.line.utf8.count
+        }
+        try file.append(contentsOf: intents.map(\.line))
+        for intent in intents {
+            prepared[intent.run] = nil
+            journaled.insert(intent.run)
+        }
+        return intents.count
+    }
+
+    private func takeIntent(of order: RunOrder) -> Intent {
+        prepared.removeValue(forKey: order.grant.run) ?? Intent(order)
     }
 
     /// Records that `run` has started as the process `leader`.
@@ -111,19 +148,30 @@ package final class RunJournal {
     /// The run has results, a kill or a timeout, which that runner would not know about.
     func barSuccess(of run: RunID) throws(SystemError) { try record([.barred: true], of: run) }
 
-    /// Records how a run ended, and first its intent if the run never got that far.
-    func recordReport(_ report: RunReport, of order: RunOrder) throws(SystemError) {
-        if !journaled.contains(report.run) { try recordIntent(order) }
-        try record([.report: report.value], of: report.run)
+    /// Adds a run's outcome to the next ``flush()``, and its intent if it never got that far.
+    func addReport(of ended: ReportedRun) {
+        let run = ended.report.run
+        if journaled.insert(run).inserted { unwritten.append(takeIntent(of: ended.order).line) }
+        unwritten.append("\(run.text) " + String(decoding: ended.line, as: UTF8.self))
     }
 
-    /// Drops `run` from the journal, and compacts the file if it has grown too large.
+    /// Drops `run` from the journal with the next ``flush()``.
     func forget(_ run: RunID) {
         guard journaled.remove(run) != nil else { return }
         entries.removeAll { $0.run == run }
+        unwritten.append("\(run.text) \(Self.forgotten)")
+    }
+
+    /// Writes the pending lines at once, and compacts the file if it has grown too large.
+    func flush() throws(SystemError) {
+        let lines = exchange(&unwritten, with: [])
+        guard !lines.isEmpty else { return }
         guard !journaled.isEmpty else { return file.clear() }
-        // If the disk is full, the run is merely reported again, although already recorded.
-        bestEffort { try file.append("\(run) \(Self.forgotten)") }
+        defer { compactIfLarge() }
+        try file.append(contentsOf: lines)
+    }
+
+    private func compactIfLarge() {
         guard file.size > max(Self.compactionSize, 4 * compactedSize) else { return }
         bestEffort {
             try file.shrink { line in Self.run(of: line).map(journaled.contains) ?? false }
@@ -150,16 +198,12 @@ package final class RunJournal {
     private static let forgotten = "-"
 
     private func record(_ step: Step, of run: RunID) throws(SystemError) {
-        try file.append(Self.line(step, of: run))
-    }
-
-    private static func line(_ step: Step, of run: RunID) -> String {
-        "\(run) " + String(decoding: JSON.bytes(step.value), as: UTF8.self)
+        try file.append("\(run) " + String(decoding: JSON.bytes(step.value), as: UTF8.self))
     }
 
     /// The run id at the start of a journal line.
     private static func run(of line: Substring) -> RunID? {
-        line.firstIndex(of: " ").map { RunID(String(line[..<$0])) }
+        line.utf8.firstIndex(of: UInt8(ascii: " ")).map { RunID(String(line[..<$0])) }
     }
 
     /// Whether `entry` was recorded since the machine last booted.
@@ -178,6 +222,18 @@ package final class RunJournal {
         else { return snapshot.marked(marker).filter { !$0.isZombie && !$0.isOwn } }
         var tree = ProcessTree(session: processID, marker: marker)
         return tree.members(in: snapshot).filter { !$0.isOwn }
+    }
+}
+
+extension RunOrder {
+    /// The names of the inputs that are kept out of the journal.
+    fileprivate var unjournaledInputs: [String] {
+        // These hold the executors' access tokens, and a restarted runner calls no executor.
+        let hasExecutors = grant.inputs[ExecutorTask.executorsInput] != nil
+        // A restarted runner starts no task, and the whole journal must fit into memory.
+        let isLarge = grant.inputs[InputName.payload]?.utf8.count ?? 0 > TimerData.byteLimit
+        return (hasExecutors ? [ExecutorTask.executorsInput] : [])
+            + (isLarge ? [InputName.payload] : [])
     }
 }
 

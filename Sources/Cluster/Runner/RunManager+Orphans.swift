@@ -69,7 +69,7 @@ extension RunManager {
     /// Reports an unfinished run as lost, unless it continues in a Pod or a worker.
     private func conclude(_ entry: RunJournal.Entry, hasSurvivors: Bool) {
         // An entry without an order was truncated, so nothing was started for it.
-        guard let order = entry.order else { return journal.forget(entry.run) }
+        guard let order = entry.order else { return dropFromJournal(of: entry.run) }
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
             conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)

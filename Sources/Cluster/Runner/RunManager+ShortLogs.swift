@@ -33,10 +33,12 @@ extension RunManager {
             }
             let isStored = stored != nil
             isSinkDegraded = !isStored
-            for log in batch {
-                logs[log.run]?.isWriting = false
-                if isStored { forgetLog(of: log.run) } else { write(log.run) }
-                releaseReport(of: log.run)
+            batchingJournalWrites {
+                for log in batch {
+                    logs[log.run]?.isWriting = false
+                    if isStored { forgetLog(of: log.run) } else { write(log.run) }
+                    releaseReport(of: log.run)
+                }
             }
             if isStored { closeAbandonedLogs() }
             releaseStopWaiters()
@@ -45,18 +47,23 @@ extension RunManager {
         isWritingShortLogs = false
     }
 
-    /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.
+    /// Holds a report back, so that its log is readable as soon as the run ends.
     ///
     /// With a shared log store this applies to every log, because the host may be lost next.
-    func reportAfterLog(_ runReport: RunReport) {
+    ///
+    /// - Returns: `false` if the report has nothing to wait for.
+    func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
         let run = runReport.run
         let isShort = shortLogs.last.map { $0.run == run && !$0.lines.isEmpty } ?? false
         guard isShort || sink.isShared && logs[run]?.isFailing == false else {
-            return report(runReport)
+            return false
         }
         let timeout = isShort ? Self.reportTimeout : Self.sharedReportTimeout
         heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
-        if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
+        if !exchange(&isReportWatchArmed, with: true) {
+            schedule(after: Self.reportTimeout) { $0.releaseOverdueReports() }
+        }
+        return true
     }
 
     /// Sends the outcome report of `run`, if it was waiting for the log to be stored.

@@ -98,11 +98,13 @@ package actor RunManager: EventLoopActor {
     var trust: SessionTrust?
     var outageRule: OutageRule?
     var nodeAddress: String?
-    private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
+    var unrecorded: [RunID: ReportedRun] = [:]
+    /// The reports that wait for the journal's next write; `nil` outside a batch.
+    var batchedReports: [RunReport]?
     private var stopWaiters: [CheckedContinuation<Void, Never>] = []
     /// Kills that arrived before their runs began.
     private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
-    private var finished = BoundedMap<RunState>(limit: historyLimit)
+    var finished = BoundedMap<RunState>(limit: historyLimit)
 
     /// - Parameters:
     ///   - loop: Runs everything; starting a child blocks it for about half a millisecond.
@@ -152,23 +154,11 @@ package actor RunManager: EventLoopActor {
     package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
     /// Whether a log is still being written.
     package var isWriting: Bool { !logs.isEmpty }
-    /// The runs that have been reported but are not yet recorded in the store.
-    package var reported: [(order: RunOrder, report: RunReport)] { Array(unrecorded.values) }
-    /// Whether any run has an outcome other than `lost` that the store has not recorded yet.
-    ///
-    /// If the node's session expired now, other nodes would wrongly mark that run as lost.
-    var hasUnrecordedResults: Bool { unrecorded.values.contains { $0.report.state != .lost } }
-
-    /// Whether `run` has ended without the store recording it yet, and its job would run it again
-    /// if this node were declared lost.
-    func isRepeatedIfLost(_ run: RunID) -> Bool {
-        unrecorded[run].map { $0.order.spec.nodeLoss != .lost } ?? false
-    }
 
     /// Starts a run if the session is trusted; a repeated order is ignored.
     ///
-    /// Each turn of the loop starts runs for only half a millisecond, so that renewals of trust do
-    /// not wait behind a thousand starts.
+    /// Each turn of the loop starts runs for only half a millisecond, or one batch of HTTP calls,
+    /// so that renewals of trust do not wait behind a thousand starts.
     package func start(_ order: RunOrder) {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
@@ -176,19 +166,30 @@ package actor RunManager: EventLoopActor {
         if waiting.count == 1 { schedule { $0.startNext() } }
     }
 
-    /// Like ``start(_:)``, for an order whose journal entry is already encoded.
-    func start(_ order: RunOrder, journaling intent: RunJournal.Intent?) {
-        if let intent, finished[intent.run] == nil { journal.prepare(intent) }
-        start(order)
+    /// Like ``start(_:)``, for orders whose journal entries are already encoded.
+    func start(_ orders: [RunOrder], journaling intents: [RunJournal.Intent]) {
+        for intent in intents where finished[intent.run] == nil { journal.prepare(intent) }
+        for order in orders { start(order) }
     }
 
     private func startNext() {
         let end = SystemClock.monotonic + .microseconds(500)
-        while let order = waiting.popFirst() {
-            begin(order)
-            guard SystemClock.monotonic < end else { break }
-        }
+        repeat {
+            for _ in 0..<max(1, journalNextCalls()) {
+                if let order = waiting.popFirst() { begin(order) }
+            }
+        } while !waiting.isEmpty && SystemClock.monotonic < end
         if !waiting.isEmpty { schedule { $0.startNext() } }
+    }
+
+    /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
+    ///
+    /// A journaled run is lost if the runner dies, whether it has started or not. Other tasks take
+    /// much longer to start, so each of them is journaled only when its turn has come.
+    private func journalNextCalls() -> Int {
+        let calls = waiting.lazy.prefix { if case .http = $0.spec.task { true } else { false } }
+        // After an error each run tries again alone, and is given back if that fails too.
+        return ifSuccessful { try journal.recordPreparedIntents(of: calls.map(\.grant.run)) } ?? 0
     }
 
     private func begin(_ order: RunOrder) {
@@ -231,21 +232,6 @@ package actor RunManager: EventLoopActor {
         } else if let index = waiting.firstIndex(where: { $0.grant.run == run }) {
             waiting[index].successorAt = time
         }
-    }
-
-    /// Drops the report of `run`, whose end the store has now recorded.
-    package func recorded(_ run: RunID) {
-        unrecorded[run] = nil
-        dropFromJournal(of: run)
-    }
-
-    /// Removes a run from the journal once it is recorded and its log is closed.
-    ///
-    /// A restarted runner recovers any run that is still in the journal.
-    func dropFromJournal(of run: RunID) {
-        guard runs[run] == nil, unrecorded[run] == nil, logs[run] == nil, abandonedLogs[run] == nil
-        else { return }
-        journal.forget(run)
     }
 
     /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
@@ -319,8 +305,8 @@ package actor RunManager: EventLoopActor {
 
     /// Passes `event` to a run's state machine and performs the resulting actions.
     func handle(_ event: RunMachine.Event, for run: RunID) {
-        if let entry = runs[run], case .pod = entry.order.spec.task, let pod = entry.task as? PodRun
-        {
+        guard let entry = runs[run] else { return }
+        if case .pod = entry.order.spec.task, let pod = entry.task as? PodRun {
             // The node repeats this request every second.
             if event == .handOver, !pod.prepareToLeave() { return }
             // A kill does not change how the work has ended; it only shortens the wait for the log.
@@ -330,7 +316,7 @@ package actor RunManager: EventLoopActor {
             entry.machine.mayPodHaveStarted = pod.mayHaveStarted
         }
         // No `await` may appear here: an event handled between two actions would reorder them.
-        for action in runs[run]?.machine.handle(event, at: SystemClock.monotonic) ?? [] {
+        for action in entry.machine.handle(event, at: SystemClock.monotonic) {
             switch action {
             case .start: launch(run)
             case .end(let signal) where runs[run]?.order.spec.task.app != nil: cancel(run, signal)
@@ -343,7 +329,7 @@ package actor RunManager: EventLoopActor {
             case .closeOutput: runs[run]?.task?.closeOutput()
             case .note(let text): addNote(text, in: run)
             case .wake(let due):
-                runs[run]?.wakes.append(due)
+                entry.wakes.append(due)
                 arm(for: due)
             case .finish(let state, let exit, let ending): finish(run, state, exit, ending)
             }
@@ -444,24 +430,6 @@ package actor RunManager: EventLoopActor {
         conclude(report, of: entry.order)
         releaseStopWaiters()
     }
-
-    /// Writes a report to the journal, then sends it.
-    func conclude(_ runReport: RunReport, of order: RunOrder) {
-        do throws(SystemError) {
-            try journal.recordReport(runReport, of: order)
-        } catch {
-            // The report is lost only if this process ends before the store has it.
-            log.warning("run.unnoted", ["run": runReport.run.text, "error": "\(error)"])
-        }
-        keep(runReport, of: order)
-        reportAfterLog(runReport)
-    }
-
-    /// Keeps a report until the store has it.
-    func keep(_ runReport: RunReport, of order: RunOrder) {
-        finished[runReport.run] = runReport.state
-        unrecorded[runReport.run] = (order, runReport)
-    }
 }
 
 // MARK: Waiting
@@ -507,7 +475,9 @@ extension RunManager {
             reapStrays(in: snapshot)
         }
         nextCheck = end + min(begin.duration(to: end) * 9, .milliseconds(100))
-        for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
+        batchingJournalWrites {
+            for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
+        }
     }
 
     /// Reaps exited children that nothing else waits for, such as processes that tasks left behind.

@@ -15,9 +15,13 @@ package enum RunnerRequest: Equatable, Sendable {
     /// The session whose runs may start and continue; `nil` ends all runs.
     case trust(SessionTrust?)
     case start(RunOrder)
+    /// Several starts of one job; since version 4.
+    case startBatch(OrderBatch)
     case kill(KillOrder)
     /// The store has recorded the run's end, so the runner may forget the run.
     case recorded(RunID)
+    /// Like ``recorded(_:)``, for all the ends of one commit; since version 4.
+    case recordedBatch([RunID])
     /// Reports the end of a run's asynchronous work, authenticated by its token.
     ///
     /// The response is ``RunnerEvent/callback(_:isKnown:)`` with the same number.
@@ -70,7 +74,7 @@ package enum RunnerEvent: Equatable, Sendable {
 /// (release 0.1.0) stays supported. A later feature is used only if both sides support it. Version
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
-/// lets tasks continue through a store outage, and adds their local time.
+/// lets tasks continue through a store outage, and adds their local time and batches.
 package let runnerProtocolVersions = ProtocolVersions(1...4)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
@@ -78,7 +82,7 @@ private typealias Line = KeyedMapping<LineKey>
 
 private enum LineKey: String {
     case word, version, newest, address, path, session, until, grace, order, report, policy
-    case number, run, token, succeeded, message, known, values, table
+    case number, run, runs, token, succeeded, message, known, values, table
 }
 
 extension Line {
@@ -116,6 +120,8 @@ extension RunnerRequest {
         case handOver = "hand-over"
         // Since version 4.
         case successor
+        case startBatch = "start-batch"
+        case recordedBatch = "recorded-batch"
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -141,6 +147,8 @@ extension RunnerRequest {
         case .trust(let trust?): (.trust, trust.members)
         case .start(let order):
             (.start, Line(order.secrets.added(to: [:])).with([.order: order.value]))
+        case .startBatch(let batch): (.startBatch, Line(batch.value))
+        case .recordedBatch(let runs): (.recordedBatch, [.runs: .of(runs.map(\.text))])
         case .kill(let order): (.kill, [.order: order.value])
         case .recorded(let run): (.recorded, [.run: .string(run.text)])
         case .prune(let policy): (.prune, [.policy: policy.value])
@@ -166,6 +174,9 @@ extension RunnerRequest {
             guard var order = line[.order].flatMap(RunOrder.init) else { return nil }
             order.secrets = DecryptedSecrets(in: line.value)
             return .start(order)
+        case .startBatch: return OrderBatch(line.value).map { .startBatch($0) }
+        case .recordedBatch:
+            return .recordedBatch(line.items(.runs).compactMap(\.string).map { RunID($0) })
         case .kill: return line[.order].flatMap(KillOrder.init).map { .kill($0) }
         case .recorded: return line.run.map { .recorded($0) }
         case .callback:

@@ -95,11 +95,10 @@ package actor RunnerServer: EventLoopActor {
     ///
     /// The report is sent again on each new connection until the store has recorded it.
     func send(_ report: RunReport) {
-        if hasGreeted { node?.sendBatched(RunnerEvent.report(report).line) }
+        let kept = manager?.assumeIsolated { $0.unrecorded[report.run] }
+        if hasGreeted { node?.sendBatched(kept?.line ?? RunnerEvent.report(report).line) }
         // If runner and node both died now, another node would repeat this finished run.
-        if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
-            holdForUnrecordedEnds()
-        }
+        if kept?.isRepeatedIfLost == true { holdForUnrecordedEnds() }
         releaseHold()
     }
 
@@ -167,9 +166,9 @@ package actor RunnerServer: EventLoopActor {
         case .hello: break
         case .hold(let path): lock(hold: path)
         case .trust(let trust): manager.assumeIsolated { $0.rely(on: trust) }
-        case .start(let order):
-            newTenants[order.grant.key.job] = order.name.tenant
-            if acceptsStarts { manager.assumeIsolated { $0.start(order, journaling: item.intent) } }
+        case .start(let order): start([order], journaling: item.intents)
+        case .startBatch(let batch): start(batch.orders, journaling: item.intents)
+        case .recordedBatch(let runs): manager.assumeIsolated { $0.recorded(runs) }
         case .kill(let order): manager.assumeIsolated { $0.kill(order) }
         case .recorded(let run): manager.assumeIsolated { $0.recorded(run) }
         case .callback(let number, let run, let token, let outcome):
@@ -222,9 +221,9 @@ package actor RunnerServer: EventLoopActor {
         }
         let (active, reported) = manager.assumeIsolated { ($0.activeOrders, $0.reported) }
         for order in active { node.send(RunnerEvent.known(order).line) }
-        for (order, report) in reported {
-            node.send(RunnerEvent.known(order).line)
-            node.send(RunnerEvent.report(report).line)
+        for run in reported {
+            node.send(RunnerEvent.known(run.order).line)
+            node.send(run.line)
         }
         node.send(RunnerEvent.ready.line)
         for order in manager.assumeIsolated({ $0.messageOrders }) {
@@ -233,6 +232,11 @@ package actor RunnerServer: EventLoopActor {
     }
 
     // MARK: Requests
+
+    private func start(_ orders: [RunOrder], journaling intents: [RunJournal.Intent]) {
+        for order in orders { newTenants[order.grant.key.job] = order.name.tenant }
+        if acceptsStarts { manager?.assumeIsolated { $0.start(orders, journaling: intents) } }
+    }
 
     private func lock(hold path: String) {
         guard hold?.path != path else { return }

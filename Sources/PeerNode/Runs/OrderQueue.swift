@@ -9,9 +9,9 @@ internal import Vocabulary
 /// Nothing can overtake data already on the connection, so orders wait here, where session renewals
 /// and kills can pass them. The runner must acknowledge every ``window`` bytes.
 struct OrderQueue {
-    /// An order with its wire encoding.
+    /// The orders of one message, with its wire encoding.
     struct Line: Sendable {
-        let order: RunOrder
+        let orders: [RunOrder]
         let bytes: [UInt8]
     }
 
@@ -43,10 +43,15 @@ struct OrderQueue {
     var next: [RunOrder] {
         let queues = turns.prefix(Self.batch).compactMap { byTenant[$0] }
         guard !queues.isEmpty else { return [] }
-        let heads = queues.map { Array($0.prefix(Self.batch / queues.count)) }
-        return (0..<(heads.map(\.count).max() ?? 0))
-            .flatMap { index in heads.compactMap { $0.dropFirst(index).first } }
-            .filter { contains($0.grant.run) }
+        var orders: [RunOrder] = []
+        orders.reserveCapacity(min(waiting.count, Self.batch))
+        for offset in 0..<Self.batch / queues.count {
+            for queue in queues where offset < queue.count {
+                let order = queue[queue.startIndex + offset]
+                if contains(order.grant.run) { orders.append(order) }
+            }
+        }
+        return orders
     }
 
     /// Removes `order` and ends its tenant's turn; returns whether it was queued.
@@ -63,6 +68,11 @@ struct OrderQueue {
         return true
     }
 
+    /// Removes the orders of `line`, or none if one has left the queue since it was encoded.
+    mutating func removeOrders(of line: Line) -> Bool {
+        line.orders.allSatisfy { contains($0.grant.run) } && line.orders.allSatisfy { remove($0) }
+    }
+
     mutating func recordSent(_ line: Line) {
         unconfirmedBytes += line.bytes.count
     }
@@ -72,15 +82,17 @@ struct OrderQueue {
         unconfirmedBytes = 0
     }
 
-    /// Encodes the leading `orders`, up to and including the one that fills `capacity`.
+    /// Encodes the leading `orders`, up to and including the message that fills `capacity`.
     ///
     /// - Complexity: O(their bytes), which is too slow for an event loop unless all are short.
-    static func encode(of orders: [RunOrder], filling capacity: Int) -> [Line] {
+    static func encode(of orders: [RunOrder], filling capacity: Int, inBatches: Bool) -> [Line] {
         var lines: [Line] = []
-        var capacity = capacity
-        for order in orders where capacity > 0 {
-            let bytes = RunnerRequest.start(order).line
-            lines.append(Line(order: order, bytes: bytes))
+        var (rest, capacity) = (orders[...], capacity)
+        while let first = rest.first, capacity > 0 {
+            let batch = inBatches ? OrderBatch(leading: rest) : nil
+            let bytes = (batch.map(RunnerRequest.startBatch) ?? .start(first)).line
+            lines.append(Line(orders: batch?.orders ?? [first], bytes: bytes))
+            rest.removeFirst(batch?.orders.count ?? 1)
             capacity -= bytes.count
         }
         return lines

@@ -44,6 +44,9 @@ package actor RunnerConnection: EventLoopActor {
     private var queue = OrderQueue()
     private var liveness = RunnerLiveness()
     private var isEncoding = false
+    private var isEncodingScheduled = false
+    /// The recorded runs of which the runner has not been notified yet.
+    private var acknowledged: [RunID] = []
     /// The number of the echo request whose response acknowledges the orders sent so far.
     private var pendingAck: Int64?
     /// The requests that must be sent after the orders of their runs.
@@ -102,7 +105,8 @@ package actor RunnerConnection: EventLoopActor {
     package func start(_ order: RunOrder) {
         ordered[order.grant.run] = order
         enqueue(order)
-        encodeNext()
+        // The other orders of the same claim arrive in this turn of the loop.
+        if !exchange(&isEncodingScheduled, with: true) { schedule { $0.encodeNext() } }
     }
 
     /// Queues `order`, or ends its run if the runner cannot take it; while no runner is ready, the
@@ -117,25 +121,10 @@ package actor RunnerConnection: EventLoopActor {
         if let why = SecretMask.refusal(of: order.secrets.values.values) {
             return fail(order, .relaying(why))
         }
-        var order = order
-        if !supportsFlows { order.spec.mailTo = [] }
-        // An older runner ends the task sooner, which is safe.
         if order.spec.flow.outageGrace != .zero, version < 4 {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
-            order.spec.flow.outageGrace = .zero
         }
-        // A runner has no use for the hook, but must be able to read it.
-        if version < 4, order.spec.hasNewerHookFields {
-            order.spec.hook = order.spec.hook?.withoutNewerFields
-        }
-        let isTooNew =
-            !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
-            || version < 3 && order.spec.needsVersion3
-            || version < 4 && (order.spec.hasNewerNames || order.spec.hasSignatureOrFinalStatuses)
-            || version < 4 && order.spec.hasNewerContainerFields
-            || version < 4 && order.spec.hasMultilineParameters
-            || version < 4 && order.spec.pod?.keepFailed != nil
-        guard isTooNew else { return queue.add(order) }
+        if let adapted = order.adapted(toRunnerVersion: version) { return queue.add(adapted) }
         let why = "the runner of \(order.node) is from an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))
     }
@@ -188,9 +177,17 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Notifies the runner that the store has recorded the end of `run`.
     package func acknowledge(_ run: RunID) {
-        if isReady { channel?.sendBatched(RunnerRequest.recorded(run).line) }
+        acknowledged.append(run)
+        if acknowledged.count == 1 { schedule { $0.sendAcknowledgements() } }
         unrecorded.remove(run)
         replaceIfIdle()
+    }
+
+    private func sendAcknowledgements() {
+        let runs = exchange(&acknowledged, with: [])
+        guard isReady, !runs.isEmpty else { return }
+        let requests = version >= 4 ? [.recordedBatch(runs)] : runs.map(RunnerRequest.recorded)
+        for request in requests { channel?.sendBatched(request.line) }
     }
 
     /// Forwards an asynchronous run's outcome, and returns whether its token is known.
@@ -336,6 +333,7 @@ package actor RunnerConnection: EventLoopActor {
 
     package func close() {
         isClosed = true
+        sendAcknowledgements()
         channel?.close()
         channel = nil
         isReady = false
@@ -345,6 +343,7 @@ package actor RunnerConnection: EventLoopActor {
 
     private func send(_ request: RunnerRequest) {
         guard isReady else { return }
+        sendAcknowledgements()
         channel?.send(request.line)
     }
 
@@ -362,11 +361,12 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Encodes and sends queued orders, until the runner must acknowledge those already sent.
     private func encodeNext() {
+        isEncodingScheduled = false
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
-        let orders = queue.next
+        let (orders, inBatches) = (queue.next, version >= 4)
         encoder.compute(isSmall: orders.allSatisfy(\.isSmall)) { [room = queue.capacity] in
-            OrderQueue.encode(of: orders, filling: room)
+            OrderQueue.encode(of: orders, filling: room, inBatches: inBatches)
         } then: { [weak self, weak channel] lines in
             self?.assumeIsolated { connection in
                 connection.isEncoding = false
@@ -379,14 +379,14 @@ package actor RunnerConnection: EventLoopActor {
     }
 
     private func write(_ lines: [OrderQueue.Line], on channel: LineChannel) {
-        for line in lines where queue.remove(line.order) {
+        for line in lines where queue.removeOrders(of: line) {
             guard line.bytes.count <= LineChannel.lineLimit else {
                 // The runner would hang up, and be given the same order again.
                 let why = """
                     the job and its inputs total \(line.bytes.count) bytes, but the runner accepts \
                     at most \(LineChannel.lineLimit). Make them smaller
                     """
-                fail(line.order, Reasons.endings.notStarted(why))
+                for order in line.orders { fail(order, Reasons.endings.notStarted(why)) }
                 continue
             }
             channel.sendBatched(line.bytes)

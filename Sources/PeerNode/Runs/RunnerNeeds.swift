@@ -3,7 +3,30 @@
 
 internal import Gossip
 internal import Messages
+internal import Runner
 internal import Vocabulary
+
+extension RunOrder {
+    /// The order without what a runner of protocol `version` cannot read and can do without.
+    ///
+    /// Returns `nil` if that runner cannot execute the job.
+    func adapted(toRunnerVersion version: Int64) -> RunOrder? {
+        guard version < 4 else { return self }
+        var order = self
+        if version < 2 { order.spec.mailTo = [] }
+        // An older runner ends the task sooner, which is safe.
+        if spec.flow.outageGrace != .zero { order.spec.flow.outageGrace = .zero }
+        // A runner has no use for the hook, but must be able to read it.
+        if spec.hasNewerHookFields { order.spec.hook = spec.hook?.withoutNewerFields }
+        let job = order.spec
+        let isTooNew =
+            version < 2 && (job.needsFlows || job.task.app != nil)
+            || version < 3 && job.needsVersion3
+            || job.hasNewerNames || job.hasSignatureOrFinalStatuses || job.hasNewerContainerFields
+            || job.hasMultilineParameters || job.pod?.keepFailed != nil
+        return isTooNew ? nil : order
+    }
+}
 
 extension JobSpec {
     /// Whether the job requires version 3 or later of the protocol between node and runner.

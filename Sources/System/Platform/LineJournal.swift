@@ -1,4 +1,4 @@
-// An append-only file of lines for use after a restart, at one system call per line.
+// An append-only file of lines for use after a restart.
 
 internal import CLinux
 internal import Glibc
@@ -31,6 +31,13 @@ package final class LineJournal {
     /// - Throws: ``SystemError`` naming the file; part of the line may be there then.
     package func append(_ line: String) throws(SystemError) {
         try put("\n\(line)\n", to: descriptor)
+    }
+
+    /// Adds `lines` in one system call.
+    ///
+    /// - Throws: ``SystemError`` naming the file; some of the lines may be there then.
+    package func append(contentsOf lines: [String]) throws(SystemError) {
+        if !lines.isEmpty { try put("\n\(lines.joined(separator: "\n"))\n", to: descriptor) }
     }
 
     /// Reads all non-empty lines.

@@ -1,0 +1,20 @@
+// A run that has ended, kept by the runner until the store has recorded its outcome.
+
+internal import Vocabulary
+
+/// A run's order and report; a class, since a dictionary would copy a large struct on each read.
+package final class ReportedRun: Sendable {
+    package let order: RunOrder
+    package let report: RunReport
+    /// The report's encoding, for both the journal and the node.
+    let line: [UInt8]
+
+    init(_ report: RunReport, of order: RunOrder) {
+        self.order = order
+        self.report = report
+        line = RunnerEvent.report(report).line
+    }
+
+    /// Whether the job would run this again if the node were declared lost now.
+    var isRepeatedIfLost: Bool { order.spec.nodeLoss != .lost }
+}
