@@ -127,7 +127,9 @@ package struct JobSpec: Hashable, Sendable {
 }
 
 /// What a run does.
-package enum TaskSpec: Hashable, Sendable {
+///
+/// It is indirect, so that copying a job retains one reference instead of each field of its task.
+package indirect enum TaskSpec: Hashable, Sendable {
     case shell(ShellTask)
     case container(ContainerTask)
     case pod(PodTask)
