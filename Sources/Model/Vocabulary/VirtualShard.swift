@@ -60,7 +60,10 @@ package struct StableHash: Sendable {
     }
 
     package mutating func add(_ text: String) {
-        for byte in text.utf8 { add(byte) }
+        var text = text
+        text.withUTF8 { bytes in
+            for index in 0..<bytes.count { add(unsafe bytes[index]) }
+        }
     }
 
     package var value: UInt64 {

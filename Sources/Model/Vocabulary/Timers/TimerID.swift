@@ -18,11 +18,11 @@ package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible
     }
 
     package static func == (lhs: Self, rhs: Self) -> Bool {
-        lhs.text.utf8.elementsEqual(rhs.text.utf8)
+        lhs.text.hasSameBytes(as: rhs.text)
     }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
-        lhs.text.utf8.lexicographicallyPrecedes(rhs.text.utf8)
+        lhs.text.precedesByBytes(rhs.text)
     }
 
     package var description: String { text }
@@ -37,9 +37,10 @@ package struct TimerID: Hashable, Comparable, Sendable {
     package init(_ key: TimerKey, of job: UID) {
         self.job = job
         self.key = key
-        keyHash = TimerHash(
-            Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits))
-        )
+        var hash = StableHash(job.text)
+        hash.add(UInt8(ascii: "/"))
+        hash.add(key.text)
+        keyHash = TimerHash(Int64(hash.value >> (64 - TimerHash.bits)))
     }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(keyHash) }
