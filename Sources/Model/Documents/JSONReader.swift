@@ -69,6 +69,8 @@ struct JSONReader {
         defer { depth -= 1 }
         var fields: [String: Value] = [:]
         if accept("}") { return .object(fields) }
+        // Growing hashes every name again. Inner objects get less room, since there may be many.
+        fields = Dictionary(minimumCapacity: depth == 1 ? 12 : 3)
         while true {
             let start = position
             guard current == UInt8(ascii: "\"") else {
@@ -109,6 +111,7 @@ struct JSONReader {
         defer { depth -= 1 }
         var items: [Value] = []
         if accept("]") { return .array(items) }
+        items.reserveCapacity(4)
         while true {
             items.append(try value(textFields.context(ofElementsIn: context)))
             skipSpace()
@@ -180,6 +183,8 @@ struct JSONReader {
         let open = position
         position += 1
         var start = position
+        skipPlainASCII()
+        if accept("\"") { return String(decoding: bytes[start..<position - 1], as: UTF8.self) }
         var unescaped: [UInt8] = []
         // Escapes give valid UTF-8, so only the bytes outside them count.
         var isASCII = true
@@ -199,6 +204,7 @@ struct JSONReader {
                 unescaped += bytes[start..<position]
                 UTF8.encode(try escape()) { unescaped.append($0) }
                 start = position
+                skipPlainASCII()
             } else {
                 guard byte >= 0x20 else { throw makeError(.controlCharacter(UInt32(byte))) }
                 if byte >= 0x80 { isASCII = false }
@@ -206,6 +212,18 @@ struct JSONReader {
             }
         }
         throw makeError(.unexpectedEnd(expected: "the closing quote of this string"), at: open)
+    }
+
+    /// Steps over the ASCII characters that stand for themselves in a string.
+    private mutating func skipPlainASCII() {
+        var index = position
+        while index < bytes.count {
+            let byte = bytes[index]
+            guard byte >= 0x20, byte < 0x80, byte != UInt8(ascii: "\""), byte != UInt8(ascii: "\\")
+            else { break }
+            index += 1
+        }
+        position = index
     }
 
     private mutating func escape() throws(DocumentError) -> Unicode.Scalar {

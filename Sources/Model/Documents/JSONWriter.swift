@@ -28,12 +28,10 @@ struct JSONWriter {
             write(items, between: "[", "]") { writer, item in writer.write(item) }
         case .object(let fields):
             // Sorts by bytes, which any program can reproduce; `<` on strings normalizes Unicode.
-            let sorted = fields.sorted {
-                $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)
-            }
+            let sorted = fields.sorted { $0.key.precedesByBytes($1.key) }
             write(sorted, between: "{", "}") { writer, field in
                 writer.quote(field.key)
-                writer.write(writer.isPretty ? " : " : ":")
+                if writer.isPretty { writer.write(" : ") } else { writer.put(":") }
                 writer.write(field.value)
             }
         }
@@ -41,21 +39,21 @@ struct JSONWriter {
 
     private mutating func write<Item>(
         _ items: [Item],
-        between opening: StaticString,
-        _ closing: StaticString,
+        between opening: Unicode.Scalar,
+        _ closing: Unicode.Scalar,
         _ write: (inout Self, Item) -> Void
     ) {
-        self.write(opening)
+        put(opening)
         depth += 1
         for (index, item) in items.enumerated() {
-            if index > 0 { self.write(",") }
+            if index > 0 { put(",") }
             startLine()
             write(&self, item)
         }
         depth -= 1
-        if items.isEmpty, isPretty { self.write("\n") }
+        if items.isEmpty, isPretty { put("\n") }
         startLine()
-        self.write(closing)
+        put(closing)
     }
 
     private mutating func startLine() {
@@ -109,10 +107,8 @@ struct JSONWriter {
         }
     }
 
-    private mutating func write(_ text: StaticString) {
-        unsafe bytes.append(
-            contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount)
-        )
+    private mutating func put(_ character: Unicode.Scalar) {
+        bytes.append(UInt8(ascii: character))
     }
 
     private mutating func write(_ text: String) {

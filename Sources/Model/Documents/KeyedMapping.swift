@@ -16,8 +16,10 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
     package init(_ value: Vocabulary.Value) { members = value.object ?? [:] }
 
     package init(dictionaryLiteral members: (Key, Value)...) {
-        self.members.reserveCapacity(members.count)
-        for (key, member) in members { self[key] = member }
+        self.members = Dictionary(minimumCapacity: members.count)
+        for (key, member) in members {
+            if let member { self.members[key.rawValue] = member }
+        }
     }
 
     /// The member called `key`; an explicit `null` counts as present.
