@@ -4,11 +4,28 @@ extension Instant: CustomStringConvertible {
     /// RFC 3339 in UTC with milliseconds only where there are any: `2026-11-21T05:00:00Z`.
     package var description: String {
         let date = CivilDate(daysSinceEpoch: unixSeconds.floorDivided(by: 86_400))
-        let second = unixSeconds.floorRemainder(dividingBy: 86_400)
-        let fraction = unixMilliseconds.floorRemainder(dividingBy: 1_000)
-        let clock = [second / 3_600, second / 60 % 60, second % 60].map { $0.padded(to: 2) }
-        let tail = fraction == 0 ? "" : ".\(fraction.padded(to: 3))"
-        return "\(date)T\(clock.joined(separator: ":"))\(tail)Z"
+        let second = Int(unixSeconds.floorRemainder(dividingBy: 86_400))
+        let fraction = Int(unixMilliseconds.floorRemainder(dividingBy: 1_000))
+        var text: [UInt8] = []
+        text.reserveCapacity(24)
+        func append(digit: Int) { text.append(UInt8(ascii: "0") + UInt8(digit)) }
+        func append(_ separator: Unicode.Scalar, twoDigits number: Int) {
+            text.append(UInt8(ascii: separator))
+            append(digit: number / 10)
+            append(digit: number % 10)
+        }
+        text += date.year.padded(to: 4).utf8
+        append("-", twoDigits: date.month)
+        append("-", twoDigits: date.day)
+        append("T", twoDigits: second / 3_600)
+        append(":", twoDigits: second / 60 % 60)
+        append(":", twoDigits: second % 60)
+        if fraction != 0 {
+            append(".", twoDigits: fraction / 10)
+            append(digit: fraction % 10)
+        }
+        text.append(UInt8(ascii: "Z"))
+        return String(decoding: text, as: UTF8.self)
     }
 
     /// Reads RFC 3339 text: `2026-11-21T05:00:00Z`, with an optional fraction and any offset.

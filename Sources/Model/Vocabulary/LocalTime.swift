@@ -20,7 +20,11 @@ package struct LocalTime: Equatable, Sendable {
     }
 
     /// The local date, such as `2026-12-02`.
-    package var day: String { String(rfc3339.prefix { $0 != "T" }) }
+    package var day: String { String(rfc3339[..<endOfDay]) }
     /// The local time of day, such as `02:00:00`.
-    package var time: String { String(rfc3339.dropFirst(day.count + 1).prefix(8)) }
+    package var time: String { String(Substring(rfc3339.utf8[endOfDay...].dropFirst().prefix(8))) }
+
+    private var endOfDay: String.Index {
+        rfc3339.utf8.firstIndex(of: UInt8(ascii: "T")) ?? rfc3339.endIndex
+    }
 }

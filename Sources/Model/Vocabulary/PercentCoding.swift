@@ -27,16 +27,24 @@ package enum PercentCoding {
 
     /// `text` with every byte but letters, digits and `-._~` as `%` and two digits.
     package static func encode(_ text: some StringProtocol) -> String {
+        if text.utf8.allSatisfy(isUnreserved) { return String(text) }
         let digits = Array("0123456789ABCDEF".utf8)
         var bytes: [UInt8] = []
         for byte in text.utf8 {
-            if byte.isLetterOrDigit || "-._~".utf8.contains(byte) {
+            if isUnreserved(byte) {
                 bytes.append(byte)
             } else {
                 bytes += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
             }
         }
         return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func isUnreserved(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "-", ".", "_", "~": true
+        default: byte.isLetterOrDigit
+        }
     }
 
     private static func digit(_ byte: UInt8) -> UInt8? {

@@ -32,7 +32,9 @@ package struct TraceContext: Hashable, Sendable {
     /// 32 hexadecimal digits.
     package var traceID: String { trace.description }
     /// 16 hexadecimal digits.
-    package var spanID: String { String(Digest(high: span, low: 0).description.prefix(16)) }
+    package var spanID: String {
+        String(Substring(Digest(high: span, low: 0).description.utf8.prefix(16)))
+    }
     /// The value for the `traceparent` header, with the sampled flag set.
     package var traceparent: String { "00-\(traceID)-\(spanID)-01" }
 }
