@@ -165,6 +165,19 @@ import Vocabulary
         #expect(try await trial.ending() == .exit(.httpStatus(200)))
         #expect(trial.notes.first?.hasPrefix("HTTP 200, 22 bytes, ") == true)
     }
+
+    @Test func `only the variables that a task names are computed`() throws {
+        let post = task("https://a.example/{{job}}") {
+            $0.headers = ["X-Fence": "{{fence}}"]
+            $0.body = "{{json.instant}}"
+            $0.credentials = .basic(user: "{{node}}", password: "{{secret.KEY}}")
+            $0.signingSecret = "{{tenant}}"
+        }
+        let values = try TaskVariables.neededValues(for: .http(post), secrets: ["KEY": "k"])
+        #expect(
+            values.keys.sorted() == ["fence", "instant", "job", "node", "secret.KEY", "tenant"]
+        )
+    }
 }
 
 // MARK: Work that goes on

@@ -15,8 +15,7 @@ extension RunManager {
         let receive: TaskReceiver = { [weak self] event in
             self?.assumeIsolated { $0.receive(event, of: run) }
         }
-        let values = TaskVariables.values(for: order, secrets: secrets)
-        try SpawnError.forbidding { try order.spec.checkFilledSize(with: values) }
+        let values = try TaskVariables.neededValues(for: order, secrets: secrets)
         let context = TaskContext(
             order: order,
             host: tenantHost,

@@ -173,10 +173,12 @@ extension JobSpec {
     }
 
     /// All templates that are filled before the task starts; a message's are filled later.
-    var taskTemplates: [TaskTemplate] {
-        inputTemplates.filter { !$0.isInMessage }.map(\.template)
-            + task.credentialTemplates.compactMap { text in ifValid { try TaskTemplate(text ?? "") }
-            }
+    package var taskTemplates: [TaskTemplate] {
+        var templates = inputTemplates.compactMap { $0.isInMessage ? nil : $0.template }
+        for case let text? in task.credentialTemplates {
+            if let template = ifValid({ try TaskTemplate(text) }) { templates.append(template) }
+        }
+        return templates
     }
 
     /// Whether the job uses a template name where release 0.3.0 cannot fill it.

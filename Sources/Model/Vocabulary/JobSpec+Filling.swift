@@ -6,8 +6,13 @@ extension JobSpec {
     /// A template that cannot be read, or lacks a value, is left for its task to report. The texts
     /// of messages are bounded where they are filled, together with their rows and recipients.
     ///
+    /// A caller that already has the job's ``taskTemplates`` passes them as `templates`.
+    ///
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
-    package func checkFilledSize(with values: [String: String]) throws(ValidationError) {
+    package func checkFilledSize(
+        of templates: [TaskTemplate]? = nil,
+        with values: [String: String]
+    ) throws(ValidationError) {
         // A node holds the payloads of many runs, and sends up to a thousand in one response.
         var limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         // A large webhook body must fit once, also with its quotes escaped.
@@ -17,7 +22,7 @@ extension JobSpec {
             limit += 2 * size
         }
         var budget = ByteBudget(limit)
-        for template in taskTemplates {
+        for template in templates ?? taskTemplates {
             let remaining = budget.remaining
             do throws(ValidationError) {
                 let filled = try template.filled(with: values, limit: remaining)

@@ -23,9 +23,10 @@ extension TaskTemplate {
     /// - SeeAlso: RFC 3986, sections 5.2.4 and 6.2.2.
     package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(ValidationError)
     {
+        guard !isPlain else { return }
         // No encoded value has a slash, so the segments are those of the template's own text.
         for (segment, names) in zip(Self.pathSegments(of: url), namesBySegment) {
-            if Self.hasDotSegment(segment), let name = names.first {
+            if let name = names.first, Self.hasDotSegment(segment) {
                 throw ValidationError(
                     detail:
                         "{{\(name)}} would put . or .. into the path of the URL, which changes its "
@@ -56,7 +57,9 @@ extension TaskTemplate {
         return segments
     }
 
-    private static func endsPath(_ byte: UInt8) -> Bool { "?#".utf8.contains(byte) }
+    private static func endsPath(_ byte: UInt8) -> Bool {
+        byte == UInt8(ascii: "?") || byte == UInt8(ascii: "#")
+    }
 
     private static func pathSegments(of url: String) -> [ArraySlice<UInt8>] {
         Array(url.utf8.prefix { !endsPath($0) })

@@ -28,7 +28,7 @@ package struct TaskTemplate: Hashable, Sendable {
             append(text: placeholder.before)
             try append(placeholder.written.filter { $0 != " " }, extraNames)
         }
-        guard rest.firstRange(of: "{{") == nil else {
+        guard rest.firstPair(of: "{") == nil else {
             throw ValidationError(
                 detail: "{{ has no closing }}; write {{open}} for two literal braces"
             )
@@ -63,8 +63,8 @@ package struct TaskTemplate: Hashable, Sendable {
     private static func split(_ text: String) -> (placeholders: [Placeholder], rest: Substring) {
         var placeholders: [Placeholder] = []
         var rest = text[...]
-        while let start = rest.firstRange(of: "{{"),
-            let end = rest[start.upperBound...].firstRange(of: "}}")
+        while let start = rest.firstPair(of: "{"),
+            let end = rest[start.upperBound...].firstPair(of: "}")
         {
             let written = String(rest[start.upperBound..<end.lowerBound])
             placeholders.append((rest[..<start.lowerBound], written))
@@ -183,17 +183,17 @@ package struct TaskTemplate: Hashable, Sendable {
 }
 
 extension Substring {
-    /// Returns the first occurrence of `text`, which must be two ASCII characters.
-    fileprivate func firstRange(of text: String) -> Range<Index>? {
-        let wanted = Array(text.utf8)
-        var index = startIndex
-        while index < endIndex {
-            let next = utf8.index(after: index)
-            if next < endIndex, utf8[index] == wanted[0], utf8[next] == wanted[1] {
-                return index..<utf8.index(after: next)
+    /// Returns the first place at which the ASCII `character` occurs twice in a row.
+    fileprivate func firstPair(of character: Unicode.Scalar) -> Range<Index>? {
+        let wanted = UInt8(ascii: character)
+        var text = self
+        let offset = text.withUTF8 { bytes in
+            (0..<Swift.max(0, bytes.count - 1)).first {
+                unsafe bytes[$0] == wanted && bytes[$0 + 1] == wanted
             }
-            index = next
         }
-        return nil
+        guard let offset else { return nil }
+        let start = utf8.index(startIndex, offsetBy: offset)
+        return start..<utf8.index(start, offsetBy: 2)
     }
 }

@@ -5,19 +5,38 @@ internal import LockLease
 internal import Vocabulary
 
 extension TaskVariables {
-    /// The template values for each ``RunVariable`` and for `secrets`, which are keyed by name.
+    /// The template values for `variables`, the run's inputs, and `secrets` by their names.
     static func values(
+        of variables: [RunVariable] = RunVariable.allCases,
         for order: RunOrder,
         secrets: [String: String]
     ) -> [String: String] {
-        var own: [String: String] = [:]
-        for variable in RunVariable.allCases {
+        var values = order.grant.inputs
+        for (name, secret) in secrets { values[TaskTemplate.secretPrefix + name] = secret }
+        for variable in variables {
             // A job with timers may also start manually or by schedule.
             let isBlank = variable.isTimerVariable && order.spec.timers != nil
-            own[variable.rawValue] = order[variable] ?? (isBlank ? "" : nil)
+            if let value = order[variable] ?? (isBlank ? "" : nil) {
+                values[variable.rawValue] = value
+            }
         }
-        own.merge(TaskTemplate.secretValues(secrets)) { mine, _ in mine }
-        return own.merging(order.grant.inputs) { mine, _ in mine }
+        return values
+    }
+
+    /// The values that the task of `order` needs, without the variables that it does not name.
+    ///
+    /// - Throws: ``SpawnError/forbidden(_:)`` if they make the task's templates too large.
+    static func neededValues(
+        for order: RunOrder,
+        secrets: [String: String]
+    ) throws(SpawnError) -> [String: String] {
+        let templates = order.spec.taskTemplates
+        let named = templates.flatMap(\.runVariables)
+        // A process reads the payload from its standard input, without naming it.
+        let variables = RunVariable.allCases.filter { $0 == .payload || named.contains($0) }
+        let needed = values(of: variables, for: order, secrets: secrets)
+        try SpawnError.forbidding { try order.spec.checkFilledSize(of: templates, with: needed) }
+        return needed
     }
 
     /// Returns `task` with the variables of ``filling(_:of:with:)``, and with a timer's payload as

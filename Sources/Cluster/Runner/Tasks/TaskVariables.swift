@@ -36,7 +36,9 @@ enum TaskVariables {
         for order: RunOrder,
         secrets: [String: String]
     ) -> [String: String] {
-        var variables = [TraceContext.variable: order.grant.trace.traceparent]
+        // The capacity leaves room for the defaults of a shell task.
+        var variables = [String: String](minimumCapacity: 20 + task.environment.count)
+        variables[TraceContext.variable] = order.grant.trace.traceparent
         variables[unbuffered] = "1"
         variables.merge(task.environment) { _, own in own }
         variables.merge(secrets) { _, secret in secret }
@@ -56,15 +58,17 @@ enum TaskVariables {
         if let timer = order.grant.cause.timer {
             ours.append((name: "Rota-Timer", value: TaskTemplate.escapedForURL(timer.text)))
         }
-        let names = Set(ours.map { $0.name.lowercased() })
-        let own = task.headers.sorted { $0.key < $1.key }
-            .filter { !names.contains($0.key.lowercased()) }
         let defaults = [
             // Some servers reject requests without a user agent; RFC 9110, section 10.1.5.
             (name: "User-Agent", value: "rota/\(rotaVersion)"),
             (name: TraceContext.header, value: order.grant.trace.traceparent),
         ]
-        .filter { header in !own.contains { $0.key.lowercased() == header.name.lowercased() } }
-        return own.map { (name: $0.key, value: $0.value) } + defaults + ours
+        guard !task.headers.isEmpty else { return defaults + ours }
+        let reserved = ours.map { $0.name.lowercased() }
+        let own = task.headers.sorted { $0.key < $1.key }
+            .filter { !reserved.contains($0.key.lowercased()) }
+        let ownNames = own.map { $0.key.lowercased() }
+        let keptDefaults = defaults.filter { !ownNames.contains($0.name.lowercased()) }
+        return own.map { (name: $0.key, value: $0.value) } + keptDefaults + ours
     }
 }

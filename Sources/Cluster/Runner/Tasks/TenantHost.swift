@@ -41,8 +41,8 @@ struct TenantHost: Sendable {
         if task.script != nil { task.form = .program(permit.command) }
         let user = try task.user.map(Self.lookUp)
         var command = command(task.executable, task.arguments, as: user)
-        command.environment = TaskVariables.defaults(of: task, user: user)
-            .merging(TaskVariables.given(to: task, for: order, secrets: secrets)) { _, own in own }
+        command.environment = TaskVariables.given(to: task, for: order, secrets: secrets)
+        command.environment.merge(TaskVariables.defaults(of: task, user: user)) { own, _ in own }
         command.directory = task.directory ?? command.directory
         command.input = task.input.map { Array($0.utf8) }
         command.umask = task.umask
