@@ -4,8 +4,7 @@ internal import CCurl
 
 /// The parts of a URL that matter before sending.
 struct CheckedURL {
-    /// The URL for messages, without user, password, query and fragment.
-    let redacted: String
+    private let text: String
     let scheme: String
     let host: String
 
@@ -15,8 +14,19 @@ struct CheckedURL {
             .joined(separator: ".")
     }
 
+    /// The URL for messages, without user, password, query and fragment.
+    var redacted: String {
+        guard let parser = unsafe curl_url() else { preconditionFailure("out of memory") }
+        defer { unsafe curl_url_cleanup(parser) }
+        unsafe curl_url_set(parser, CURLUPART_URL, text, UInt32(CURLU_NON_SUPPORT_SCHEME))
+        for secret in [CURLUPART_USER, CURLUPART_PASSWORD, CURLUPART_QUERY, CURLUPART_FRAGMENT] {
+            unsafe curl_url_set(parser, secret, nil, 0)
+        }
+        return unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
+    }
+
     init(_ text: String, isMail: Bool = false) throws(HTTPClientError) {
-        guard !text.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F }) else {
+        guard text.allBytesSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
             throw HTTPClientError(.malformedURL, url: Self.withoutSecrets(text))
         }
         guard let parser = unsafe curl_url() else { preconditionFailure("out of memory") }
@@ -26,10 +36,7 @@ struct CheckedURL {
             let scheme = unsafe Self.part(CURLUPART_SCHEME, of: parser),
             let host = unsafe Self.part(CURLUPART_HOST, of: parser), !host.isEmpty
         else { throw HTTPClientError(.malformedURL, url: Self.withoutSecrets(text)) }
-        for secret in [CURLUPART_USER, CURLUPART_PASSWORD, CURLUPART_QUERY, CURLUPART_FRAGMENT] {
-            unsafe curl_url_set(parser, secret, nil, 0)
-        }
-        redacted = unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
+        self.text = text
         self.host = host
         self.scheme = scheme
         guard (isMail ? ["smtp", "smtps"] : ["http", "https"]).contains(scheme) else {

@@ -163,20 +163,26 @@ struct EasyHandle: ~Copyable {
     }
 
     private func set(_ option: CURLoption, _ text: String) {
-        unsafe ccurl_set_text(pointer, option, text)
+        // Passed as an argument, a short text would be copied to the heap first.
+        _ = unsafe text.withCString { unsafe ccurl_set_text(pointer, option, $0) }
     }
 
     /// Builds the header or recipient list, suppressing curl's default form `Content-Type`.
     private static func list(_ call: HTTPCall) -> UnsafeMutablePointer<curl_slist>? {
         if let mail = call.mail { return unsafe curl_slist_append(nil, mail.recipient) }
-        var lines = call.headers.map {
-            $0.value.isEmpty ? "\($0.name);" : "\($0.name): \($0.value)"
+        var list: UnsafeMutablePointer<curl_slist>?
+        var line = ""
+        line.reserveCapacity(256)
+        for (name, value) in call.headers {
+            line.removeAll(keepingCapacity: true)
+            line += name
+            line += value.isEmpty ? ";" : ": "
+            line += value
+            unsafe line.withCString { unsafe list = curl_slist_append(list, $0) }
         }
         if !call.headers.contains(where: { $0.name.lowercased() == "content-type" }) {
-            lines.append("Content-Type:")
+            unsafe list = curl_slist_append(list, "Content-Type:")
         }
-        var list: UnsafeMutablePointer<curl_slist>?
-        for line in lines { unsafe list = curl_slist_append(list, line) }
         return unsafe list
     }
 }

@@ -127,14 +127,22 @@ package final class HTTPClient: Sendable {
     /// Refuses what would let a value smuggle in a header or a second request.
     private static func check(_ call: HTTPCall, _ url: CheckedURL) throws(HTTPClientError) {
         func isLine(_ text: String) -> Bool {
-            text.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }
+            text.allBytesSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }
         }
-        guard !call.method.isEmpty, call.method.utf8.allSatisfy({ (0x41...0x5A).contains($0) })
+        guard !call.method.isEmpty, call.method.allBytesSatisfy({ (0x41...0x5A).contains($0) })
         else { throw HTTPClientError(.unsendable("the method"), url: url.redacted) }
         for (name, value) in call.headers {
             guard !name.isEmpty, isLine(value),
-                name.utf8.allSatisfy({ (0x21...0x7E).contains($0) && $0 != 0x3A })
+                name.allBytesSatisfy({ (0x21...0x7E).contains($0) && $0 != 0x3A })
             else { throw HTTPClientError(.unsendable("a header"), url: url.redacted) }
         }
+    }
+}
+
+extension String {
+    /// Whether every UTF-8 byte passes `test`; several times as fast as `utf8.allSatisfy`.
+    func allBytesSatisfy(_ test: (UInt8) -> Bool) -> Bool {
+        var text = self
+        return text.withUTF8 { unsafe $0.allSatisfy(test) }
     }
 }

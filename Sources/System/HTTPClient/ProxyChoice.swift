@@ -35,7 +35,8 @@ package struct ProxyChoice: Sendable {
         unsafe getenv(name).map { unsafe String(cString: $0) }
     })
 
-    private let urlForScheme: @Sendable (String) -> String?
+    /// Returns the URL of the proxy for a scheme; `nil` if no scheme has one.
+    private let urlForScheme: (@Sendable (String) -> String?)?
     private let isFromEnvironment: Bool
     private var exceptions: [String]
 
@@ -46,16 +47,20 @@ package struct ProxyChoice: Sendable {
         exceptions = ["localhost", "127.0.0.1", "::1"]
     }
 
-    /// Interprets environment variables as libcurl does.
+    /// Interprets environment variables as libcurl does, reading them once.
     ///
     /// - SeeAlso: libcurl-env(3).
-    package init(variables: @escaping @Sendable (String) -> String?) {
-        @Sendable func value(_ name: String) -> String? {
+    package init(variables: (String) -> String?) {
+        func value(_ name: String) -> String? {
             // A CGI program gets `HTTP_PROXY` from a request's header.
             let names = name == "http_proxy" ? [name] : [name, name.uppercased()]
             return names.compactMap(variables).first { !$0.isEmpty }
         }
-        urlForScheme = { value("\($0)_proxy") ?? value("all_proxy") }
+        var urls: [String: String] = [:]
+        for scheme in ["http", "https", "smtp", "smtps"] {
+            urls[scheme] = value("\(scheme)_proxy") ?? value("all_proxy")
+        }
+        if urls.isEmpty { urlForScheme = nil } else { urlForScheme = { [urls] in urls[$0] } }
         isFromEnvironment = true
         exceptions = (value("no_proxy") ?? "").split { $0 == "," || $0.isWhitespace }
             .map(String.init)
@@ -80,18 +85,19 @@ package struct ProxyChoice: Sendable {
 
     /// The distinct proxies for HTTP and HTTPS.
     package var proxies: [Proxy] {
-        Set(["http", "https"].compactMap(urlForScheme)).sorted().map {
+        Set(["http", "https"].compactMap { urlForScheme?($0) }).sorted().map {
             Proxy(url: $0, isFromEnvironment: isFromEnvironment)
         }
     }
 
     /// The proxy for an HTTP or HTTPS URL; `nil` if it is reached directly or is invalid.
     package func proxy(for url: String) -> Proxy? {
+        guard urlForScheme != nil else { return nil }
         do { return proxy(for: try CheckedURL(url)) } catch { return nil }
     }
 
     func proxy(for url: CheckedURL) -> Proxy? {
-        guard let found = urlForScheme(url.scheme), !isException(url.bareHost) else { return nil }
+        guard let found = urlForScheme?(url.scheme), !isException(url.bareHost) else { return nil }
         return Proxy(url: found, isFromEnvironment: isFromEnvironment)
     }
 
