@@ -3,8 +3,8 @@
 internal import CCurl
 
 /// The handle of all transfers of one thread.
-// Guarded by confinement to the loop's thread; other threads call only `wake`, under the loop's
-// lock.
+// Guarded by confinement to the loop's thread; other threads call only `wake`, under one of the
+// loop's locks.
 @safe struct MultiHandle: @unchecked Sendable {
     private let pointer: UnsafeMutableRawPointer
 

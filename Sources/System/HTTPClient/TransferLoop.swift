@@ -7,7 +7,7 @@ internal import Synchronization
 /// A thread that carries out transfers until it is stopped.
 ///
 /// The multi handle belongs to the thread; others only wake it, which curl allows, and not once
-/// the thread has seen `isStopping`.
+/// the thread has freed it.
 final class TransferLoop: Sendable {
     typealias Number = UInt64
 
@@ -21,6 +21,8 @@ final class TransferLoop: Sendable {
     private struct State {
         var commands: [Command] = []
         var isStopping = false
+        /// Whether the thread is waiting or about to, the only case in which a command wakes it.
+        var isWaiting = false
     }
 
     /// Set up once per process, before the first handle.
@@ -29,6 +31,8 @@ final class TransferLoop: Sendable {
     private let state = Mutex(State())
     private let lastNumber = Atomic<Number>(0)
     private let multi: MultiHandle
+    /// Whether `multi` is gone. It has its own lock, because a woken thread needs `state` at once.
+    private let isFreed = Mutex(false)
 
     init() {
         precondition(Self.isCurlReady, "libcurl cannot start")
@@ -53,28 +57,30 @@ final class TransferLoop: Sendable {
 
     /// Stops the thread; no transfer may be in progress.
     func stop() {
-        state.withLock { state in
-            state.isStopping = true
-            multi.wake()
-        }
+        state.withLock { $0.isStopping = true }
+        wake()
     }
 
     func send(_ command: Command) {
-        state.withLock { state in
+        let wasWaiting = state.withLock { state in
             state.commands.append(command)
-            if state.commands.count == 1 { multi.wake() }
+            return exchange(&state.isWaiting, with: false)
         }
+        if wasWaiting { wake() }
     }
 
     /// Makes the thread go on without waiting for a socket or a timer; a transfer may call this.
-    func wake() { multi.wake() }
+    func wake() {
+        isFreed.withLock { if !$0 { multi.wake() } }
+    }
 
     private func run() {
         var running: [Transfer.Key: Transfer] = [:]
         var keys: [Number: Transfer.Key] = [:]
         while true {
             let (commands, isStopping) = state.withLock { state in
-                (exchange(&state.commands, with: []), state.isStopping)
+                state.isWaiting = false
+                return (exchange(&state.commands, with: []), state.isStopping)
             }
             if isStopping, commands.isEmpty { break }
             for command in commands {
@@ -102,8 +108,13 @@ final class TransferLoop: Sendable {
                 multi.remove(transfer)
                 transfer.finish(code)
             }
-            multi.wait()
+            let isIdle = state.withLock { state in
+                state.isWaiting = state.commands.isEmpty && !state.isStopping
+                return state.isWaiting
+            }
+            if isIdle { multi.wait() }
         }
+        isFreed.withLock { $0 = true }
         multi.free()
     }
 }
