@@ -60,6 +60,23 @@ import Testing
         server.stop()
     }
 
+    @Test func `keeps as many connections as it has needed at once`() async throws {
+        let arrivals = Atomic(0)
+        let allArrived = Gate()
+        let server = try serve { _ in
+            if arrivals.add(1, ordering: .relaxed).newValue == 12 { allArrived.open() }
+            await allArrived.opened()
+            return .text("x")
+        }
+        defer { server.stop() }
+        let call = HTTPCall(url: server.url)
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 0..<12 { group.addTask { [client] in _ = try await client.send(call) } }
+        }
+        _ = try await client.send(call)
+        #expect(try connections(to: server.port).count == 12)
+    }
+
     /// The inodes of this process's own sockets that are connected to `port`.
     ///
     /// The kernel's table would also list connections to an earlier server that had the same port.

@@ -26,6 +26,11 @@ internal import CCurl
         unsafe curl_multi_remove_handle(pointer, transfer.handle)
     }
 
+    /// Sets how many connections may stay open; `CURLMOPT_MAXCONNECTS(3)`.
+    func keepConnections(upTo count: Int) {
+        unsafe ccurl_keep_connections(pointer, count)
+    }
+
     /// Advances every transfer as far as possible without blocking, and runs their callbacks.
     func perform() {
         var count: Int32 = 0

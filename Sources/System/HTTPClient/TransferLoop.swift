@@ -77,6 +77,7 @@ final class TransferLoop: Sendable {
     private func run() {
         var running: [Transfer.Key: Transfer] = [:]
         var keys: [Number: Transfer.Key] = [:]
+        var mostRunning = 0
         while true {
             let (commands, isStopping) = state.withLock { state in
                 state.isWaiting = false
@@ -101,6 +102,9 @@ final class TransferLoop: Sendable {
                     keys[number].flatMap { running[$0] }?.resume()
                 }
             }
+            // curl's default, four for each current transfer, closes connections between batches.
+            mostRunning = max(mostRunning, running.count)
+            multi.keepConnections(upTo: max(mostRunning, 4 * running.count))
             multi.perform()
             while let (key, code) = multi.nextResult() {
                 guard let transfer = running.removeValue(forKey: key) else { continue }

@@ -66,6 +66,11 @@ static inline long ccurl_errno(CURL *easy) {
   return code;
 }
 
+/// `curl_multi_setopt` is variadic too.
+static inline CURLMcode ccurl_keep_connections(CURLM *multi, long count) {
+  return curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, count);
+}
+
 /// `CURLMsg` holds a union.
 static inline CURLcode ccurl_result(const CURLMsg *message) { return message->data.result; }
 
