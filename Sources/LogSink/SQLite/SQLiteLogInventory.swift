@@ -55,10 +55,14 @@ struct SQLiteLogInventory {
     // MARK: Statements
 
     /// A job is examined once `due` has passed, and any change of its logs makes it due.
+    ///
+    /// If a constraint can abort a statement that has a trigger, SQLite first copies each page that
+    /// the statement changes, which triples its cost. So `kept` has no `NOT NULL`, and the triggers
+    /// and frequent writes say `OR FAIL`; an error rolls back their whole transaction anyway.
     private static let table = """
         ATTACH ':memory:' AS inventory;
         CREATE TABLE inventory.job_logs(
-            job TEXT PRIMARY KEY, kept INTEGER NOT NULL, due INTEGER DEFAULT \(Int64.min)
+            job TEXT PRIMARY KEY, kept INTEGER, due INTEGER DEFAULT \(Int64.min)
         ) WITHOUT ROWID;
         \(trigger("INSERT", on: "log", adding: "NEW.job, NEW.kept"))
         \(trigger("UPDATE", on: "log", adding: "NEW.job, NEW.kept - OLD.kept"))
@@ -69,7 +73,7 @@ struct SQLiteLogInventory {
     private static func trigger(_ event: String, on table: String, adding row: String) -> String {
         """
         CREATE TEMP TRIGGER \(table)_\(event) AFTER \(event) ON main.\(table) BEGIN
-            INSERT INTO job_logs(job, kept) VALUES(\(row))
+            INSERT OR FAIL INTO job_logs(job, kept) VALUES(\(row))
             ON CONFLICT(job) DO UPDATE SET kept = kept + excluded.kept, due = excluded.due;
         END;
         """

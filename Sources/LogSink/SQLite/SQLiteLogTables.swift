@@ -102,10 +102,13 @@ struct SQLiteLogTables {
         limit: Int
     ) throws(SQLiteError) -> LogPage {
         var page = row.page(from: offset, limit: limit)
-        var next = try connection.number(
-            "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
-            [.integer(row.number), .integer(page.start)]
-        )
+        var next: Int64 = 0
+        if page.start > 0 {
+            next = try connection.number(
+                "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
+                [.integer(row.number), .integer(page.start)]
+            )
+        }
         let sql =
             "SELECT start, lines FROM chunk WHERE log = ? AND start >= ? ORDER BY start LIMIT ?"
         let count = LogRow.chunkCount(for: limit)
@@ -136,7 +139,8 @@ struct SQLiteLogTables {
         let layout = buffer.layout
         let isExpected = try connection.run(
             """
-            UPDATE log SET end_offset = ?, head_end = ?, tail_start = ?, is_head_full = ?, kept = ?
+            UPDATE OR FAIL log
+            SET end_offset = ?, head_end = ?, tail_start = ?, is_head_full = ?, kept = ?
             WHERE id = ? AND end_offset = ? AND closed_at IS NULL
             """,
             [
@@ -164,7 +168,7 @@ struct SQLiteLogTables {
         let layout = log.layout
         let count = try connection.run(
             """
-            INSERT INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
+            INSERT OR FAIL INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
                 end_offset, head_end, tail_start, is_head_full, kept, facts)
             VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT(run) DO NOTHING
             """,
@@ -222,10 +226,10 @@ extension Connection {
 
     /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
     func writing<Result>(_ body: () throws -> Result) throws -> Result {
-        try execute("BEGIN IMMEDIATE")
+        try run("BEGIN IMMEDIATE")
         do {
             let result = try body()
-            try execute("COMMIT")
+            try run("COMMIT")
             return result
         } catch {
             // A full disk may have rolled back already.
