@@ -96,6 +96,16 @@ import Vocabulary
         )
     }
 
+    @Test func `is stored with its origin, even if its copy has been begun`() async throws {
+        let sink = try SQLiteLogSink(path: folder.path + "/copies.db", holdsCopies: true)
+        let logs = [log("new", lines: 2), log("begun", lines: 2)]
+        try await sink.open(logs[1].run, job: job, keep: logs[1].keep)
+        try await sink.add(logs, from: NodeName("n1"))
+        #expect(try await sink.storedLengths(of: logs.map(\.run)).count == 2)
+        #expect(try await sink.origins() == [NodeName("n1")])
+        #expect(try await sink.runsWithoutOrigin(limit: 9).isEmpty)
+    }
+
     @Test func `travels with its very bytes and its limits`() throws {
         var sent = log("R", lines: 9, limit: 77)
         sent.keep.age = .seconds(90)

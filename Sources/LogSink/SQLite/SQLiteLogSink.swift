@@ -92,10 +92,16 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func add(_ logs: [WholeLog]) async throws(LogError) {
+        try await add(logs, from: nil)
+    }
+
+    /// Stores `logs` in one commit; an `origin` needs a file that was opened with `holdsCopies`.
+    package func add(_ logs: [WholeLog], from origin: NodeName?) async throws(LogError) {
         try requireSpace(for: logs.reduce(0) { $0 + $1.lines.size })
         let now = clock()
-        let begun = try write { try logs.filter { try !tables.insert($0, at: now) } }
+        let begun = try write { try logs.filter { try !tables.insert($0, from: origin, at: now) } }
         for log in begun { try await addInSteps(log) }
+        if let origin, !begun.isEmpty { try setOrigin(origin, of: begun.map(\.run)) }
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {

@@ -164,26 +164,45 @@ struct SQLiteLogTables {
     }
 
     /// Inserts `log` as closed; does nothing and returns `false` if its run already has a log.
-    func insert(_ log: WholeLog, at now: Instant) throws(SQLiteError) -> Bool {
+    ///
+    /// Only a file that holds copies can record an `origin`.
+    func insert(
+        _ log: WholeLog,
+        from origin: NodeName?,
+        at now: Instant
+    ) throws(SQLiteError) -> Bool {
         let layout = log.layout
-        let count = try connection.run(
-            """
-            INSERT OR FAIL INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
-                end_offset, head_end, tail_start, is_head_full, kept, facts)
-            VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT(run) DO NOTHING
-            """,
-            [
-                .integer(now.unixMilliseconds), .text(log.run.text), .text(log.job.text),
-                .integer(max(0, log.keep.logBytes)), .integer(max(0, log.keep.runs)),
-                .integer(log.keep.age.storedAge), .integer(layout.end),
-                .integer(layout.headEnd),
-                .integer(layout.tailStart), .integer(layout.isHeadFull ? 1 : 0),
-                .integer(layout.kept),
-                log.facts.isEmpty ? .null : .text(log.facts.text),
-            ]
-        )
+        try connection.prepare(origin == nil ? Self.insertOwnLog : Self.insertCopy).run { row in
+            row.put(now.unixMilliseconds)
+            row.put(log.run.text)
+            row.put(log.job.text)
+            row.put(max(0, log.keep.logBytes))
+            row.put(max(0, log.keep.runs))
+            row.put(log.keep.age.storedAge)
+            row.put(layout.end)
+            row.put(layout.headEnd)
+            row.put(layout.tailStart)
+            row.put(layout.isHeadFull ? 1 : 0)
+            row.put(layout.kept)
+            row.put(log.facts.isEmpty ? .null : .text(log.facts.text))
+            if let origin { row.put(origin.text) }
+        }
+        let count = connection.changeCount
         if count == 1 { try write(layout.change.writes, of: connection.lastInsertedRow) }
         return count == 1
+    }
+
+    private static let insertOwnLog = insertion(withOrigin: false)
+    private static let insertCopy = insertion(withOrigin: true)
+
+    private static func insertion(withOrigin: Bool) -> String {
+        """
+        INSERT OR FAIL INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
+            end_offset, head_end, tail_start, is_head_full, kept,
+            facts\(withOrigin ? ", origin" : ""))
+        VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?\(withOrigin ? ", ?" : ""))
+        ON CONFLICT(run) DO NOTHING
+        """
     }
 
     private func write(_ chunks: [LogChunk], of log: Int64) throws(SQLiteError) {

@@ -201,10 +201,7 @@ struct NodeAPI: Sendable {
         for index in logs.indices {
             logs[index].keep.runs = Int(counts.popFirst()?.integer ?? .max)
         }
-        try await copyStore.store(logs)
-        if let origin = body["origin"]?.string {
-            try await copyStore.sink.setOrigin(NodeName(origin), of: logs.map(\.run))
-        }
+        try await copyStore.store(logs, from: body["origin"]?.string.map { NodeName($0) })
         return [:]
     }
 }

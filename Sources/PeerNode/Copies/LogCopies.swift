@@ -39,9 +39,11 @@ struct LogCopies: Sendable {
         return try await sink.copy(part, of: run, job: job, keep: Self.clamped(options))
     }
 
-    /// Adds short logs, in one commit.
-    func store(_ logs: [WholeLog]) async throws(LogError) {
-        try await sink.add(logs.map { log in modified(log) { $0.keep = Self.clamped($0.keep) } })
+    /// Adds short logs, with the node that wrote them if it is known, in one commit.
+    func store(_ logs: [WholeLog], from origin: NodeName? = nil) async throws(LogError) {
+        var logs = logs
+        for index in logs.indices { logs[index].keep = Self.clamped(logs[index].keep) }
+        try await sink.add(logs, from: origin)
     }
 
     /// Adds a part of a log sent to replace a lost copy; its age counts from the original `time`.
