@@ -50,9 +50,11 @@ extension Field {
             description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
-                let content = (narrowed?(owner) ?? format).read(value, location)
-                if let content { owner[keyPath: path] = content }
-                return content != nil
+                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
+                    return false
+                }
+                owner[keyPath: path] = content
+                return true
             },
             write: { format.write($0[keyPath: path]) },
             isEncoded: { $0[keyPath: path] != defaultValue }
@@ -76,9 +78,11 @@ extension Field {
             description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
-                let content = (narrowed?(owner) ?? format).read(value, location)
-                if let content { owner[keyPath: path] = content }
-                return content != nil
+                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
+                    return false
+                }
+                owner[keyPath: path] = content
+                return true
             },
             write: { $0[keyPath: path].map(format.write) },
             isEncoded: { _ in true }

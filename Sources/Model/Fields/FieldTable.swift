@@ -99,7 +99,9 @@ package struct FieldTable<Owner: Document>: Sendable {
     /// exactly one of its mutually exclusive fields.
     package var format: Format<Owner> {
         Format(.mapping(descriptions)) { value, location in
-            read(value, at: location).flatMap { $0.isWhole ? $0.document : nil }
+            guard let given = location.members(of: value, known: known) else { return nil }
+            var owner = Owner.blank
+            return read(given, at: location, into: &owner) ? owner : nil
         } write: {
             write($0)
         }
@@ -124,8 +126,18 @@ package struct FieldTable<Owner: Document>: Sendable {
         over defaults: Owner = .blank
     ) -> (document: Owner, isWhole: Bool)? {
         guard let given = location.members(of: value, known: known) else { return nil }
-        var members = MappingMembers<Owner>(given, at: location)
         var owner = defaults
+        let isWhole = read(given, at: location, into: &owner)
+        return (owner, isWhole)
+    }
+
+    /// Decodes the members `given` in place, and returns whether all required ones are present.
+    private func read(
+        _ given: [String: Value],
+        at location: DocumentLocation,
+        into owner: inout Owner
+    ) -> Bool {
+        var members = MappingMembers<Owner>(given, at: location)
         members.require(names: requiredNames)
         let positions = index.indicesToProcess(for: given.keys)
         let chosen = choice.flatMap { choose(among: members, at: positions, $0) }
@@ -147,7 +159,7 @@ package struct FieldTable<Owner: Document>: Sendable {
             for rule in field.rules { rule(&owner, members) }
         }
         for rule in rules { rule(&owner, members) }
-        return (owner, isComplete)
+        return isComplete
     }
 
     /// Returns the name of the only alternative present, or reports an error and returns `nil`.
