@@ -12,7 +12,7 @@ package struct NodeSettings: Sendable {
     package var tags: [String: String] = [:]
     /// How many runs this node takes at once.
     package var slots = 64
-    /// How many slow HTTP calls of timers need no slot; none if the user has set ``slots``.
+    /// How many slow HTTP calls need no slot; none if the user has set ``slots``.
     package var slowCallLimit = 256
     package var session = SessionSettings()
     package var retention = NodeRetention()

@@ -11,7 +11,7 @@ extension MemberProgram {
         .number(
             "slots",
             "N",
-            "The maximum number of concurrent runs, besides those in workers (64)",
+            "The most concurrent runs, besides those in workers (64, plus 256 slow HTTP calls)",
             in: 1...100_000
         ),
         .number(

@@ -52,7 +52,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .timerDelay: "How long the oldest of a job's waiting timers has been due."
         case .deliveries: "Requests to each job's webhook at all members, by result."
         case .requests: "HTTP responses by method and status."
-        case .slots: "The maximum number of concurrent runs on this node, besides those in workers."
+        case .slots: "The number of slots that this node has for concurrent runs."
         case .usedSlots: "The number of runs that take one of this node's slots."
         case .activeRuns: "Runs in progress on this node."
         case .endedRuns: "Runs that ended here, by outcome."

@@ -124,9 +124,6 @@ extension DispatchMachine {
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if slowCalls.releaseSlots(at: now.monotonic) {
-            actions += schedule(.slots(free: freeSlots), at: now)
-        }
         if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true
         {
             timers.summaryRequestedAt = now.monotonic
@@ -136,7 +133,6 @@ extension DispatchMachine {
         let clock = timers.queues.clock(at: now)
         actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
         let times = [
-            slowCalls.nextRelease,
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             timers.queues.wake(after: clock).map {
                 now.monotonic + clock.duration(to: $0)
@@ -158,8 +154,10 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
-        let running = timers.runs.keys.count { !workerRuns.contains($0) }
-        let taken = running - slowCalls.open.count + slowCalls.unrecorded.count
+        let running = timers.runs.keys.count {
+            !workerRuns.contains($0) && !slowCalls.open.contains($0)
+        }
+        let taken = running + slowCalls.unrecorded.count
         let share = TimerUsage.share(of: slots) - taken - timers.queues.reserved
         var nodeCapacity = min(share, scheduler.spareSlots)
         let needs = jobs.map(scheduler.workerRequirement)
@@ -270,8 +268,7 @@ extension DispatchMachine {
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
-            slowCalls.add(grant.run, ifItIs: definition.spec.task, at: now.monotonic)
-            exemptFromSlots(grant.run, ifItIs: definition.spec.task)
+            exemptFromSlots(grant.run, ifItIs: definition.spec.task, at: now.monotonic)
             openRuns[grant.run] = OpenRun(
                 session: claim.session,
                 retries: definition.spec.retries,

@@ -159,7 +159,7 @@ package struct DispatchMachine: Sendable {
     /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         let actions = apply(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
-        return actions + advanceTimers(at: now)
+        return actions + advanceSlowCalls(at: now) + advanceTimers(at: now)
     }
 
     private mutating func apply(_ event: Event, at now: Moment) -> [Action] {
@@ -285,7 +285,7 @@ package struct DispatchMachine: Sendable {
         let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
         let approvalsBefore = approvals.count
-        for case .start(let grant) in decisions { open(grant) }
+        for case .start(let grant) in decisions { open(grant, at: now.monotonic) }
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: NotStartedReason)] = []
@@ -452,11 +452,8 @@ package struct DispatchMachine: Sendable {
             lane: .flows(tenant: order.name.tenant),
             timer: grant.cause.timer
         )
-        if grant.cause.timer != nil {
-            timers.runs[grant.run] = grant.key.job
-            slowCalls.add(grant.run, ifItIs: order.spec.task, at: now)
-        }
-        exemptFromSlots(grant.run, ifItIs: order.spec.task)
+        if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
+        exemptFromSlots(grant.run, ifItIs: order.spec.task, at: now)
     }
 
     /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
@@ -482,11 +479,11 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Records a run that the store has granted to this node as open, before it is started.
-    private mutating func open(_ grant: Grant) {
+    private mutating func open(_ grant: Grant, at now: MonotonicInstant) {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)
         let job = granted[grant.key.job]
-        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task) }
+        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task, at: now) }
         let lane = job?.lane ?? .plain
         openRuns[grant.run] = OpenRun(session: session, retries: job?.spec.retries, lane: lane)
     }
@@ -525,7 +522,7 @@ package struct DispatchMachine: Sendable {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         workerRuns.remove(report.run)
-        slowCalls.end(report.run)
+        slowCalls.end(report.run, isTimer: run.timer != nil)
         successors.remove(report.run)
         timers.runs[report.run] = nil
         return EndedRun(

@@ -1,8 +1,8 @@
-// Which HTTP calls of timers (one-off runs) have waited long enough to give their slots back.
+// Which HTTP calls have waited long enough to give their slots back.
 
 internal import Vocabulary
 
-/// Tracks the calls of timers from their start until they need no more accounting.
+/// Tracks HTTP calls from their start until they need no more accounting.
 ///
 /// Quick calls keep their slots, which limit how many results a dying host loses in a burst.
 struct SlowCalls: Sendable {
@@ -12,15 +12,20 @@ struct SlowCalls: Sendable {
     private let limit: Int
     /// When each call that still has a slot may give it back.
     private var deadlines: [RunID: MonotonicInstant] = [:]
+    private var wakeUp: MonotonicInstant?
     /// The open calls without a slot.
     private(set) var open: Set<RunID> = []
-    /// The calls that ended without a slot, which count against the timers' share until recorded.
+    /// Timers' calls that ended without a slot; they count against their share until recorded.
     private(set) var unrecorded: Set<RunID> = []
 
     init(limit: Int) { self.limit = limit }
 
-    /// When ``releaseSlots(at:)`` will next have an effect.
-    var nextRelease: MonotonicInstant? { open.count < limit ? deadlines.values.min() : nil }
+    /// Returns when to call ``releaseSlots(at:)``, unless such a wake-up is pending or needless.
+    mutating func requestWakeUp() -> MonotonicInstant? {
+        guard wakeUp == nil, open.count < limit else { return nil }
+        wakeUp = deadlines.values.min()
+        return wakeUp
+    }
 
     mutating func add(_ run: RunID, ifItIs task: TaskSpec, at now: MonotonicInstant) {
         guard limit > 0, case .http = task, !open.contains(run) else { return }
@@ -29,17 +34,19 @@ struct SlowCalls: Sendable {
 
     /// Frees the slots of the calls that have become slow, and returns whether there were any.
     mutating func releaseSlots(at now: MonotonicInstant) -> Bool {
-        guard let nextRelease, nextRelease <= now else { return false }
-        for run in deadlines.filter({ $1 <= now }).keys.sorted().prefix(limit - open.count) {
+        guard let due = wakeUp, due <= now else { return false }
+        wakeUp = nil
+        let slow = deadlines.filter { $1 <= now }.keys.sorted().prefix(limit - open.count)
+        for run in slow {
             deadlines[run] = nil
             open.insert(run)
         }
-        return true
+        return !slow.isEmpty
     }
 
-    mutating func end(_ run: RunID) {
+    mutating func end(_ run: RunID, isTimer: Bool) {
         deadlines[run] = nil
-        if open.remove(run) != nil { unrecorded.insert(run) }
+        if open.remove(run) != nil, isTimer { unrecorded.insert(run) }
     }
 
     mutating func markRecorded(_ runs: [RunID]) { unrecorded.subtract(runs) }
