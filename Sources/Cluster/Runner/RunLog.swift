@@ -51,7 +51,7 @@ struct RunLog {
     var isHeldBack = false
     /// Whether output is being buffered so that a short run's log can be stored in a single write.
     ///
-    /// This ends at the first flush after a line is printed, or when the output grows too large.
+    /// This ends within 50 ms after a line is printed, or when the output grows too large.
     var canStoreWhole = false
     /// Whether a previous process, or a write of unknown outcome, may have stored the whole log.
     private var mayBeStored = false

@@ -59,14 +59,20 @@ extension RunManager {
         endLog(of: run)
     }
 
-    private func scheduleFlush() {
+    private func scheduleFlush(after delay: Duration = flushDelay) {
         guard !exchange(&isFlushArmed, with: true) else { return }
-        schedule(after: Self.flushDelay) { $0.flush() }
+        schedule(after: delay) { $0.flush() }
     }
 
     private func flush() {
         isFlushArmed = false
+        let (now, half) = (SystemClock.monotonic, Self.flushDelay / 2)
         for run in logs.keys where logs[run]?.isWaiting == true {
+            // The timer is shared, so it may fire just after a short run has begun.
+            if logs[run]?.canStoreWhole == true, let entry = runs[run], now < entry.beganAt + half {
+                scheduleFlush(after: half)
+                continue
+            }
             logs[run]?.isDue = true
             if logs[run]?.isHeldBack == false { logs[run]?.canStoreWhole = false }
             write(run)

@@ -20,6 +20,7 @@ package actor RunManager: EventLoopActor {
     final class Active {
         var order: RunOrder
         var machine: RunMachine
+        let beganAt = SystemClock.monotonic
         var task: (any RunningTask)?
         /// Whether reading of the task's output is paused until the log store catches up.
         var isPaused = false
