@@ -25,6 +25,9 @@ final class TransferLoop: Sendable {
         var isWaiting = false
     }
 
+    /// The most connections that outlast a burst, so that processes still get file descriptors.
+    private static let keptConnectionLimit = 128
+
     /// Set up once per process, before the first handle.
     private static let isCurlReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
@@ -103,7 +106,7 @@ final class TransferLoop: Sendable {
                 }
             }
             // curl's default, four for each current transfer, closes connections between batches.
-            mostRunning = max(mostRunning, running.count)
+            mostRunning = min(max(mostRunning, running.count), Self.keptConnectionLimit)
             multi.keepConnections(upTo: max(mostRunning, 4 * running.count))
             multi.perform()
             while let (key, code) = multi.nextResult() {
