@@ -15,9 +15,17 @@ import Vocabulary
             let spec = JobSpec(task: .shell(ShellTask(command: commands[index])))
             let digest = Digest(high: 0, low: index == 1 ? 1 : 0)
             let text = writer.text(of: spec, digest)
-            let back = try #require(reader.spec(of: text, digest))
+            let back = try #require(reader.decode(text, digest)).spec
             #expect(Array(SpecTexts().text(of: back, digest).utf8) == Array(text.utf8))
             #expect(Array(SpecTexts().text(of: spec, digest).utf8) == Array(text.utf8))
         }
+    }
+
+    @Test func `have their templates compiled once`() throws {
+        let (texts, digest) = (SpecTexts(), Digest(high: 0, low: 1))
+        let text = texts.text(of: JobSpec(task: .http(HTTPTask(url: "http://h/{{run}}"))), digest)
+        let first = try #require(texts.decode(text, digest)).templates
+        #expect(first.variables == [.run, .payload] && first.url?.names == ["run"])
+        #expect(texts.decode(text, digest)?.templates === first)
     }
 }

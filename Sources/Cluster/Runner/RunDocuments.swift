@@ -19,6 +19,7 @@ extension RunOrder {
         fileprivate let digest: Digest
         fileprivate let name: ObjectKey
         fileprivate let spec: JobSpec
+        fileprivate let templates: CompiledTemplates
         fileprivate let node: NodeName
         fileprivate let session: SessionID
 
@@ -28,12 +29,12 @@ extension RunOrder {
             guard let digest = Digest(members.text(.digest)),
                 let tenant = members[.tenant]?.string, let name = members[.name]?.string,
                 let body = members[.body]?.string,
-                let spec = SpecTexts.shared.spec(of: body, digest),
+                let decoded = SpecTexts.shared.decode(body, digest),
                 let node = members[.node]?.string, let session = members[.session]?.integer
             else { return nil }
             self.digest = digest
             self.name = ObjectKey(tenant: tenant, kind: .job, name: name)
-            self.spec = spec
+            (spec, templates) = decoded
             self.node = NodeName(node)
             self.session = SessionID(session)
         }
@@ -101,6 +102,7 @@ extension RunOrder {
             node: shared.node,
             session: shared.session
         )
+        compiled.templates = shared.templates
         successorAt = Instant(unixMilliseconds: members[.successor]?.integer ?? 0)
         localTime = members[.local]?.string.map {
             LocalTime(rfc3339: $0, zone: members.text(.zone))

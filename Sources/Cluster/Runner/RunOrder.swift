@@ -7,7 +7,9 @@ package import Vocabulary
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey
-    package var spec: JobSpec { didSet { body = StoredBody() } }
+    package var spec: JobSpec { didSet { (body, compiled) = (StoredBody(), .init()) } }
+    /// The templates of ``spec``, if they were compiled when it was decoded.
+    var compiled = CompiledTemplates.Reference()
     /// The stored encoding of ``spec``, which avoids encoding it again.
     package var body = StoredBody()
     package let node: NodeName

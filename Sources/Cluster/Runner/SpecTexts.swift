@@ -13,7 +13,7 @@ final class SpecTexts: Sendable {
     private static let entryOverhead = 4 << 10
 
     private struct Cache {
-        var entries: [Digest: (spec: JobSpec, text: String)] = [:]
+        var entries: [Digest: (spec: JobSpec, text: String, templates: CompiledTemplates?)] = [:]
         var bytes = 0
     }
 
@@ -26,25 +26,36 @@ final class SpecTexts: Sendable {
             return found.text
         }
         let text = String(decoding: JobDocument.encodeBody(Job(spec: spec)), as: UTF8.self)
-        remember(spec, text, digest)
+        remember(spec, text, nil, by: digest)
         return text
     }
 
-    /// Decodes a spec; `nil` if this release cannot parse `text`.
-    func spec(of text: String, _ digest: Digest) -> JobSpec? {
-        if let found = cache.withLock({ $0.entries[digest] }), found.text == text {
-            return found.spec
+    /// Decodes a spec and compiles its templates; `nil` if this release cannot parse `text`.
+    func decode(_ text: String, _ digest: Digest) -> (spec: JobSpec, templates: CompiledTemplates)?
+    {
+        if let found = cache.withLock({ $0.entries[digest] }), found.text == text,
+            let templates = found.templates
+        {
+            return (found.spec, templates)
         }
-        let spec = ifValid { try JobDocument.decodeBody(Array(text.utf8)).spec }
-        if let spec { remember(spec, text, digest) }
-        return spec
+        guard let spec = ifValid({ try JobDocument.decodeBody(Array(text.utf8)).spec }) else {
+            return nil
+        }
+        let templates = CompiledTemplates(spec)
+        remember(spec, text, templates, by: digest)
+        return (spec, templates)
     }
 
-    private func remember(_ spec: JobSpec, _ text: String, _ digest: Digest) {
+    private func remember(
+        _ spec: JobSpec,
+        _ text: String,
+        _ templates: CompiledTemplates?,
+        by digest: Digest
+    ) {
         let size = text.utf8.count + Self.entryOverhead
         cache.withLock { cache in
             if cache.bytes + size > Self.byteLimit { cache = Cache() }
-            cache.entries[digest] = (spec, text)
+            cache.entries[digest] = (spec, text, templates)
             cache.bytes += size
         }
     }

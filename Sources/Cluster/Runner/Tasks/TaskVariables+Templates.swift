@@ -30,12 +30,11 @@ extension TaskVariables {
         for order: RunOrder,
         secrets: [String: String]
     ) throws(SpawnError) -> [String: String] {
-        let templates = order.spec.taskTemplates
-        let named = templates.flatMap(\.runVariables)
-        // A process reads the payload from its standard input, without naming it.
-        let variables = RunVariable.allCases.filter { $0 == .payload || named.contains($0) }
-        let needed = values(of: variables, for: order, secrets: secrets)
-        try SpawnError.forbidding { try order.spec.checkFilledSize(of: templates, with: needed) }
+        let templates = order.templates
+        let needed = values(of: templates.variables, for: order, secrets: secrets)
+        try SpawnError.forbidding {
+            try order.spec.checkFilledSize(of: templates.all, with: needed)
+        }
         return needed
     }
 

@@ -30,14 +30,22 @@ struct HTTPPlan {
         identity: HTTPIdentity,
         callback: String?
     ) throws(ValidationError) {
-        let (order, values) = (context.order, context.values)
-        func filled(_ text: String) throws(ValidationError) -> String {
-            try TaskTemplate(text).filled(with: values)
+        let (order, values, compiled) = (context.order, context.values, context.order.templates)
+        // Parsing a template again throws the error that kept it from being compiled.
+        func template(
+            _ text: String,
+            _ known: TaskTemplate?
+        ) throws(ValidationError) -> TaskTemplate {
+            if let known { known } else { try TaskTemplate(text) }
+        }
+        func filled(_ text: String, _ known: TaskTemplate? = nil) throws(ValidationError) -> String
+        {
+            try template(text, known).filled(with: values)
         }
         var task = task
         let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
-            task.headers[name] = try TaskTemplate(text).filled(with: values) {
+            task.headers[name] = try template(text, compiled.headers[name]).filled(with: values) {
                 $0 == order.payload
                     ? JSON.oneLine($0) : parameters.contains($0) ? $0.withSpacesForBreaks : $0
             }
@@ -62,10 +70,10 @@ struct HTTPPlan {
         redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
         redirectsLeft = redirectLimit
         fallbacks = task.fallbacks[...]
-        let body = if let payload { payload } else { try filled(task.body ?? "") }
+        let body = if let payload { payload } else { try filled(task.body ?? "", compiled.body) }
         call = HTTPCall(
             method: task.method,
-            url: try TaskTemplate(task.url).filledURL(
+            url: try template(task.url, compiled.url).filledURL(
                 with: values,
                 mayBeEmpty: order.spec.offersEmptyValue
             ),
