@@ -100,7 +100,9 @@ final class LaneClient {
     ///
     /// From here on a lost response is ``StoreError/unknown(_:)``. So is a commit that did not wait
     /// for its standbys according to the server, even though libpq reports success.
-    func commit(_ steps: [Step]) throws(QueryFailure) -> [Rows] {
+    ///
+    /// A commit that writes nothing waits for no standby, so it confirms no earlier commit either.
+    func commit(_ steps: [Step], mayWriteNothing: Bool = false) throws(QueryFailure) -> [Rows] {
         let connection = try connection()
         defer { release() }
         _ = connection.takeNotices()
@@ -118,7 +120,7 @@ final class LaneClient {
             shared.suspend(notice.message)
             throw .store(.unknown("\(connection.endpoint): \(notice.message)"))
         }
-        shared.setUnconfirmed(false)
+        if !mayWriteNothing { shared.setUnconfirmed(false) }
         return results
     }
 

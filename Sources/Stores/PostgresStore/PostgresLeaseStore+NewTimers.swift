@@ -72,7 +72,8 @@ extension PostgresLeaseStore {
         ]
         let values = StoreDelta.parameters(for: timers, of: order.job) + assumptions
         do throws(QueryFailure) {
-            let results = try client.commit([sharedListLock, Step(Self.insertIfNew, values)])
+            let steps = [sharedListLock, Step(Self.insertIfNew, values)]
+            let results = try client.commit(steps, mayWriteNothing: true)
             return results[1].count > 0 ? outcome : nil
         } catch {
             client.rollBack()
