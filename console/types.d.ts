@@ -1259,7 +1259,7 @@ declare namespace API {
   interface MemberLoad {
     /** The number of runs that take a slot. */
     running: number;
-    /** The maximum number of concurrent runs. */
+    /** The number of slots for concurrent runs. */
     slots: number;
   }
   interface MemberNews {

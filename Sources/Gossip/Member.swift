@@ -68,7 +68,7 @@ package struct MemberVersion: Hashable, Comparable, Sendable, CustomStringConver
 package struct MemberLoad: Hashable, Sendable {
     /// The number of runs in progress on the member.
     package var running: UInt32
-    /// The maximum number of concurrent runs, or 0 if not reported.
+    /// The number of slots for concurrent runs, or 0 if not reported.
     package var slots: UInt32
 
     package init(running: UInt32 = 0, slots: UInt32 = 0) {

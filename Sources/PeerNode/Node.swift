@@ -165,6 +165,7 @@ extension NodeContext {
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
             await dispatcher.handle(.adopted(orders))
+        case .runner(.slowCalls(let runs)): await dispatcher.handle(.slowCalls(runs))
         case .runner(.messages(let messages, let order)): send(messages, of: order)
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.report(let report)):

@@ -48,6 +48,7 @@ extension RunManager {
         case .http(let task):
             let identity = try tenantHost.identity(of: task)
             let callback = task.isAsynchronous ? makeCallback(of: run) : nil
+            scheduleSlowCallCheck()
             return HTTPRun(task, in: context, identity: identity, callback: callback)
         case .message(let task):
             return try MessageRun(task, in: context, children: sqlChildren, submit: sendMessages)

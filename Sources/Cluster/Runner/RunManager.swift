@@ -26,6 +26,8 @@ package actor RunManager: EventLoopActor {
         var isPaused = false
         /// Whether ``OutageRule`` has ended the run.
         var isOverdue = false
+        /// Whether it is an HTTP call that has been reported as slow.
+        var isSlowCall = false
         /// The lease of a run in a worker, which has no local task.
         var lease: WorkerLease?
         /// Whether its worker may have set results.
@@ -79,6 +81,7 @@ package actor RunManager: EventLoopActor {
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
     var isReportWatchArmed = false
     var isFlushArmed = false
+    var isSlowCallCheckArmed = false
     var isLeaseCheckArmed = false
     /// The time by which workers will have cancelled their handlers if this runner stops
     /// responding.
@@ -87,6 +90,7 @@ package actor RunManager: EventLoopActor {
     var mailers: Set<Int32> = []
     /// Passes a run's messages to the node for sending.
     var sendMessages: @Sendable (MessageOrder) -> Void = { _ in }
+    var reportSlowCalls: @Sendable ([RunID]) -> Void = { _ in }
     private var alarm: MonotonicInstant?
     /// The runs that await a check of whether their processes are gone.
     private var unchecked: Set<RunID> = []

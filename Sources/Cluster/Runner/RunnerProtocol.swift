@@ -15,12 +15,12 @@ package enum RunnerRequest: Equatable, Sendable {
     /// The session whose runs may start and continue; `nil` ends all runs.
     case trust(SessionTrust?)
     case start(RunOrder)
-    /// Several starts of one job; since version 4.
+    /// Several starts of one job; since version 5.
     case startBatch(OrderBatch)
     case kill(KillOrder)
     /// The store has recorded the run's end, so the runner may forget the run.
     case recorded(RunID)
-    /// Like ``recorded(_:)``, for all the ends of one commit; since version 4.
+    /// Like ``recorded(_:)``, for all the ends of one commit; since version 5.
     case recordedBatch([RunID])
     /// Reports the end of a run's asynchronous work, authenticated by its token.
     ///
@@ -65,6 +65,8 @@ package enum RunnerEvent: Equatable, Sendable {
     case worked(Int64, Value)
     /// Messages to deliver, resent on every connection until ``RunnerRequest/settled(_:_:)``.
     case messages(MessageOrder)
+    /// HTTP calls that are waiting for slow servers, resent on every connection; since version 5.
+    case slowCalls([RunID])
     case stopped
 }
 
@@ -74,8 +76,9 @@ package enum RunnerEvent: Equatable, Sendable {
 /// (release 0.1.0) stays supported. A later feature is used only if both sides support it. Version
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
-/// lets tasks continue through a store outage, and adds their local time and batches.
-package let runnerProtocolVersions = ProtocolVersions(1...4)
+/// lets tasks continue through a store outage, and adds their local time. Version 5 adds batches
+/// and reports of slow calls.
+package let runnerProtocolVersions = ProtocolVersions(1...5)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
 private typealias Line = KeyedMapping<LineKey>
@@ -107,6 +110,7 @@ extension Line {
     }
 
     fileprivate var number: Int64? { self[.number]?.integer }
+    fileprivate var runs: [RunID] { items(.runs).compactMap(\.string).map { RunID($0) } }
     fileprivate var run: RunID? { self[.run]?.string.map { RunID($0) } }
 }
 
@@ -120,6 +124,7 @@ extension RunnerRequest {
         case handOver = "hand-over"
         // Since version 4.
         case successor
+        // Since version 5.
         case startBatch = "start-batch"
         case recordedBatch = "recorded-batch"
     }
@@ -175,8 +180,7 @@ extension RunnerRequest {
             order.secrets = DecryptedSecrets(in: line.value)
             return .start(order)
         case .startBatch: return OrderBatch(line.value).map { .startBatch($0) }
-        case .recordedBatch:
-            return .recordedBatch(line.items(.runs).compactMap(\.string).map { RunID($0) })
+        case .recordedBatch: return .recordedBatch(line.runs)
         case .kill: return line[.order].flatMap(KillOrder.init).map { .kill($0) }
         case .recorded: return line.run.map { .recorded($0) }
         case .callback:
@@ -206,6 +210,7 @@ extension RunnerRequest {
 extension RunnerEvent {
     private enum MessageType: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
+        case slowCalls = "slow-calls"
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -222,6 +227,7 @@ extension RunnerEvent {
         case .tried(let number, let attempt): (.tried, Line(attempt.value, number: number))
         case .worked(let number, let response): (.worked, Line(response, number: number))
         case .messages(let order): (.messages, order.members)
+        case .slowCalls(let runs): (.slowCalls, [.runs: .of(runs.map(\.text))])
         case .stopped: (.stopped, [:])
         }
     }
@@ -247,6 +253,7 @@ extension RunnerEvent {
         case .tried: return .tried(line.number ?? 0, Attempt(line.value))
         case .worked: return .worked(line.number ?? 0, line.value)
         case .messages: return .messages(MessageOrder(line))
+        case .slowCalls: return .slowCalls(line.runs)
         case .stopped: return .stopped
         }
     }

@@ -19,6 +19,8 @@ package actor RunnerServer: EventLoopActor {
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
+    /// The newest protocol version that this runner shares with the connected node.
+    private var version: Int64 = 1
     /// The connected node's pending requests, which are dropped when a new connection arrives.
     private var requests = RequestQueue()
     let decoder: SideThread
@@ -55,6 +57,9 @@ package actor RunnerServer: EventLoopActor {
     package func open(_ manager: RunManager) throws(SystemError) {
         self.manager = manager
         manager.assumeIsolated {
+            $0.reportSlowCalls = { [weak self] runs in
+                self?.assumeIsolated { $0.send(slowCalls: runs) }
+            }
             $0.sendMessages = { [weak self] order in
                 self?.assumeIsolated {
                     if $0.hasGreeted { $0.node?.send(RunnerEvent.messages(order).line) }
@@ -100,6 +105,11 @@ package actor RunnerServer: EventLoopActor {
         // If runner and node both died now, another node would repeat this finished run.
         if kept?.isRepeatedIfLost == true { holdForUnrecordedEnds() }
         releaseHold()
+    }
+
+    private func send(slowCalls runs: [RunID]) {
+        guard hasGreeted, version >= 5, !runs.isEmpty else { return }
+        node?.sendBatched(RunnerEvent.slowCalls(runs).line)
     }
 
     // MARK: Connections
@@ -216,7 +226,8 @@ package actor RunnerServer: EventLoopActor {
             return scheduleExitCheck()
         }
         hasGreeted = true
-        if min(versions.newest, settings.protocolVersions.newest) >= 3 {
+        version = min(versions.newest, settings.protocolVersions.newest)
+        if version >= 3 {
             node.send(RunnerEvent.rule(path: settings.host.ruleFile).line)
         }
         let (active, reported) = manager.assumeIsolated { ($0.activeOrders, $0.reported) }
@@ -226,6 +237,7 @@ package actor RunnerServer: EventLoopActor {
             node.send(run.line)
         }
         node.send(RunnerEvent.ready.line)
+        send(slowCalls: manager.assumeIsolated { $0.slowCalls })
         for order in manager.assumeIsolated({ $0.messageOrders }) {
             node.send(RunnerEvent.messages(order).line)
         }

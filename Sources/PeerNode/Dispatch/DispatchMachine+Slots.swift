@@ -22,19 +22,10 @@ extension DispatchMachine {
     /// How many more runs this node may hand to workers.
     var workerCapacity: Int { acceptsRuns ? max(0, Self.workerRunLimit - workerRuns.count) : 0 }
 
-    /// Records that `run` takes no slot, or only briefly, if its task does no work on this host.
-    mutating func exemptFromSlots(_ run: RunID, ifItIs task: TaskSpec, at now: MonotonicInstant) {
-        slowCalls.add(run, ifItIs: task, at: now)
+    /// Records that `run` takes no slot, if its task does no work on this host.
+    mutating func exemptFromSlots(_ run: RunID, ifItIs task: TaskSpec) {
         if case .approval = task { approvals.insert(run) }
         if case .worker = task { workerRuns.insert(run) }
-    }
-
-    /// Frees the slots of HTTP calls that have become slow; called after every event.
-    mutating func advanceSlowCalls(at now: Moment) -> [Action] {
-        let hasFreed = slowCalls.releaseSlots(at: now.monotonic)
-        var actions = hasFreed ? schedule(.slots(free: freeSlots), at: now) : []
-        if let time = slowCalls.requestWakeUp() { actions.append(.timers(.wake(at: time))) }
-        return actions
     }
 
     /// Tells the scheduler how many runs it may claim for workers.

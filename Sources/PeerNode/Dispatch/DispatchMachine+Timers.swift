@@ -268,7 +268,7 @@ extension DispatchMachine {
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
-            exemptFromSlots(grant.run, ifItIs: definition.spec.task, at: now.monotonic)
+            exemptFromSlots(grant.run, ifItIs: definition.spec.task)
             openRuns[grant.run] = OpenRun(
                 session: claim.session,
                 retries: definition.spec.retries,

@@ -36,6 +36,8 @@ package struct DispatchMachine: Sendable {
         case stopping
         /// The runs of this node's previous process that are still active.
         case adopted([RunOrder])
+        /// The runner reports that these HTTP calls are waiting for slow servers.
+        case slowCalls([RunID])
         /// These runs have ended; their slots are freed together, so that one claim refills them.
         case ended([RunReport])
         /// The definitions of a claim's jobs, except those that cannot be read.
@@ -159,7 +161,7 @@ package struct DispatchMachine: Sendable {
     /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         let actions = apply(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
-        return actions + advanceSlowCalls(at: now) + advanceTimers(at: now)
+        return actions + advanceTimers(at: now)
     }
 
     private mutating func apply(_ event: Event, at now: Moment) -> [Action] {
@@ -182,7 +184,8 @@ package struct DispatchMachine: Sendable {
         case .stopping:
             isStopping = true
             isDraining = true
-        case .adopted(let orders): for order in orders { adopt(order, at: now.monotonic) }
+        case .adopted(let orders): for order in orders { adopt(order) }
+        case .slowCalls(let runs): for run in runs where isOpen(run) { slowCalls.add(run) }
         case .ended(let reports):
             let unwritable = Reasons.endings.journalUnwritable.code
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
@@ -285,7 +288,7 @@ package struct DispatchMachine: Sendable {
         let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
         let approvalsBefore = approvals.count
-        for case .start(let grant) in decisions { open(grant, at: now.monotonic) }
+        for case .start(let grant) in decisions { open(grant) }
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: NotStartedReason)] = []
@@ -442,7 +445,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Runs
 
-    private mutating func adopt(_ order: RunOrder, at now: MonotonicInstant) {
+    private mutating func adopt(_ order: RunOrder) {
         let grant = order.grant
         successors.adopt(order)
         openRuns[grant.run] = OpenRun(
@@ -453,7 +456,7 @@ package struct DispatchMachine: Sendable {
             timer: grant.cause.timer
         )
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
-        exemptFromSlots(grant.run, ifItIs: order.spec.task, at: now)
+        exemptFromSlots(grant.run, ifItIs: order.spec.task)
     }
 
     /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
@@ -479,11 +482,11 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Records a run that the store has granted to this node as open, before it is started.
-    private mutating func open(_ grant: Grant, at now: MonotonicInstant) {
+    private mutating func open(_ grant: Grant) {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)
         let job = granted[grant.key.job]
-        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task, at: now) }
+        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task) }
         let lane = job?.lane ?? .plain
         openRuns[grant.run] = OpenRun(session: session, retries: job?.spec.retries, lane: lane)
     }

@@ -1,18 +1,14 @@
-// Which HTTP calls have waited long enough to give their slots back.
+// Which HTTP calls have waited long enough for their servers to give their slots back.
 
 internal import Vocabulary
 
-/// Tracks HTTP calls from their start until they need no more accounting.
+/// Tracks the calls that the runner has reported as slow, until they need no more accounting.
 ///
 /// Quick calls keep their slots, which limit how many results a dying host loses in a burst.
 struct SlowCalls: Sendable {
-    /// How long a call keeps its slot; well above what a quick call takes on a busy node.
-    static let threshold = Duration.milliseconds(250)
-
     private let limit: Int
-    /// When each call that still has a slot may give it back.
-    private var deadlines: [RunID: MonotonicInstant] = [:]
-    private var wakeUp: MonotonicInstant?
+    /// The slow calls that keep their slots because of the limit, oldest first.
+    private var overLimit: [RunID] = []
     /// The open calls without a slot.
     private(set) var open: Set<RunID> = []
     /// Timers' calls that ended without a slot; they count against their share until recorded.
@@ -20,33 +16,15 @@ struct SlowCalls: Sendable {
 
     init(limit: Int) { self.limit = limit }
 
-    /// Returns when to call ``releaseSlots(at:)``, unless such a wake-up is pending or needless.
-    mutating func requestWakeUp() -> MonotonicInstant? {
-        guard wakeUp == nil, open.count < limit else { return nil }
-        wakeUp = deadlines.values.min()
-        return wakeUp
-    }
-
-    mutating func add(_ run: RunID, ifItIs task: TaskSpec, at now: MonotonicInstant) {
-        guard limit > 0, case .http = task, !open.contains(run) else { return }
-        deadlines[run] = now + Self.threshold
-    }
-
-    /// Frees the slots of the calls that have become slow, and returns whether there were any.
-    mutating func releaseSlots(at now: MonotonicInstant) -> Bool {
-        guard let due = wakeUp, due <= now else { return false }
-        wakeUp = nil
-        let slow = deadlines.filter { $1 <= now }.keys.sorted().prefix(limit - open.count)
-        for run in slow {
-            deadlines[run] = nil
-            open.insert(run)
-        }
-        return !slow.isEmpty
+    mutating func add(_ run: RunID) {
+        guard limit > 0, !open.contains(run), !overLimit.contains(run) else { return }
+        if open.count < limit { open.insert(run) } else { overLimit.append(run) }
     }
 
     mutating func end(_ run: RunID, isTimer: Bool) {
-        deadlines[run] = nil
-        if open.remove(run) != nil, isTimer { unrecorded.insert(run) }
+        guard open.remove(run) != nil else { return overLimit.removeAll { $0 == run } }
+        if isTimer { unrecorded.insert(run) }
+        if !overLimit.isEmpty { open.insert(overLimit.removeFirst()) }
     }
 
     mutating func markRecorded(_ runs: [RunID]) { unrecorded.subtract(runs) }

@@ -10,6 +10,8 @@ extension RunnerConnection {
         /// The orders of the runs that this node's previous process started.
         case known([RunOrder])
         case report(RunReport)
+        /// These HTTP calls are waiting for slow servers.
+        case slowCalls([RunID])
         /// A run asks the node to send its messages.
         case messages(MessageOrder, of: RunOrder)
         /// A run has ended whose output is to be mailed.

@@ -186,7 +186,7 @@ package actor RunnerConnection: EventLoopActor {
     private func sendAcknowledgements() {
         let runs = exchange(&acknowledged, with: [])
         guard isReady, !runs.isEmpty else { return }
-        let requests = version >= 4 ? [.recordedBatch(runs)] : runs.map(RunnerRequest.recorded)
+        let requests = version >= 5 ? [.recordedBatch(runs)] : runs.map(RunnerRequest.recorded)
         for request in requests { channel?.sendBatched(request.line) }
     }
 
@@ -364,7 +364,7 @@ package actor RunnerConnection: EventLoopActor {
         isEncodingScheduled = false
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
-        let (orders, inBatches) = (queue.next, version >= 4)
+        let (orders, inBatches) = (queue.next, version >= 5)
         encoder.compute(isSmall: orders.allSatisfy(\.isSmall)) { [room = queue.capacity] in
             OrderQueue.encode(of: orders, filling: room, inBatches: inBatches)
         } then: { [weak self, weak channel] lines in
@@ -521,6 +521,7 @@ package actor RunnerConnection: EventLoopActor {
             known[report.run] = nil
             if mismatch == .olderRelease { unrecorded.insert(report.run) }
             notify(.report(report))
+        case .slowCalls(let runs): notify(.slowCalls(runs))
         case .ready: becomeReady()
         case .worked(let number, let answer): completeReport(number, answer)
         case .tried(let number, let attempt): completeDelivery(number, attempt)

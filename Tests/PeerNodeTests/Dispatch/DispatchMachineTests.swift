@@ -28,7 +28,6 @@ import Vocabulary
         init(
             storeLoss: StoreLossPolicy = .hold,
             slots: Int = 8,
-            slowCallLimit: Int = 0,
             _ change: (inout JobSpec) -> Void = { _ in }
         ) {
             change(&spec)
@@ -39,12 +38,7 @@ import Vocabulary
                 zones: ZoneCatalog(load: ZoneInfoFiles.bytes(named:)),
                 seed: 1
             )
-            machine = DispatchMachine(
-                me: name,
-                scheduler: scheduler,
-                slots: slots,
-                slowCallLimit: slowCallLimit
-            )
+            machine = DispatchMachine(me: name, scheduler: scheduler, slots: slots)
             let hour = MonotonicInstant(sinceBoot: .seconds(3_600))
             let entries = [a, b].map { uid in
                 JobEntry(
@@ -202,18 +196,14 @@ import Vocabulary
         #expect(reasons[1].contains("friday") && reasons[1].contains("monday"))
     }
 
-    @Test func `an approval or a slow call takes no slot`() throws {
-        func claims(of task: TaskSpec, slowCallLimit: Int = 2) throws -> Bool {
-            var node = Node(slots: 2, slowCallLimit: slowCallLimit) { $0.task = task }
+    @Test func `an approval takes no slot`() throws {
+        func claims(of task: TaskSpec) throws -> Bool {
+            var node = Node(slots: 2) { $0.task = task }
             let id = try node.sentClaim()
             _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
-            _ = node.at(61, .timers(.deadlineReached))
             return node.at(120.1, .scheduler(.deadlineReached)).contains(where: \.isDefine)
         }
         #expect(try claims(of: .approval(ApprovalTask())))
-        let call = TaskSpec.http(HTTPTask(url: "http://localhost/"))
-        #expect(try claims(of: call))
-        #expect(try !claims(of: call, slowCallLimit: 0))
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 

@@ -72,25 +72,28 @@ import Vocabulary
         #expect(node.started.count == taken)
     }
 
-    private func burst(ofCalls: Bool = true, slowCallLimit: Int = 20) throws -> TimerNode {
+    private func burst(slowCallLimit: Int = 20) throws -> TimerNode {
         var node = try TimerNode(slowCallLimit: slowCallLimit) {
-            if ofCalls { $0.spec.task = .http(HTTPTask(url: "http://localhost/")) }
+            $0.spec.task = .http(HTTPTask(url: "http://localhost/"))
         }
         try node.set(100, in: .zero)
         return node
     }
 
     @Test(arguments: [(true, 20, 26), (true, 0, 6), (false, 20, 6)])
-    func `frees the slots of some slow calls`(areCalls: Bool, limit: Int, open: Int) throws {
-        var node = try burst(ofCalls: areCalls, slowCallLimit: limit)
-        try node.wait(.milliseconds(1_500))
+    func `frees the slots of some slow calls`(areSlow: Bool, limit: Int, open: Int) throws {
+        var node = try burst(slowCallLimit: limit)
+        for _ in 0..<6 {
+            try node.wait(.milliseconds(250))
+            if areSlow { try node.handle(.slowCalls(node.started.map(\.grant.run))) }
+        }
         #expect(node.started.count == open)
     }
 
     @Test func `has no more quick calls open in the store than its share of slots`() throws {
         var node = try burst()
         for round in 0..<10 {
-            try node.wait(SlowCalls.threshold / 2)
+            try node.wait(.milliseconds(125))
             #expect(node.timers(.running).count == 6)
             for order in node.started.dropFirst(6 * round) { try node.end(order) }
         }
@@ -98,10 +101,12 @@ import Vocabulary
 
     @Test func `claims nothing while slow calls' unrecorded ends fill its share`() throws {
         var node = try burst()
-        try node.wait(SlowCalls.threshold)
+        try node.wait(.milliseconds(250))
+        try node.handle(.slowCalls(node.started.map(\.grant.run)))
         node.confirmsEnds = false
         let ended = node.started.prefix(6)
         for order in ended { try node.end(order) }
+        try node.handle(.slowCalls(node.started.map(\.grant.run)))
         try node.wait(.seconds(1))
         #expect(node.started.count == 12)
         try node.handle(.timers(.recorded(TimerNode.uid, runs: ended.map(\.grant.run))))

@@ -30,7 +30,7 @@ struct TimerNode {
     var confirmsEnds = true
     let session: SessionID
     private var machine: DispatchMachine
-    private var alarms: Set<MonotonicInstant> = []
+    private var alarm: MonotonicInstant?
     private let definition: JobDefinition
     let revision: Revision
     private let skew: Duration
@@ -128,8 +128,8 @@ struct TimerNode {
 
     mutating func wait(_ time: Duration) throws {
         let end = elapsed + time
-        while let next = alarms.min(), next <= MonotonicInstant(sinceBoot: end) {
-            alarms.remove(next)
+        while let next = alarm, next <= MonotonicInstant(sinceBoot: end) {
+            alarm = nil
             elapsed = max(elapsed, MonotonicInstant(sinceBoot: .zero).duration(to: next))
             try handle(.timers(.deadlineReached))
         }
@@ -170,7 +170,7 @@ struct TimerNode {
 
     private mutating func perform(_ action: TimerAction) throws -> [TimerEvent] {
         switch action {
-        case .wake(let time): alarms.insert(time)
+        case .wake(let time): alarm = time
         case .kill(let order): killed.append(order.run)
         case .close(_, let end): return try finish(end)
         case .readSummary:

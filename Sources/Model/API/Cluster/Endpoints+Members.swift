@@ -113,7 +113,7 @@ package struct NodeStatusView: PayloadStruct {
         .always("revision", \.revision, "The revision of the node's copy of the job list."),
         .always("jobs", \.jobs, "The number of jobs in the node's scheduler.", as: 120),
         .always("open_runs", \.openRuns, "The number of runs in progress on the node."),
-        .always("slots", \.slots, "The maximum number of concurrent runs.", as: 64),
+        .always("slots", \.slots, "The number of slots for concurrent runs.", as: 64),
         .draining(\.isDraining),
         .always(
             "unreported",

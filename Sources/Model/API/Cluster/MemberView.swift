@@ -89,7 +89,7 @@ package struct MemberView: PayloadStruct {
 
         package static let table = FieldTable<Self>([
             .always("running", \.running, "The number of runs that take a slot."),
-            .always("slots", \.slots, "The maximum number of concurrent runs.", as: 64),
+            .always("slots", \.slots, "The number of slots for concurrent runs.", as: 64),
         ])
     }
 
