@@ -43,6 +43,12 @@ def sleep_before(due: float, margin: float = 0.3) -> None:
     time.sleep(left)
 
 
+def set_timers(cluster: Cluster, count: int, due: int) -> None:
+    items = [{"key": f"{due}-{number}", "at": stamp(due), "payload": {"order": number}} for number in range(count)]
+    for first in range(0, count, 1000):
+        cluster.ask("POST", "jobs/call/timers:batch", {"items": items[first : first + 1000]})
+
+
 class Meter:
     """The processor time of groups of processes and of the cluster's PostgreSQL, from now on."""
 
@@ -118,9 +124,7 @@ class Bursts:
         start = time.time()
         due = int(start + self.lead + 1.5 * self.seconds_to_add_one * self.count) + 1
         if self.kind == "timer":
-            items = [{"key": f"{due}-{number}", "at": stamp(due), "payload": {"order": number}} for number in range(self.count)]
-            for first in range(0, self.count, 1000):
-                self.cluster.ask("POST", "jobs/call/timers:batch", {"items": items[first : first + 1000]})
+            set_timers(self.cluster, self.count, due)
         else:
             self.cluster.add({f"{self.kind}-{due}-{number}": self.job(number, due) for number in range(self.count)})
         self.seconds_to_add_one = (time.time() - start) / self.count

@@ -6,6 +6,7 @@ ROTA_OTHER_BUILD=FOLDER adds those programs as a contender. ROTA_PROFILES=FOLDER
 import argparse
 import os
 import resource
+import signal
 import subprocess
 import time
 from collections.abc import Callable
@@ -17,14 +18,18 @@ from threading import Thread
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+import requests
 import run_cost
 from cluster import PROGRAMS, ROOT, Cluster, eventually, is_listening
 from run_cost import CALL, NODES, TARGET, Bursts, Figures, Meter, Stamps, processes, sleep_before
+from shop import counts
 from timers_figures import (
-    PORT, TOOLS, await_arrival, await_seldom, create_bare_table, database, load, quartz_burst, read_line, running, sql, stamp, take_calls,
+    PORT, RECEIVER, TOOLS, await_arrival, await_seldom, create_bare_table, database, load, quartz_burst, read_line, running, sql, stamp,
+    take_calls,
 )
 
-SIZES = {"timers": 20_000, "http": 5_000, "sets": 4_000, "shell": 5_000, "floor": 20_000, "instructions": 1_000, "delay": 10}
+SIZES = {"timers": 20_000, "http": 5_000, "sets": 4_000, "shell": 5_000, "floor": 20_000, "instructions": 1_000, "delay": 10, "crash": 4_000}
+ONLY_IF_NAMED = ["delay", "crash"]
 PIECES = ["commits", "call", "socket", "journal"]
 RIVAL_PYTHON = [str(ROOT / "testnet/python"), "rival-pgqueuer"]
 PGQUEUER = [*RIVAL_PYTHON, str(ROOT / "Benchmarks/timers/queue_rival.py")]
@@ -136,6 +141,24 @@ def lone_starts(cluster: Cluster, count: int, lead: float) -> Figures:
     return {"ms": median(delays), "ms at most": max(delays)}
 
 
+def crash(programs: Path, count: int, lead: float) -> Figures:
+    """Kills all nodes and runners in a burst, and counts for each node the claimed runs that have no end in the store."""
+    with Cluster("postgres", len(NODES), programs=programs) as cluster:
+        cluster.add({"call": {"timers": {}, "http": CALL}})
+        pids: list[int] = sum(processes(cluster).values(), [])
+        run_cost.set_timers(cluster, count, int(time.time() + lead))
+        await_arrival(count // 4)
+        for pid in pids:
+            os.kill(pid, signal.SIGKILL)
+        eventually(lambda: not any(Path(f"/proc/{pid}/exe").exists() for pid in pids))
+        left = counts(cluster, "call")
+    calls = int(requests.get(RECEIVER + "seen").text.split()[0])
+    take_calls(calls)
+    assert left["waiting"] > 0, "the burst ended before the crash. Raise --runs"
+    recorded = count - left["waiting"] - left["running"]
+    return {"runs": left["running"] / len(NODES), "of them had made their call": (calls - recorded) / len(NODES)}
+
+
 def run_piece(cluster: Cluster, piece: str, batches: int, size: int, *wrapper: str) -> Figures:
     """Returns the cost of the whole program."""
     if piece == "commits":
@@ -175,6 +198,8 @@ def rota_turn(row: str, build: str, cluster: Cluster, count: int, options: argpa
         return partial(rota_sets, cluster, count)
     if row == "delay":
         return partial(lone_starts, cluster, count, options.lead)
+    if row == "crash":
+        return partial(crash, cluster.programs, count, options.lead)
     if row != "instructions":
         return Bursts(cluster, row if row in ("http", "shell") else "timer", count, options.lead).timed
     if options.counted == "worker":
@@ -256,7 +281,7 @@ def positive(word: str) -> int:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"some of {', '.join(SIZES)} (all but delay)")
+    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"some of {', '.join(SIZES)} (all but the last two)")
     parser.add_argument("--rounds", type=positive, default=5, help="turns of each contender (5)")
     parser.add_argument("--runs", type=positive, help="runs in a turn, instead of each row's own number; delay always has ten")
     parser.add_argument("--quartz-runs", type=positive, default=2_000, help="the most runs in a turn of Quartz (2000)")
@@ -276,7 +301,7 @@ def main() -> None:
     with running(TOOLS / "load", "receive", PORT):
         eventually(lambda: is_listening(PORT))
         try:
-            for row in options.rows or [row for row in SIZES if row != "delay"]:
+            for row in options.rows or [row for row in SIZES if row not in ONLY_IF_NAMED]:
                 rows[row] = measure(row, builds, options, rows)
             progress("no call was lost or doubled")
         finally:

@@ -3,7 +3,7 @@
 import socket
 
 from cluster import Cluster, eventually
-from troubles import scrape
+from watched import scrape
 
 
 def test_slow_calls_of_jobs_and_timers_need_no_slots() -> None:
