@@ -182,15 +182,15 @@ def test_a_job_is_not_held_up_by_another_branch_of_its_chain(cluster: Cluster) -
 
 
 def test_a_backfill_is_not_blamed_for_earlier_skips(cluster: Cluster) -> None:
-    cluster.add({"load": {"schedule": "* * * * * *", "shell": "sleep 600"}, "index": {"after": "load", "shell": "true"}})
-    skip = eventually(lambda: times(cluster, "load", "skipped"))[0]
-    cluster.add({"load": {"schedule": "0 0 29 2 *", "shell": "sleep 600"}})
-    cluster.rota("run", "kill", times(cluster, "load", "running")[0]["run"], "--yes")
-    cluster.rota("job", "backfill", "load", "--from", "2020-02-01", "--to", "2020-03-02", "--yes")
-    eventually(lambda: any(run["instant"].startswith("2020") for run in cluster.all("runs", job="load")))
+    cluster.add({"crawl": {"schedule": "* * * * * *", "shell": "sleep 600"}, "index": {"after": "crawl", "shell": "true"}})
+    skip = eventually(lambda: times(cluster, "crawl", "skipped"))[0]
+    cluster.add({"crawl": {"schedule": "0 0 29 2 *", "shell": "sleep 600"}})
+    cluster.rota("run", "kill", times(cluster, "crawl", "running")[0]["run"], "--yes")
+    cluster.rota("job", "backfill", "crawl", "--from", "2020-02-01", "--to", "2020-03-02", "--yes")
+    eventually(lambda: any(run["instant"].startswith("2020") for run in cluster.all("runs", job="crawl")))
     for answer in cluster.ask("GET", "jobs/index/why", at=skip["at"]), cluster.ask("GET", "jobs/index/history", to=skip["at"], limit=1):
-        assert "load, which is" not in json.dumps(answer)
-        assert "load skipped it because earlier work or a cooldown had not ended" in json.dumps(answer)
+        assert "crawl, which is" not in json.dumps(answer)
+        assert "crawl skipped it because earlier work or a cooldown had not ended" in json.dumps(answer)
 
 
 def test_a_step_says_how_long_it_waited_for_its_turn(cluster: Cluster) -> None:
