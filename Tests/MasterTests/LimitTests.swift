@@ -3,6 +3,7 @@ import Documents
 import Foundation
 import HTTPClient
 import MemberAPI
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -153,6 +154,10 @@ extension ClusterYard {
         let yard = try await ClusterYard()
         try await yard.apply(["a", "b", "c"].map { job($0, letters(710_000)) })
         #expect(try await yard.pages("/v1/jobs?limit=1000", "name") == [["a", "b"], ["c"]])
+        // A master that needs over ten seconds for its index asks the caller to try again.
+        try await requireEventually {
+            try await yard.send("GET", "/v1/jobs?sort=-name&limit=1&fields=name").status == 200
+        }
         #expect(try await yard.pages("/v1/jobs?sort=-name", "name") == [["c", "b"], ["a"]])
         try await yard.end()
     }
