@@ -43,7 +43,9 @@ import Vocabulary
     private func runs(
         _ states: [RunState],
         at second: Int64,
-        areShards: Bool = false
+        areShards: Bool = false,
+        cause: Cause = .schedule,
+        delay: Int64 = 0
     ) -> [RunRecord] {
         zip(1..., states).map { number, state in
             let shard = areShards ? Shard(index: number, of: states.count) : .whole
@@ -57,13 +59,13 @@ import Vocabulary
                 id: RunID("\(second)-\(number)"),
                 key: key,
                 name: name,
-                cause: areShards ? .shard(on: nil) : .schedule,
+                cause: areShards ? .shard(on: nil) : cause,
                 fence: FencingToken(Int64(number)),
                 revision: .zero,
                 node: NodeName("n1"),
                 session: SessionID(1),
                 state: state,
-                claimedAt: at(second)
+                claimedAt: at(second + delay)
             )
         }
     }
@@ -126,6 +128,34 @@ import Vocabulary
         facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: .misfire)]
         facts.chainTimes = [at(10)]
         #expect(entries(facts).map(line) == ["10 waiting 1", "9 skipped 2"])
+    }
+
+    @Test(arguments: Set(SkipReason.allCases).subtracting([.paused, .after]))
+    func `says why the first job skipped a time, to those who may read it`(reason: SkipReason) {
+        var facts = facts()
+        facts.common.chainRoot = ("first", false)
+        facts.common.job.spec.flow.after = ["first": .succeeded]
+        facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: reason)]
+        let withCause = WhyReport(facts.facts(at: at(9))).causes
+        facts.common.mayReadFirstJob = false
+        #expect(withCause.count == 2)
+        #expect(WhyReport(facts.facts(at: at(9))).causes == Array(withCause.prefix(1)))
+    }
+
+    @Test func `folds the steps that waited for their turn, however long`() {
+        var facts = facts()
+        facts.common.chainRoot = ("first", false)
+        facts.common.job.spec.flow.after = ["first": .succeeded]
+        for (second, minutes) in [(Int64(4), Int64(0)), (5, 17), (6, 23)] {
+            facts.runs[at(second)] = runs(
+                [.succeeded],
+                at: second,
+                cause: .after,
+                delay: minutes * 60
+            )
+        }
+        #expect(entries(facts).map(\.continues) == [false, true, false])
+        #expect(entries(facts).first?.reasonText?.contains("23m") == true)
     }
 
     @Test func `waits for an upstream job that no node has claimed`() {

@@ -945,6 +945,7 @@ export default {
   'next-due': '{at}',
   'first-job-overlapped': '之前的工作或冷却期尚未结束，因此 {first} 跳过了这一次',
   'first-job-missed': '没有节点及时启动 {first}',
+  'first-job-over-quota': '租户的配额一直已满，因此 {first} 跳过了这一次',
   'step-started-after': '任务链的这一步在计划时间之后 {delay:length} 才启动',
   'first-job-paused': '首个任务 {first} 当时已暂停',
   'chain-not-begun': '没有 {first} 在此计划时间的启动记录',

@@ -28,10 +28,11 @@ struct TimeSummary {
         var causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
         if let obstacle = report.chainObstacle { causes.append(obstacle) }
         // A downstream job is never late, since it has to wait for others, but the wait may matter.
+        var wait: Reason?
         if facts.runs.first?.cause == .after, let delay = report.lateness, delay >= .seconds(60) {
-            causes.append(Reasons.why.stepStartedAfter(.seconds(delay.milliseconds / 60_000 * 60)))
+            wait = Reasons.why.stepStartedAfter(.seconds(delay.milliseconds / 60_000 * 60))
         }
-        let reasons = (ending.map { [$0] } ?? []) + causes
+        let reasons = ([ending] + causes + [wait]).compactMap(\.self)
         (entry.at, entry.count, entry.outcome) = (facts.at, 1, OpenEnum(outcome))
         entry.reason = reasons.first.map { reasons.dropFirst().reduce($0) { $0.adding(note: $1) } }
         entry.reasonText = entry.reason?.text
@@ -41,7 +42,8 @@ struct TimeSummary {
         entry.run = deciding?.id
         // The sentences about skips name times and runs, which differ although the cause does not.
         let isByCode = facts.skip.map { $0.reason != .after } ?? false
-        cause = [outcome.word, report.verdict.word, ending?.text ?? ""]
+        // The length of a wait differs every time, so only whether there was one is compared.
+        cause = [outcome.word, report.verdict.word, ending?.text, wait?.code].compactMap(\.self)
         cause += causes.map { isByCode ? $0.code : $0.text } + facts.runs.map(\.cause.word)
     }
 

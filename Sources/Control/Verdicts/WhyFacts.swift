@@ -100,6 +100,8 @@ package struct WhyFacts: Sendable {
     package var chainRoot: (name: String, isExpected: Bool)?
     /// For a downstream job, why its chain's first job skipped this time.
     package var chainSkip: SkipReason?
+    /// Whether the caller may learn that reason; an app's token may read only the app's own jobs.
+    package var mayReadFirstJob = true
     /// The job's progress in its chain for this scheduled time.
     package var step: FlowStep?
     /// The reason why the open run's Pod is waiting.

@@ -101,6 +101,10 @@ package final class WhyReasons: Catalogue {
         "first-job-missed",
         "no node started {first} in time"
     )
+    package let firstJobOverQuota = Sentence<String>(
+        "first-job-over-quota",
+        "{first} skipped it because the tenant's quota stayed full"
+    )
     package let stepStartedAfter = Sentence<Duration>(
         "step-started-after",
         "this step of the chain started {delay} after the scheduled time"

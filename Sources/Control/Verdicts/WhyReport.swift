@@ -266,10 +266,8 @@ package struct WhyReport: Equatable, Sendable {
             let sentence =
                 facts.effective.isPaused ? Reasons.why.firstJobPaused : Reasons.why.chainNotBegun
             add(.notRun, sentence(first.name))
-            switch facts.chainSkip {
-            case .overlap: add(.notRun, Reasons.why.firstJobOverlapped(first.name))
-            case .misfire, .window, .limit: add(.notRun, Reasons.why.firstJobMissed(first.name))
-            case .paused, .quota, .after, .superseded, .store, .history, nil: break
+            if facts.mayReadFirstJob, let cause = facts.chainSkip?.cause(ofFirstJob: first.name) {
+                add(.notRun, cause)
             }
             let command = "rota why \(first.name) --at \(facts.at)"
             remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
@@ -479,5 +477,19 @@ extension VerdictView.Line {
             default: topic.text.replacing("-", with: " ")
             }
         return label + String(repeating: " ", count: 10 - label.count) + reason.text
+    }
+}
+
+extension SkipReason {
+    /// Why the first job of a chain skipped a time, as the jobs that follow it report it.
+    fileprivate func cause(ofFirstJob name: String) -> Reason? {
+        switch self {
+        case .overlap, .superseded: Reasons.why.firstJobOverlapped(name)
+        case .misfire, .window, .limit, .store: Reasons.why.firstJobMissed(name)
+        case .quota: Reasons.why.firstJobOverQuota(name)
+        case .history: Reasons.skips.storeRestored()
+        // A pause has its own sentence, and a first job waits for no other.
+        case .paused, .after: nil
+        }
     }
 }

@@ -41,6 +41,7 @@ struct HistoryRoutes: RouteGroup {
         facts.skips = try await skips(of: record.uid, through: start.time, limit: limit, &facts)
         if job.spec.isFollower {
             let root = first.record.uid
+            facts.common.mayReadFirstJob = why.mayRead(first.record, as: caller(request))
             facts.chainSkips = try await skips(of: root, through: start.time, limit: limit, &facts)
         }
         try await addSteps(of: record.uid, through: start.time, limit: limit, to: &facts)
@@ -189,11 +190,7 @@ struct HistoryRoutes: RouteGroup {
         if older.count > limit, let last = older.last {
             facts.markUnread(before: min(last.through, last.from + .milliseconds(1)))
         }
-        // Without an upper bound, the store stops at the first rows instead of searching on.
-        let newer = try await master.withStore {
-            try await $0.skips(of: job, from: end, through: .endOfTime, limit: 10)
-        }
-        return newer.filter { $0.through > end && $0.covers(end) } + older
+        return try await why.skips(of: job, covering: end).filter { $0.through > end } + older
     }
 
     private func addSteps(

@@ -66,7 +66,10 @@ struct WhyRoutes: RouteGroup {
         if job.spec.isFollower {
             let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
             facts.chainRoot = (first.record.key.name, isExpected)
-            facts.chainSkip = try await skip(of: root, at: facts.at)?.reason
+            facts.mayReadFirstJob = mayRead(first.record, as: caller(request))
+            if facts.runs.isEmpty {
+                facts.chainSkip = try await skip(of: root, at: facts.at)?.reason
+            }
         }
         try await addWaits(of: record, to: &facts)
         try await addQuotas(request.call, to: &facts)
@@ -284,10 +287,20 @@ struct WhyRoutes: RouteGroup {
     }
 
     private func skip(of job: UID, at time: Instant) async throws(Problem) -> SkipRange? {
+        try await skips(of: job, covering: time).first
+    }
+
+    /// The skipped ranges that contain `time`, the one that ends soonest first.
+    func skips(of job: UID, covering time: Instant) async throws(Problem) -> [SkipRange] {
+        // With an upper bound, the store would search all later skips for ten that match.
         let skips = try await master.withStore {
-            try await $0.skips(of: job, from: time, through: time, limit: 10)
+            try await $0.skips(of: job, from: time, through: .endOfTime, limit: 10)
         }
-        return skips.first { $0.covers(time) }
+        return skips.filter { $0.covers(time) }
+    }
+
+    func mayRead(_ job: ObjectRecord, as caller: Caller) -> Bool {
+        TokenScope.app(caller.app, mayAccess: job.key.name)
     }
 
     private func runs(
