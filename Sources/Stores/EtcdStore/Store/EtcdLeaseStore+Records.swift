@@ -108,7 +108,8 @@ extension EtcdLeaseStore {
         at revision: Int64
     ) async throws(StoreError) -> [RunID] {
         var latest: [(time: Instant, id: RunID)] = []
-        try await pages(under: keys.closed(of: job), at: revision, size: limit + 50) { entries in
+        let index = keys.closed(of: job)
+        try await pages(under: index, at: revision, size: limit + 50, growingTo: 4_000) { entries in
             for (id, summary) in try entries.map(closedRun)
             where summary.scheduledTime <= filter.through ?? .endOfTime {
                 latest.append((summary.scheduledTime, id))
