@@ -35,7 +35,7 @@ extension PostgresLeaseStore {
         """
 
     /// Keeps `slice` for the job's next changes, unless `order` has named existing timers.
-    func remember(_ slice: Slice, for order: TimerOrder, requestedAt: ContinuousClock.Instant) {
+    func keepAsBasis(_ slice: Slice, for order: TimerOrder, requestedAt: ContinuousClock.Instant) {
         guard case .change = order.action else { return }
         if newTimerBases.count >= NewTimerBasis.jobLimit { newTimerBases = [:] }
         newTimerBases[order.job] =

@@ -113,7 +113,7 @@ extension PostgresLeaseStore {
         var slice = Slice(settings: settings)
         let requestedAt = ContinuousClock.now
         let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
-        remember(slice, for: order, requestedAt: requestedAt)
+        keepAsBasis(slice, for: order, requestedAt: requestedAt)
         let job = slice.model.jobs[order.job]?.cursor
         limitedTimers[order.job] =
             limited.isEmpty && job?.isInPool != true ? nil : job?.name.tenant

@@ -9,8 +9,9 @@ package import Vocabulary
 /// A store on a PostgreSQL server, for any number of hosts.
 ///
 /// Every call that changes anything reads the slice of the store that it needs, lets ``StoreModel``
-/// decide, and writes the difference in one transaction: two round trips. READ COMMITTED is enough,
-/// because the data behind a decision is still unchanged when it is written:
+/// decide, and writes the difference in one transaction: two round trips, or one if the slice is
+/// cached. READ COMMITTED is enough, because the data behind a decision is still unchanged when it
+/// is written:
 /// - A job's `cursor` row guards its runs, triggers and skips, and any change to them increments
 ///   the row's `turn`. A claim or finish writes only if `turn` is unchanged, and otherwise decides
 ///   again under locks. All other calls lock from the start. Rows are locked in uid order.
