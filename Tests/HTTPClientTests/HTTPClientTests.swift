@@ -77,6 +77,30 @@ import Testing
         #expect(try connections(to: server.port).count == 12)
     }
 
+    @Test func `keeps few idle connections, however many calls are waiting`() async throws {
+        let arrivals = Atomic(0)
+        let (allArrived, done) = (Gate(), Gate())
+        let slow = try serve { _ in
+            if arrivals.add(1, ordering: .relaxed).newValue == 60 { allArrived.open() }
+            await done.opened()
+            return .text("x")
+        }
+        let quick = try serve { _ in .text("x") }
+        defer { for server in [slow, quick] { server.stop() } }
+        let call = HTTPCall(url: slow.url)
+        try await withThrowingDiscardingTaskGroup { group in
+            defer { done.open() }
+            for _ in 0..<60 { group.addTask { [client] in _ = try await client.send(call) } }
+            await allArrived.opened()
+            // curl takes each of these names for another host on loopback.
+            for number in 0..<170 {
+                let url = "http://host\(number).localhost:\(quick.port)/"
+                _ = try await client.send(HTTPCall(url: url, proxy: .none))
+            }
+            #expect(try (100...129).contains(connections(to: quick.port).count))
+        }
+    }
+
     /// The inodes of this process's own sockets that are connected to `port`.
     ///
     /// The kernel's table would also list connections to an earlier server that had the same port.

@@ -25,8 +25,10 @@ final class TransferLoop: Sendable {
         var isWaiting = false
     }
 
-    /// The most connections that outlast a burst, so that processes still get file descriptors.
-    private static let keptConnectionLimit = 128
+    /// The most connections beyond those in use, so that processes still get file descriptors.
+    ///
+    /// curl closes a surplus connection only when a transfer ends, so a burst may leave more open.
+    private static let idleConnectionLimit = 128
 
     /// Set up once per process, before the first handle.
     private static let isCurlReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
@@ -106,8 +108,9 @@ final class TransferLoop: Sendable {
                 }
             }
             // curl's default, four for each current transfer, closes connections between batches.
-            mostRunning = min(max(mostRunning, running.count), Self.keptConnectionLimit)
-            multi.keepConnections(upTo: max(mostRunning, 4 * running.count))
+            mostRunning = max(mostRunning, running.count)
+            let idle = min(3 * mostRunning, Self.idleConnectionLimit)
+            multi.keepConnections(upTo: running.count + idle)
             multi.perform()
             while let (key, code) = multi.nextResult() {
                 guard let transfer = running.removeValue(forKey: key) else { continue }
