@@ -13,22 +13,22 @@ package struct PathPattern: Sendable {
     private let lastSegment: Substring?
 
     package init(_ text: String) {
-        lastSegment = text.split(separator: "/").last
-        (segments, verb) = Self.split(text)
+        let all = text.split(separator: "/")
+        lastSegment = all.last
+        (segments, verb) = Self.splittingVerb(from: all)
     }
 
     /// The captured segments, percent-decoded, or `nil` if `path` does not match.
     ///
     /// `path` must still be percent-encoded, so that an encoded slash stays inside its segment.
     package func match(_ path: Self) -> [String: String]? {
+        guard path.segments.count == segments.count else { return nil }
         var (theirs, theirVerb) = (path.segments, path.verb)
-        if segments.last == Self.freeText, verb.isEmpty, let last = path.lastSegment,
-            theirs.count == segments.count
-        {
+        if segments.last == Self.freeText, verb.isEmpty, let last = path.lastSegment {
             theirs[theirs.count - 1] = last
             theirVerb = ""
         }
-        guard theirs.count == segments.count, theirVerb == verb else { return nil }
+        guard theirVerb == verb else { return nil }
         var captures: [String: String] = [:]
         for (pattern, text) in zip(segments, theirs) {
             if pattern.hasPrefix("{") {
@@ -47,9 +47,11 @@ package struct PathPattern: Sendable {
         return captures
     }
 
-    /// Splits `path` into segments and the verb after the last segment's final colon.
-    private static func split(_ path: String) -> (segments: [Substring], verb: Substring) {
-        var segments = path.split(separator: "/", omittingEmptySubsequences: true)
+    /// Separates the verb, which follows the final colon of the last segment.
+    private static func splittingVerb(
+        from all: [Substring]
+    ) -> (segments: [Substring], verb: Substring) {
+        var segments = all
         guard let last = segments.last, let colon = last.lastIndex(of: ":") else {
             return (segments, "")
         }

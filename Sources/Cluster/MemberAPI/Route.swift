@@ -105,7 +105,7 @@ extension Route {
 
     /// Rejects an `If-Match` version if the route addresses no single object (RFC 9110, 13.1.1).
     private func checkConditions(of request: HTTPRequest) throws(Problem) {
-        guard !pattern.contains("{name}"), let text = request.header("if-match"), text != "*" else {
+        guard let text = request.header("if-match"), text != "*", !pattern.contains("{name}") else {
             return
         }
         throw Problems.requests.ifMatchNotHere(method, pattern)

@@ -86,8 +86,9 @@ package struct Router: Sendable {
         let method = request.method == "HEAD" ? "GET" : request.method
         var others: Set<String> = []
         let path = PathPattern(request.path)
-        for (route, pattern) in zip(routes, patterns) {
-            guard let captures = pattern.match(path) else { continue }
+        for index in patterns.indices {
+            guard let captures = patterns[index].match(path) else { continue }
+            let route = routes[index]
             guard route.method == method else {
                 others.insert(route.method)
                 continue
