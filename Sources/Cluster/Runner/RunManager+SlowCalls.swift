@@ -6,9 +6,11 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// How long a call keeps its slot; well above what a quick call takes on a busy node.
-    private static let slowCallThreshold = Duration.milliseconds(250)
     private static let slowCallInterval = Duration.milliseconds(50)
+    /// How many intervals a call keeps its slot; well above what a quick call takes on a busy node.
+    ///
+    /// Checks are counted instead of time, so that a stall of this runner counts only once.
+    private static let intervalsWithSlot = 5
 
     /// The open calls that have been reported as slow.
     var slowCalls: [RunID] { runs.filter { $1.isSlowCall }.map(\.key) }
@@ -18,13 +20,14 @@ extension RunManager {
         schedule(after: Self.slowCallInterval) { $0.checkSlowCalls() }
     }
 
-    private func checkSlowCalls() {
+    func checkSlowCalls() {
         isSlowCallCheckArmed = false
-        let now = SystemClock.monotonic
         var found: [RunID] = []
         for (run, entry) in runs where !entry.isSlowCall {
             guard case .http = entry.order.spec.task else { continue }
-            entry.isSlowCall = entry.beganAt + Self.slowCallThreshold <= now
+            // A paused call waits for the log store, not for its server.
+            if !entry.isPaused { entry.slowCallChecks += 1 }
+            entry.isSlowCall = entry.slowCallChecks > Self.intervalsWithSlot
             if entry.isSlowCall { found.append(run) } else { scheduleSlowCallCheck() }
         }
         if !found.isEmpty { reportSlowCalls(found) }

@@ -28,6 +28,8 @@ package actor RunManager: EventLoopActor {
         var isOverdue = false
         /// Whether it is an HTTP call that has been reported as slow.
         var isSlowCall = false
+        /// How many checks for slow calls have found it waiting for its server.
+        var slowCallChecks = 0
         /// The lease of a run in a worker, which has no local task.
         var lease: WorkerLease?
         /// Whether its worker may have set results.
@@ -190,9 +192,13 @@ package actor RunManager: EventLoopActor {
     /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
     ///
     /// A journaled run is lost if the runner dies, whether it has started or not. Other tasks take
-    /// much longer to start, so each of them is journaled only when its turn has come.
+    /// much longer to start, as do calls with a large payload, so each of them is journaled only
+    /// when its turn has come.
     private func journalNextCalls() -> Int {
-        let calls = waiting.lazy.prefix { if case .http = $0.spec.task { true } else { false } }
+        let calls = waiting.lazy.prefix { order in
+            guard case .http = order.spec.task else { return false }
+            return order.inputBytes <= TimerData.byteLimit
+        }
         // After an error each run tries again alone, and is given back if that fails too.
         return ifSuccessful { try journal.recordPreparedIntents(of: calls.map(\.grant.run)) } ?? 0
     }

@@ -157,8 +157,7 @@ extension DispatchMachine {
         let running = timers.runs.keys.count {
             !workerRuns.contains($0) && !slowCalls.open.contains($0)
         }
-        let taken = running + slowCalls.unrecorded.count
-        let share = TimerUsage.share(of: slots) - taken - timers.queues.reserved
+        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
         var nodeCapacity = min(share, scheduler.spareSlots)
         let needs = jobs.map(scheduler.workerRequirement)
         // The jobs of an app share its workers' slots, and all other jobs share the node's.
@@ -166,7 +165,9 @@ extension DispatchMachine {
         var actions: [Action] = []
         for (job, need) in zip(jobs, needs) {
             defer { competitors[need?.app]? -= 1 }
-            let capacity = need.map(scheduler.spareSlots(for:)) ?? nodeCapacity
+            let capacity =
+                need.map(scheduler.spareSlots(for:))
+                ?? nodeCapacity - slowCalls.unrecordedCount(of: job)
             guard capacity > 0, !awaitsBatch(of: job, free: capacity, at: now) else { continue }
             guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)

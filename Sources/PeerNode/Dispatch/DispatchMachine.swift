@@ -525,9 +525,8 @@ package struct DispatchMachine: Sendable {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         workerRuns.remove(report.run)
-        slowCalls.end(report.run, isTimer: run.timer != nil)
+        slowCalls.end(report.run, ofTimersOf: timers.runs.removeValue(forKey: report.run))
         successors.remove(report.run)
-        timers.runs[report.run] = nil
         return EndedRun(
             session: run.session,
             report: report,

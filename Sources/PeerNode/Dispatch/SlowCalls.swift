@@ -11,8 +11,8 @@ struct SlowCalls: Sendable {
     private var overLimit: [RunID] = []
     /// The open calls without a slot.
     private(set) var open: Set<RunID> = []
-    /// Timers' calls that ended without a slot; they count against their share until recorded.
-    private(set) var unrecorded: Set<RunID> = []
+    /// The job of each timer's call that ended without a slot, until the store has recorded it.
+    private var unrecorded: [RunID: UID] = [:]
 
     init(limit: Int) { self.limit = limit }
 
@@ -21,11 +21,19 @@ struct SlowCalls: Sendable {
         if open.count < limit { open.insert(run) } else { overLimit.append(run) }
     }
 
-    mutating func end(_ run: RunID, isTimer: Bool) {
+    /// Forgets a run that has ended; `job` is its job if a timer started it.
+    mutating func end(_ run: RunID, ofTimersOf job: UID?) {
         guard open.remove(run) != nil else { return overLimit.removeAll { $0 == run } }
-        if isTimer { unrecorded.insert(run) }
+        unrecorded[run] = job
         if !overLimit.isEmpty { open.insert(overLimit.removeFirst()) }
     }
 
-    mutating func markRecorded(_ runs: [RunID]) { unrecorded.subtract(runs) }
+    mutating func markRecorded(_ runs: [RunID]) {
+        for run in runs { unrecorded[run] = nil }
+    }
+
+    /// How many fewer timers `job` may claim, because the store has yet to record that many ends.
+    ///
+    /// Each job answers only for its own, so one whose ends the store refuses stops no other.
+    func unrecordedCount(of job: UID) -> Int { unrecorded.values.count { $0 == job } }
 }

@@ -1,6 +1,7 @@
 import StoreFixtures
 import LockLease
 import Runner
+import RunnerFixtures
 import Scheduler
 import Testing
 import Vocabulary
@@ -111,6 +112,27 @@ import Vocabulary
         #expect(node.started.count == 12)
         try node.handle(.timers(.recorded(TimerNode.uid, runs: ended.map(\.grant.run))))
         #expect(node.started.count == 18)
+    }
+
+    @Test func `is not held up by the unrecorded ends of another job`() throws {
+        var node = try TimerNode(slowCallLimit: 20)
+        let orders = (0..<6).map { number in
+            var order = RunOrder.order(.http(HTTPTask(url: "http://localhost/")))
+            order.grant = Grant(
+                run: order.grant.run,
+                key: order.grant.key,
+                cause: .timer(TimerKey("\(number)")),
+                fence: order.grant.fence,
+                digest: order.grant.digest
+            )
+            return order
+        }
+        node.confirmsEnds = false
+        try node.handle(.adopted(orders))
+        try node.handle(.slowCalls(orders.map(\.grant.run)))
+        for order in orders { try node.end(order) }
+        try node.set(100, in: .zero)
+        #expect(node.started.count == 6)
     }
 
     @Test func `leaves other lanes to their nodes for a moment`() throws {

@@ -1,0 +1,33 @@
+import LockLease
+import Platform
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite struct `An HTTP call that waits for its server` {
+    @Test func `is not counted as slow for the time that its runner has stalled`() async throws {
+        let server = try SilentServer()
+        defer { server.stop() }
+        let world = try RunFixture()
+        let order = RunOrder.order(.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/")))
+        let afterStall: [RunID] = await withCheckedContinuation { continuation in
+            world.loop.call {
+                world.manager.assumeIsolated { manager in
+                    manager.start(order)
+                    manager.schedule { manager in
+                        let end = SystemClock.monotonic + .milliseconds(300)
+                        while SystemClock.monotonic < end {}
+                        manager.checkSlowCalls()
+                        continuation.resume(returning: manager.slowCalls)
+                    }
+                }
+            }
+        }
+        #expect(afterStall.isEmpty)
+        try await requireEventually { await world.manager.slowCalls == [order.grant.run] }
+        await world.manager.stopAll(grace: .zero)
+    }
+}
