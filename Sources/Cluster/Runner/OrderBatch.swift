@@ -30,7 +30,7 @@ package struct OrderBatch: Equatable, Sendable {
         guard !others.isEmpty, first.specText.utf8.count <= Self.byteLimit else { return nil }
         orders = Array(candidates.prefix(1 + others.count))
         shared = first.sharedValue
-        runs = orders.map(\.runValue)
+        runs = orders.map(\.row.array)
     }
 
     var value: Value {
@@ -46,7 +46,7 @@ package struct OrderBatch: Equatable, Sendable {
         guard let fields = RunOrder.SharedFields(shared) else { return nil }
         let secrets = DecryptedSecrets(in: value)
         orders = runs.compactMap { run in
-            var order = RunOrder(run, sharing: fields)
+            var order = RunOrder(FieldRow(run), sharing: fields)
             order?.secrets = secrets
             return order
         }
@@ -55,13 +55,8 @@ package struct OrderBatch: Equatable, Sendable {
 
     /// The journal entry of each order, which is complete without the others.
     var intents: [RunJournal.Intent] {
-        let sharedMembers = JSON.bytes(shared).dropFirst()
-        return zip(orders, runs).map { order, run in
-            var encoded = JSON.bytes(run)
-            // This joins the two JSON objects into one.
-            encoded[encoded.count - 1] = UInt8(ascii: ",")
-            encoded += sharedMembers
-            return RunJournal.Intent(order, encodedAs: encoded)
+        zip(orders, RunOrder.encodings(of: runs, sharing: shared)).map {
+            RunJournal.Intent($0, encodedAs: $1)
         }
     }
 }

@@ -6,13 +6,13 @@ internal import Vocabulary
 package final class ReportedRun: Sendable {
     package let order: RunOrder
     package let report: RunReport
-    /// The report's encoding, for both the journal and the node.
+    /// The report's encoding, for both the journal and a node that speaks protocol version 5.
     let line: [UInt8]
 
     init(_ report: RunReport, of order: RunOrder) {
         self.order = order
         self.report = report
-        line = RunnerEvent.report(report).line
+        line = RunnerEvent.compactLine(of: report)
     }
 
     /// Whether the job would run this again if the node were declared lost now.

@@ -9,9 +9,16 @@ internal import Vocabulary
 
 extension RunOrder {
     private enum Key: String {
-        case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session, first
-        case pod, successor, local, zone
-        case waitStart = "wait_start"
+        case digest, tenant, name, body, node, session
+        /// The order's ``RunOrder/row`` as an array, unless its fields stand beside the others.
+        case row
+    }
+
+    enum Column: Int, RunKeyColumn {
+        case run, job, instant, shard, shards, attempt, cause, detail, fence, inputs, first
+        case waitStart, pod, successor, local, zone
+
+        static let names = allCases.map { $0 == .waitStart ? "wait_start" : "\($0)" }
     }
 
     /// The decoded fields that the orders of one batch have in common.
@@ -29,7 +36,7 @@ extension RunOrder {
             guard let digest = Digest(members.text(.digest)),
                 let tenant = members[.tenant]?.string, let name = members[.name]?.string,
                 let body = members[.body]?.string,
-                let decoded = SpecTexts.shared.decode(body, digest),
+                let decoded = SpecCache.shared.decode(body, digest),
                 let node = members[.node]?.string, let session = members[.session]?.integer
             else { return nil }
             self.digest = digest
@@ -40,11 +47,18 @@ extension RunOrder {
         }
     }
 
-    var value: Value { runValue.with(sharedValue.object ?? [:]) }
+    /// The encoding that every release can read.
+    var value: Value { row.object.with(sharedValue.object ?? [:]) }
+
+    /// Returns the JSON of each order whose ``row`` is in `rows`, encoding `shared` only once.
+    static func encodings(of rows: [Value], sharing shared: Value) -> [[UInt8]] {
+        let opening = Array(JSON.bytes(shared).dropLast()) + #","\#(Key.row.rawValue)":"#.utf8
+        return rows.map { opening + JSON.bytes($0) + "}".utf8 }
+    }
 
     var specText: String {
         body.bytes.map { String(decoding: $0, as: UTF8.self) }
-            ?? SpecTexts.shared.text(of: spec, grant.digest)
+            ?? SpecCache.shared.text(of: spec, grant.digest)
     }
 
     /// The encoding of ``SharedFields``.
@@ -58,8 +72,8 @@ extension RunOrder {
     }
 
     /// The fields that differ from run to run.
-    var runValue: Value {
-        var members: KeyedMapping<Key> = grant.key.members()
+    var row: FieldRow<Column> {
+        var members: FieldRow<Column> = grant.key.row()
         members[.run] = .string(grant.run.text)
         members[.cause] = .string(grant.cause.word)
         members[.detail] = .string(grant.cause.detail)
@@ -73,19 +87,18 @@ extension RunOrder {
         if successorAt != .epoch { members[.successor] = .integer(successorAt.unixMilliseconds) }
         members[.local] = localTime.map { .string($0.rfc3339) }
         members[.zone] = localTime.map { .string($0.zone) }
-        return members.value
+        return members
     }
 
     /// Decodes an order; `nil` if it is not one that this release can execute.
     init?(_ value: Value) {
         guard let shared = SharedFields(value) else { return nil }
-        self.init(value, sharing: shared)
+        self.init(FieldRow(KeyedMapping<Key>(value)[.row] ?? value), sharing: shared)
     }
 
-    /// Decodes an order from its ``runValue``.
-    init?(_ value: Value, sharing shared: SharedFields) {
-        let members = KeyedMapping<Key>(value)
-        guard let run = members[.run]?.string, let key = RunKey(value),
+    /// Decodes an order from its ``row``.
+    init?(_ members: FieldRow<Column>, sharing shared: SharedFields) {
+        guard let run = members[.run]?.string, let key = RunKey(members),
             let cause = Cause(word: members.text(.cause), detail: members.text(.detail)),
             let fence = members[.fence]?.integer
         else { return nil }
@@ -115,14 +128,20 @@ extension RunOrder {
 }
 
 extension RunReport {
-    private enum Key: String {
-        case run, fence, state, exit, results, dropped, reason, coded, doubt, retry, silent
-        case retryAfter = "retry_after"
-        case noPod = "no_pod"
+    enum Column: Int, RunKeyColumn {
+        case run, job, instant, shard, shards, attempt, fence, state, exit, reason, coded, doubt
+        case results, dropped, retry, retryAfter, silent, noPod
+
+        static let names = allCases.map {
+            $0 == .retryAfter ? "retry_after" : $0 == .noPod ? "no_pod" : "\($0)"
+        }
     }
 
-    var value: Value {
-        var members: KeyedMapping<Key> = key.members()
+    /// The encoding that every release can read.
+    var value: Value { row.object }
+
+    var row: FieldRow<Column> {
+        var members: FieldRow<Column> = key.row()
         members[.run] = .string(run.text)
         members[.fence] = .integer(fence.rawValue)
         members[.state] = .string(state.rawValue)
@@ -142,12 +161,13 @@ extension RunReport {
         case .notBefore(let delay): members[.retryAfter] = .integer(delay.milliseconds)
         case nil: break
         }
-        return members.value
+        return members
     }
 
+    /// Decodes either encoding of ``row``.
     init?(_ value: Value) {
-        let members = KeyedMapping<Key>(value)
-        guard let run = members[.run]?.string, let key = RunKey(value),
+        let members = FieldRow<Column>(value)
+        guard let run = members[.run]?.string, let key = RunKey(members),
             let fence = members[.fence]?.integer,
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
         else { return nil }
@@ -177,25 +197,28 @@ extension RunReport {
     }
 }
 
+/// The columns that orders and reports have for the run's key.
+protocol RunKeyColumn: RowColumn {
+    static var job: Self { get }
+    static var instant: Self { get }
+    static var shard: Self { get }
+    static var shards: Self { get }
+    static var attempt: Self { get }
+}
+
 extension RunKey {
-    private enum Key: String {
-        case job, instant, shard, shards, attempt
+    /// Returns a row that has only the key's fields.
+    fileprivate func row<Column: RunKeyColumn>() -> FieldRow<Column> {
+        var members = FieldRow<Column>()
+        members[.job] = .string(job.text)
+        members[.instant] = .integer(scheduledTime.unixMilliseconds)
+        members[.shard] = .of(shard.index)
+        members[.shards] = .of(shard.count)
+        members[.attempt] = .of(attempt)
+        return members
     }
 
-    /// The key's fields, which are inlined into those of an order or a report.
-    fileprivate func members<Outer>() -> KeyedMapping<Outer> {
-        // This leaves room for the other fields, so that adding them does not rehash the table.
-        var members = [String: Value](minimumCapacity: 20)
-        members[Key.job.rawValue] = .string(job.text)
-        members[Key.instant.rawValue] = .integer(scheduledTime.unixMilliseconds)
-        members[Key.shard.rawValue] = .of(shard.index)
-        members[Key.shards.rawValue] = .of(shard.count)
-        members[Key.attempt.rawValue] = .of(attempt)
-        return KeyedMapping(.object(members))
-    }
-
-    fileprivate init?(_ value: Value) {
-        let members = KeyedMapping<Key>(value)
+    fileprivate init?<Column: RunKeyColumn>(_ members: FieldRow<Column>) {
         guard let job = members[.job]?.string, let instant = members[.instant]?.integer,
             let index = members[.shard]?.integer, let count = members[.shards]?.integer,
             count >= 1, index >= 1, index <= count, let attempt = members[.attempt]?.integer

@@ -69,10 +69,16 @@ package final class RunJournal {
         /// `members` is the rest of the step's JSON object, with its closing brace.
         private init(_ order: RunOrder, members: String) {
             run = order.grant.run
-            var step: Step = [.boot: .string(RunJournal.bootID)]
-            if case .worker = order.spec.task { step[.barred] = false }
-            let opening = String(decoding: JSON.bytes(step.value).dropLast(), as: UTF8.self)
-            line = "\(run.text) \(opening),\(members)"
+            let start = if case .worker = order.spec.task { Self.ofWorker } else { Self.ofOthers }
+            line = "\(run.text) \(start),\(members)"
+        }
+
+        private static let ofWorker = opening([.boot: .string(RunJournal.bootID), .barred: false])
+        private static let ofOthers = opening([.boot: .string(RunJournal.bootID)])
+
+        /// The JSON of `step` without its closing brace.
+        private static func opening(_ step: Step) -> String {
+            String(decoding: JSON.bytes(step.value).dropLast(), as: UTF8.self)
         }
     }
 

@@ -41,15 +41,18 @@ struct OrderQueue {
 
     /// The orders to send next, which stay queued until they are removed.
     var next: [RunOrder] {
-        let queues = turns.prefix(Self.batch).compactMap { byTenant[$0] }
-        guard !queues.isEmpty else { return [] }
+        let tenants = turns.prefix(Self.batch)
+        var queues = tenants.compactMap { byTenant[$0]?.prefix(Self.batch / tenants.count) }
         var orders: [RunOrder] = []
         orders.reserveCapacity(min(waiting.count, Self.batch))
-        for offset in 0..<Self.batch / queues.count {
-            for queue in queues where offset < queue.count {
-                let order = queue[queue.startIndex + offset]
-                if contains(order.grant.run) { orders.append(order) }
+        while !queues.isEmpty {
+            for index in queues.indices {
+                // Small orders stay together in a turn, so that they can share a message.
+                let count = max(1, queues[index].prefix(while: \.isSmall).count)
+                orders += queues[index].prefix(count).lazy.filter { contains($0.grant.run) }
+                queues[index] = queues[index].dropFirst(count)
             }
+            queues.removeAll(where: \.isEmpty)
         }
         return orders
     }

@@ -23,7 +23,7 @@ package struct SecretResolver: Equatable, Sendable {
         var narrowed = Self(folders: own.isEmpty ? folders : own)
         narrowed.reserved = reserved.filter { !own.contains($0) }
         // A folder assigned to a tenant is no longer shared.
-        guard own.isEmpty else { return narrowed }
+        guard own.isEmpty, !reserved.isEmpty else { return narrowed }
         let shared = Set(reserved.map { FileStore.realPath($0) ?? $0 })
         narrowed.folders.removeAll { shared.contains(FileStore.realPath($0) ?? $0) }
         return narrowed

@@ -7,8 +7,8 @@ import Vocabulary
 
 @Suite struct `Remembered specs` {
     @Test func `are never taken for others, however alike`() throws {
-        let writer = SpecTexts()
-        let reader = SpecTexts()
+        let writer = SpecCache()
+        let reader = SpecCache()
         // The first two are equal as strings, and name different files.
         let commands = ["cat \u{E9}", "cat e\u{301}"] + (0..<10).map { "echo \($0)" }
         for index in [0, 1, 0, 1] + commands.indices + [0] {
@@ -16,13 +16,13 @@ import Vocabulary
             let digest = Digest(high: 0, low: index == 1 ? 1 : 0)
             let text = writer.text(of: spec, digest)
             let back = try #require(reader.decode(text, digest)).spec
-            #expect(Array(SpecTexts().text(of: back, digest).utf8) == Array(text.utf8))
-            #expect(Array(SpecTexts().text(of: spec, digest).utf8) == Array(text.utf8))
+            #expect(Array(SpecCache().text(of: back, digest).utf8) == Array(text.utf8))
+            #expect(Array(SpecCache().text(of: spec, digest).utf8) == Array(text.utf8))
         }
     }
 
     @Test func `have their templates compiled once`() throws {
-        let (texts, digest) = (SpecTexts(), Digest(high: 0, low: 1))
+        let (texts, digest) = (SpecCache(), Digest(high: 0, low: 1))
         let text = texts.text(of: JobSpec(task: .http(HTTPTask(url: "http://h/{{run}}"))), digest)
         let first = try #require(texts.decode(text, digest)).templates
         #expect(first.variables == [.run, .payload] && first.url?.names == ["run"])

@@ -4,9 +4,9 @@ internal import Manifests
 internal import Synchronization
 internal import Vocabulary
 
-/// Encodes and decodes each job's spec once, and keeps the result by the digest of its definition.
-final class SpecTexts: Sendable {
-    static let shared = SpecTexts()
+/// Keeps the encoded and decoded specs of a few hundred jobs, by the digests of their definitions.
+final class SpecCache: Sendable {
+    static let shared = SpecCache()
 
     /// The size at which the cache is emptied; a spec counts as its text plus an overhead.
     private static let byteLimit = 2 << 20
