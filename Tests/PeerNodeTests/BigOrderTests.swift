@@ -141,30 +141,6 @@ final class BigOrderTests: Sendable {
         await runner.end()
     }
 
-    @Test(arguments: [(ProtocolVersions(1...3), "{"), (runnerProtocolVersions, "[")])
-    func `a report has its fields by name for an older node`(
-        _ versions: ProtocolVersions,
-        opening: String
-    ) async throws {
-        let runner = try await RunnerFixture(folder: folder)
-        let node = LineChannel(try Socket.connected(to: "door", in: folder + "/runner"), on: loop)
-        let lines = Mutex<[String]>([])
-        let requests: [RunnerRequest] = [
-            .hello(versions, address: ""), .start(order(of: "bank", bytes: 1)),
-        ]
-        loop.call {
-            node.start { event in
-                guard case .line(let line) = event else { return }
-                lines.withLock { $0.append(String(decoding: line, as: UTF8.self)) }
-            }
-            for request in requests { node.send(request.line) }
-        }
-        try await requireEventually {
-            lines.withLock { $0.contains { $0.hasPrefix(#"{"report":"# + opening) } }
-        }
-        await runner.end()
-    }
-
     @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
     func `a claim is one message, unless the runner is older`(
         _ versions: ProtocolVersions

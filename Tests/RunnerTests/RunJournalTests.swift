@@ -68,17 +68,11 @@ import Vocabulary
         let steps = [
             #"{"boot":"\#(ProcessTable.bootID)","order":\#(text(order.value))}"#,
             #"{"pid":77,"start":9}"#,
-            #"{"report":\#(text(report(of: order).row.array)),"word":"report"}"#,
+            #"{"report":\#(text(report(of: order).value)),"word":"report"}"#,
         ]
         let written = String(decoding: try FileStore.read(folder + "/runs.journal"), as: UTF8.self)
         let lines = written.split(separator: "\n").map(String.init)
         #expect(lines == steps.map { "\(order.grant.run) \($0)" })
-
-        // Releases before 0.4.0 wrote a report's fields by name.
-        let named = #"\#(order.grant.run) {"report":\#(text(report(of: order).value))}"#
-        let former = "\(lines[0])\n\(named)\n"
-        try FileStore.rewrite(folder + "/runs.journal", with: Array(former.utf8))
-        #expect(try RunJournal(dataFolder: folder).entries.map(\.report) == [report(of: order)])
     }
 
     @Test func `the tokens of executors are not written down`() throws {

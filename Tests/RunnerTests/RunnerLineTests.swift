@@ -82,22 +82,16 @@ import Vocabulary
         #expect(order.value["inputs"] == nil)
     }
 
-    @Test func `of version 5 has the fields of a run by position`() throws {
+    @Test func `of a batch has the fields of each run by position`() throws {
         let order = try #require(RunOrder(try parsed(Self.order)))
-        let orderRow = #"""
-            ["R","J",1000,3,4,2,"manual","ada",41,{"a":"b"},null,null,null,null,null,null]
-            """#
-        #expect(text(JSON.bytes(order.row.array)) == orderRow)
-        let journaled = RunOrder.encodings(of: [order.row.array], sharing: order.sharedValue)
-        #expect(try journaled.map { RunOrder(try JSON.parse($0)) } == [order])
-
-        let report = try #require(RunReport(try parsed(Self.report)))
-        let reportRow = #""R","J",1000,3,4,2,41,"failed","exit 3","why",null,null,{"a":"b"},null,5"#
-        let line = #"{"report":[\#(reportRow),null,null,null],"word":"report"}"#
-        #expect(text(RunnerEvent.compactLine(of: report)) == line)
+        let fields = #""R","J",1000,3,4,2,"manual","ada",41,{"a":"b"}"#
+        let absent = String(repeating: ",null", count: 6)
+        #expect(text(JSON.bytes(order.row.array)) == "[\(fields)\(absent)]")
         // Another release may know fewer columns, or more.
-        for more in ["", ",null,null,null", ",null,null,null,7"] {
-            #expect(RunReport(try parsed("[\(reportRow)\(more)]")) == report)
+        for more in ["", absent, absent + ",7"] {
+            let row = FieldRow<RunOrder.Column>(try parsed("[\(fields)\(more)]"))
+            #expect(row.objectJSON == JSON.bytes(order.row.object))
+            #expect(RunOrder.SharedFields(order.value).map { RunOrder(row, sharing: $0) } == order)
         }
     }
 

@@ -54,9 +54,16 @@ package struct OrderBatch: Equatable, Sendable {
     }
 
     /// The journal entry of each order, which is complete without the others.
+    ///
+    /// Its fields have names, so that an earlier release can recover the run after a rollback.
     var intents: [RunJournal.Intent] {
-        zip(orders, RunOrder.encodings(of: runs, sharing: shared)).map {
-            RunJournal.Intent($0, encodedAs: $1)
+        let sharedMembers = JSON.bytes(shared).dropFirst()
+        return zip(orders, runs).map { order, run in
+            var encoded = FieldRow<RunOrder.Column>(run).objectJSON
+            // This joins the two JSON objects into one.
+            encoded[encoded.count - 1] = UInt8(ascii: ",")
+            encoded += sharedMembers
+            return RunJournal.Intent(order, encodedAs: encoded)
         }
     }
 }

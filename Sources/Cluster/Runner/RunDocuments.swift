@@ -10,15 +10,13 @@ internal import Vocabulary
 extension RunOrder {
     private enum Key: String {
         case digest, tenant, name, body, node, session
-        /// The order's ``RunOrder/row`` as an array, unless its fields stand beside the others.
-        case row
     }
 
     enum Column: Int, RunKeyColumn {
         case run, job, instant, shard, shards, attempt, cause, detail, fence, inputs, first
         case waitStart, pod, successor, local, zone
 
-        static let names = allCases.map { $0 == .waitStart ? "wait_start" : "\($0)" }
+        static let names = ColumnNames(allCases.map { $0 == .waitStart ? "wait_start" : "\($0)" })
     }
 
     /// The decoded fields that the orders of one batch have in common.
@@ -47,14 +45,7 @@ extension RunOrder {
         }
     }
 
-    /// The encoding that every release can read.
     var value: Value { row.object.with(sharedValue.object ?? [:]) }
-
-    /// Returns the JSON of each order whose ``row`` is in `rows`, encoding `shared` only once.
-    static func encodings(of rows: [Value], sharing shared: Value) -> [[UInt8]] {
-        let opening = Array(JSON.bytes(shared).dropLast()) + #","\#(Key.row.rawValue)":"#.utf8
-        return rows.map { opening + JSON.bytes($0) + "}".utf8 }
-    }
 
     var specText: String {
         body.bytes.map { String(decoding: $0, as: UTF8.self) }
@@ -93,7 +84,7 @@ extension RunOrder {
     /// Decodes an order; `nil` if it is not one that this release can execute.
     init?(_ value: Value) {
         guard let shared = SharedFields(value) else { return nil }
-        self.init(FieldRow(KeyedMapping<Key>(value)[.row] ?? value), sharing: shared)
+        self.init(FieldRow(value), sharing: shared)
     }
 
     /// Decodes an order from its ``row``.
@@ -132,12 +123,11 @@ extension RunReport {
         case run, job, instant, shard, shards, attempt, fence, state, exit, reason, coded, doubt
         case results, dropped, retry, retryAfter, silent, noPod
 
-        static let names = allCases.map {
-            $0 == .retryAfter ? "retry_after" : $0 == .noPod ? "no_pod" : "\($0)"
-        }
+        static let names = ColumnNames(
+            allCases.map { $0 == .retryAfter ? "retry_after" : $0 == .noPod ? "no_pod" : "\($0)" }
+        )
     }
 
-    /// The encoding that every release can read.
     var value: Value { row.object }
 
     var row: FieldRow<Column> {
@@ -164,7 +154,6 @@ extension RunReport {
         return members
     }
 
-    /// Decodes either encoding of ``row``.
     init?(_ value: Value) {
         let members = FieldRow<Column>(value)
         guard let run = members[.run]?.string, let key = RunKey(members),

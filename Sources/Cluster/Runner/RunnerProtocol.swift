@@ -76,8 +76,8 @@ package enum RunnerEvent: Equatable, Sendable {
 /// (release 0.1.0) stays supported. A later feature is used only if both sides support it. Version
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
-/// lets tasks continue through a store outage, and adds their local time. Version 5 adds batches,
-/// records whose fields are given by position, and reports of slow calls.
+/// lets tasks continue through a store outage, and adds their local time. Version 5 adds batches
+/// and reports of slow calls.
 package let runnerProtocolVersions = ProtocolVersions(1...5)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
@@ -215,17 +215,13 @@ extension RunnerEvent {
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
 
-    /// Encodes ``report(_:)`` with its fields by position; since version 5.
-    static func compactLine(of report: RunReport) -> [UInt8] {
-        Line.bytes(of: (MessageType.report, [.report: report.row.array]))
-    }
-
     private var encoded: (MessageType, Line) {
         switch self {
         case .hello(let versions): (.hello, versions.members)
         case .rule(let path): (.rule, [.path: .string(path)])
         case .known(let order): (.known, [.order: order.value])
-        case .report(let report): (.report, [.report: report.value])
+        case .report(let report):
+            (.report, [.report: .verbatim(String(decoding: report.row.objectJSON, as: UTF8.self))])
         case .ready: (.ready, [:])
         case .callback(let number, let isKnown):
             (.callback, [.number: .integer(number), .known: .bool(isKnown)])

@@ -101,15 +101,10 @@ package actor RunnerServer: EventLoopActor {
     /// The report is sent again on each new connection until the store has recorded it.
     func send(_ report: RunReport) {
         let kept = manager?.assumeIsolated { $0.unrecorded[report.run] }
-        if hasGreeted { node?.sendBatched(kept.map(line(of:)) ?? RunnerEvent.report(report).line) }
+        if hasGreeted { node?.sendBatched(kept?.line ?? RunnerEvent.report(report).line) }
         // If runner and node both died now, another node would repeat this finished run.
         if kept?.isRepeatedIfLost == true { holdForUnrecordedEnds() }
         releaseHold()
-    }
-
-    /// The report of `run` in the encoding that the connected node can read.
-    private func line(of run: ReportedRun) -> [UInt8] {
-        version >= 5 ? run.line : RunnerEvent.report(run.report).line
     }
 
     private func send(slowCalls runs: [RunID]) {
@@ -239,7 +234,7 @@ package actor RunnerServer: EventLoopActor {
         for order in active { node.send(RunnerEvent.known(order).line) }
         for run in reported {
             node.send(RunnerEvent.known(run.order).line)
-            node.send(line(of: run))
+            node.send(run.line)
         }
         node.send(RunnerEvent.ready.line)
         send(slowCalls: manager.assumeIsolated { $0.slowCalls })

@@ -91,7 +91,7 @@ extension DispatchMachine {
             }
             return []
         case .recorded(let job, let runs):
-            slowCalls.markRecorded(runs)
+            slowCalls.markRecorded(runs, of: job)
             timers.queues.release(job)
             return []
         case .claimed(let job, let outcome, let definition):

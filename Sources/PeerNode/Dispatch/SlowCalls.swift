@@ -11,8 +11,8 @@ struct SlowCalls: Sendable {
     private var overLimit: [RunID] = []
     /// The open calls without a slot.
     private(set) var open: Set<RunID> = []
-    /// The job of each timer's call that ended without a slot, until the store has recorded it.
-    private var unrecorded: [RunID: UID] = [:]
+    /// Each job's calls of timers that ended without a slot, until the store has recorded them.
+    private var unrecorded: [UID: Set<RunID>] = [:]
 
     init(limit: Int) { self.limit = limit }
 
@@ -24,16 +24,17 @@ struct SlowCalls: Sendable {
     /// Forgets a run that has ended; `job` is its job if a timer started it.
     mutating func end(_ run: RunID, ofTimersOf job: UID?) {
         guard open.remove(run) != nil else { return overLimit.removeAll { $0 == run } }
-        unrecorded[run] = job
+        if let job { unrecorded[job, default: []].insert(run) }
         if !overLimit.isEmpty { open.insert(overLimit.removeFirst()) }
     }
 
-    mutating func markRecorded(_ runs: [RunID]) {
-        for run in runs { unrecorded[run] = nil }
+    mutating func markRecorded(_ runs: [RunID], of job: UID) {
+        unrecorded[job]?.subtract(runs)
+        if unrecorded[job]?.isEmpty == true { unrecorded[job] = nil }
     }
 
     /// How many fewer timers `job` may claim, because the store has yet to record that many ends.
     ///
     /// Each job answers only for its own, so one whose ends the store refuses stops no other.
-    func unrecordedCount(of job: UID) -> Int { unrecorded.values.count { $0 == job } }
+    func unrecordedCount(of job: UID) -> Int { unrecorded[job]?.count ?? 0 }
 }
