@@ -28,7 +28,9 @@ from timers_figures import (
     take_calls,
 )
 
-SIZES = {"timers": 20_000, "http": 5_000, "sets": 4_000, "shell": 5_000, "floor": 20_000, "instructions": 1_000, "delay": 10, "crash": 4_000}
+SIZES = {
+    "timers": 20_000, "http": 5_000, "sets": 4_000, "shell": 5_000, "floor": 20_000, "instructions": 1_000, "delay": 10, "crash": 4_000,
+}
 ONLY_IF_NAMED = ["delay", "crash"]
 PIECES = ["commits", "call", "socket", "journal"]
 RIVAL_PYTHON = [str(ROOT / "testnet/python"), "rival-pgqueuer"]
