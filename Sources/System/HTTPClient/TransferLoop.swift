@@ -36,7 +36,7 @@ final class TransferLoop: Sendable {
     private let state = Mutex(State())
     private let lastNumber = Atomic<Number>(0)
     private let multi: MultiHandle
-    /// Whether `multi` is gone. It has its own lock, because a woken thread needs `state` at once.
+    /// Whether `multi` is gone; it has its own lock, because a woken thread needs `state` at once.
     private let isFreed = Mutex(false)
 
     init() {
