@@ -288,13 +288,29 @@ function historyCard(name, history) {
     );
 }
 
+/**
+ * The job's chain at its newest scheduled time, and at the oldest unfinished one, which may be holding up the others.
+ * @param {string} route
+ * @returns {Promise<{ newest: API.Graph, oldest: API.Graph }>}
+ */
+async function loadChains(route) {
+  /** @type {API.Graph} */
+  const newest = await get(`${route}/graph`);
+  if (newest.over || newest.items.length < 2) return { newest, oldest: newest };
+  /** @type {API.JobHistory} */
+  const { items } = await get(`${route}/history`);
+  const unfinished = items.filter(({ outcome }) => outcome === 'running' || outcome === 'waiting');
+  const at = newest.instants.find(instant => unfinished.some(entry => entry.at === instant));
+  return { newest, oldest: at && at !== newest.instant ? await get(`${route}/graph`, { at }) : newest };
+}
+
 /** @type {View} */
 export function job(name) {
   const route = path`jobs/${name}`;
   const state = new Live(() => loadJob(name), ['job', 'run']);
   /** @type {Live<API.Instants>} */
   const next = new Live(() => get(`${route}/next`, { n: 5 }), ['job', 'run', 'skip']);
-  const graph = new Live(() => get(`${route}/graph`), ['job', 'run', 'skip']);
+  const chains = new Live(() => loadChains(route), ['job', 'run', 'skip']);
   const audience = new Live(() => get(`${route}/audience`), ['job']);
   const backfills = new Live(() => get('backfills', { job: name, limit: 3 }), [], 5000);
   /** @type {Live<Mapping[]>} */
@@ -329,7 +345,7 @@ export function job(name) {
       running.map(approvalBanner),
       attention.problem && refusal(attention.problem),
       troubleCard(troubles().filter(({ kind }) => kind !== 'approval')),
-      failedStepBanner(graph.value, name),
+      failedStepBanner(chains.value?.newest, name),
       failedTimers.length > 0 &&
         card(t`Failed timers`, timerTable(failedTimers), link(t`All`, 'timers', name, { state: 'failed' })),
       members && pingCard(job, members),
@@ -343,7 +359,7 @@ export function job(name) {
           job.status.last && chart(),
         ),
       ),
-      chainCard(graph.value, name),
+      chainCard(chains.value?.oldest, name),
       job.spec && scriptCard(allFields(), job.spec),
       h(
         '.columns.even',

@@ -22,7 +22,7 @@ CAUSES = {
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
     "ops/load": {".history li": "Waiting.*for the current run to end.*ops/load, which is running"},
-    "ops/publish": {".history li": "Waiting.*ops/load, which is running"},
+    "ops/publish": {".history li": "Waiting.*ops/load, which is running", ".chain": "load.*Running.*publish"},
     "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 

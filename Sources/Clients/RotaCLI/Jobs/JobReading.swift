@@ -55,6 +55,7 @@ struct JobReading: CommandHandler {
         let view = JobView(lenient: job.value)
         ObjectNoun.print(job, beginningWith: facts(view), session)
         guard format.isForPeople else { return }
+        await AttentionSection(session: session).print(ofJob: job.head.name)
         let spec = view.spec.read()
         if spec.timers != nil || spec.hook != nil {
             await Timers(session: session).printFailed(of: job.head.name)
