@@ -48,7 +48,7 @@ def test_a_skip_names_the_run_that_caused_it(cluster: Cluster) -> None:
     checked(cluster, "slow", to=times(cluster, "slow", "skipped")[0]["at"])
     (problem,) = eventually(lambda: cluster.ask("GET", "attention", job="slow")["items"])
     assert problem["job"] == "slow"
-    assert re.search(r"NEEDS ATTENTION\n +! slow .*skipped", cluster.rota("job", "show", "slow"))
+    assert re.search(r"NEEDS ATTENTION\n +! slow .*overlap", cluster.rota("job", "show", "slow"))
     cluster.rota("job", "pause", "slow", "--reason", "disk")
     shown = cluster.rota("job", "show", "slow")
     assert "OUTCOME" in shown and "skipped" in shown
