@@ -6,7 +6,7 @@ from html import escape
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
-CHARTS = {"Throughput": "longer is better; the pale part is the range between runs", "Cron evaluation": "shorter is better"}
+CHARTS = {"Throughput": "longer is better", "Cron evaluation": "shorter is better"}
 WIDTH, MARGIN, BAR_LEFT, LONGEST_BAR, LINE = 720, 16, 110, 420, 24
 # A chart has its own background, so it stays readable on a page whose theme differs from the browser's.
 STYLE = """
