@@ -12,10 +12,15 @@ struct AttentionSection: CommandHandler {
     /// Prints the problems of one job, if it has any.
     func print(ofJob job: String) async {
         let query = modified(AttentionQuery()) { $0.job = job }
-        // Masters before release 0.4.0 refuse this filter.
-        let list = await ifAvailable { try await api.get(Endpoints.attention(query: query)) }
-        guard let found = list?.content, !found.items.isEmpty else { return }
-        print(found.items, lastLines: found.lastLines, ofAllTenants: false)
+        do throws(Failure) {
+            let found = try await api.get(Endpoints.attention(query: query)).content
+            guard !found.items.isEmpty else { return }
+            print(found.items, lastLines: found.lastLines, ofAllTenants: false)
+        } catch {
+            // An old master may lack the route. No other failure may make the job look healthy.
+            guard error.code != .notFound else { return }
+            session.warn("The job's problems could not be read: \(error.why ?? error.what)")
+        }
     }
 
     func print(_ items: [AttentionView], lastLines: [RunID: String], ofAllTenants: Bool) {
