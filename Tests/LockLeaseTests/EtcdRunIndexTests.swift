@@ -67,6 +67,17 @@ import Vocabulary
         }
     }
 
+    @Test func `finds runs by scheduled time without reading the newer ones`() async throws {
+        let job = try await bench.put()
+        let runs = try await bench.restoreRuns(of: job)
+        try await store.updateRunIndex()
+        // Whatever scans the closed runs this far fails.
+        let keys = await store.keys
+        let damaged = keys.closed(runs[runs.count / 3].id, of: job.uid)
+        _ = try await store.send(EtcdTransaction(success: [.put(damaged, [0xFF])]))
+        try await Bench.expectRunsByScheduledTime(runs, in: store)
+    }
+
     @Test(arguments: [false, true])
     func `keeps nothing of a removed run`(_ isRebuilt: Bool) async throws {
         let job = try await bench.put()
@@ -76,7 +87,7 @@ import Vocabulary
             try await store.updateRunIndex()
             return try await store.read([.all(under: keys.runIndex, .countOnly)]).responses[0].count
         }
-        #expect(try await countAfterUpdate() == 5)
+        #expect(try await countAfterUpdate() == 6)
         var removed = [keys.run(id), keys.closed(id, of: job.uid)]
         if isRebuilt { removed.append(keys.runIndexState) }
         _ = try await store.send(EtcdTransaction(success: removed.map { .delete($0) }))

@@ -26,3 +26,55 @@ import Vocabulary
         }
     }
 }
+
+@Suite(.tags(.integration)) struct `The runs of a job's latest scheduled times` {
+    @Test(arguments: BackEnd.allCases)
+    func `are found in whatever order they were claimed`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let runs = try await bench.restoreRuns(of: bench.put())
+        try await Bench.expectRunsByScheduledTime(runs, in: bench.store)
+    }
+}
+
+extension Bench {
+    /// Gives `job` 200 punctual runs, and then a backfill of 200 times between theirs.
+    func restoreRuns(of job: ObjectRecord) async throws -> [RunRecord] {
+        let runs = (Int64(0)..<400).map { number in
+            let claimed = Self.at(number * 10)
+            let time = number < 200 ? claimed : Self.at((number - 200) * 5 + 1)
+            var run = RunRecord(
+                id: RunID(RunID.first(at: claimed)),
+                key: RunKey(job: job.uid, scheduledTime: time),
+                name: job.key,
+                cause: .schedule,
+                fence: FencingToken(number + 1),
+                revision: job.revision,
+                node: NodeName("a"),
+                session: SessionID(1),
+                state: .succeeded,
+                claimedAt: claimed
+            )
+            run.finishedAt = claimed
+            return run
+        }
+        advance(to: 4_000)
+        try await store.restore(past: runs.map { .ended($0) })
+        return runs
+    }
+
+    static func expectRunsByScheduledTime(
+        _ runs: [RunRecord],
+        in store: any LeaseStore
+    )
+        async throws
+    {
+        var filter = RunFilter()
+        (filter.job, filter.limit, filter.isByScheduledTime) = (runs[0].key.job, 7, true)
+        for end in [nil, at(1_500), at(501), at(11), at(-1)] {
+            filter.through = end
+            let expected = runs.filter { $0.key.scheduledTime <= end ?? .endOfTime }
+                .sorted { $0.key.scheduledTime > $1.key.scheduledTime }.prefix(7)
+            #expect(try await store.runs(filter).map(\.id) == expected.map(\.id))
+        }
+    }
+}

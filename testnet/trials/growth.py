@@ -8,6 +8,7 @@ import os
 import sys
 import time
 from collections.abc import Iterator
+from datetime import datetime, timedelta
 from itertools import pairwise
 from pathlib import Path
 from statistics import median, median_low
@@ -16,7 +17,7 @@ from typing import NamedTuple
 from unittest.mock import patch
 
 from cluster import STORES, Cluster, eventually
-from growth_data import FAILING_JOBS, Size, add_jobs, fill_postgres, fill_sqlite
+from growth_data import BUSY_FAILURE, FAILING_JOBS, Size, add_jobs, fill_postgres, fill_sqlite
 from growth_meters import MEMBERS, Meter, etcd_keys, postgres_blocks, psql, sqlite_pages
 from store_move import Move, server
 
@@ -45,6 +46,7 @@ COMMANDS = {
     "busy-job-failed-runs": "run list --job second --failed --since 1d",
     "busy-job-why": "why second",
     "busy-job-history": "run list --job second --times",
+    "busy-job-old-history": "run list --job second --times --to {early}",
     "busy-job-start": "job run second",
 }
 # For the others only the master is counted, which keeps the node's background work out of their figures.
@@ -102,17 +104,24 @@ def filled(store: str, size: Size) -> Iterator[tuple[Cluster, Meter]]:
         yield cluster, meter
 
 
-def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: Cost | None) -> Cost:
+def early_time(cluster: Cluster, size: Size) -> str:
+    """A scheduled time of the busy job that has only a hundred runs before it."""
+    (failure,) = cluster.ask("GET", "runs", job="second", state="failed")["items"]
+    return (datetime.fromisoformat(failure["instant"]) - timedelta(seconds=size.runs_of_busy_job - BUSY_FAILURE - 100)).isoformat()
+
+
+def command_cost(cluster: Cluster, meter: Meter, size: Size, name: str, laps: int, smaller: Cost | None) -> Cost:
     """The least count of `laps` calls, or of up to twenty while it is too high, since background work can only add to a count."""
     run = cluster.ask("GET", "runs", job="bad0", limit=1)["items"][0]["id"]
     line, started = COMMANDS[name], cluster.folder / "started"
+    early = early_time(cluster, size) if "{early}" in line else None
     readers = ["m1", "n1", "logs"] if name in USING_THE_NODE else ["m1"]
     reads, times = [], []
     for lap in range(1, 21):
         eventually(lambda: not cluster.ask("GET", "runs", state="running")["items"])
         started.unlink(missing_ok=True)
         before, began = meter(readers), time.monotonic()
-        output = cluster.rota(*line.format(lap=lap, run=run).split(), codes=range(7) if name == "status" else [0])
+        output = cluster.rota(*line.format(lap=lap, run=run, early=early).split(), codes=range(7) if name == "status" else [0])
         if line.startswith("job run"):
             # With --wait, a slow machine would poll more often.
             eventually(started.exists)
@@ -151,7 +160,7 @@ def measure(store: str, size: Size, smaller: dict[str, Cost], is_full: bool) -> 
             # The notifier's scan reads hundreds of keys every few seconds, and on a busy machine no command fits between two scans.
             Path(faults, "patrol.fail").touch()
         laps = 5 if is_full else 2
-        return {name: command_cost(cluster, meter, name, laps, smaller.get(name)) for name in COMMANDS} | background
+        return {name: command_cost(cluster, meter, size, name, laps, smaller.get(name)) for name in COMMANDS} | background
 
 
 def compare(store: str, size: Size, is_full: bool) -> list[str]:

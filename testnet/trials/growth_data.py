@@ -11,6 +11,8 @@ from growth_meters import psql
 
 DAY = 86_400_000
 FAILING_JOBS = 5
+# How many runs of the job `second` are newer than its only failure.
+BUSY_FAILURE = 170
 BULK_LOAD = "PRAGMA synchronous = OFF; PRAGMA cache_size = -2000000;"
 FIELDS = """id, uid, instant, shard, shards, attempt, tenant, name, cause, detail, by_hand, retries, losses, fence, epoch, sequence, node,
     session, state, claimed_at, finished_at, exit_kind, exit"""
@@ -24,6 +26,10 @@ class Size(NamedTuple):
     timers: int = 10
     logs: int = 10
     busy_runs: int = 1
+
+    @property
+    def runs_of_busy_job(self) -> int:
+        return max(200, self.jobs * self.busy_runs)
 
 
 def add_jobs(cluster: Cluster, size: Size) -> None:
@@ -61,8 +67,8 @@ def insert_runs(table: str, size: Size) -> str:
             SELECT uid, tenant, name, n, {end} - i * {DAY} - n * 72000 / {size.jobs} * 1000 AS at, i = 0 AND name LIKE 'bad%' AS failed
             FROM (SELECT *, row_number() OVER (ORDER BY name) AS n FROM cursor WHERE name NOT IN ('second', 'later', 'last')) AS job,
                 {series(size.runs)}
-            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, i = 170
-            FROM cursor CROSS JOIN {series(max(200, size.jobs * size.busy_runs))} WHERE name = 'second'
+            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, i = {BUSY_FAILURE}
+            FROM cursor CROSS JOIN {series(size.runs_of_busy_job)} WHERE name = 'second'
         ) AS runs ORDER BY at;"""
 
 

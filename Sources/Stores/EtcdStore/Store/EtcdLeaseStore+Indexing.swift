@@ -1,4 +1,4 @@
-// Updates the index that lists runs by tenant, node and failure, separately from writing runs.
+// Updates the index of runs, separately from writing the runs themselves.
 
 internal import LockLease
 internal import Vocabulary
@@ -75,6 +75,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [KeyOperation] {
         func entries(of runs: [RunRecord]) -> Set<EtcdKey> {
             Set(runs.flatMap { run in RunList.containing(run).map { keys.run(run.id, in: $0) } })
+                .union(runs.map(keys.scheduledRun))
         }
         func jobs(of runs: [RunRecord]) -> [EtcdKey] {
             runs.map { keys.failingJob($0.key.job, in: $0.name.tenant) }

@@ -60,9 +60,7 @@ extension EtcdLeaseStore {
             return Array(try await records(open, filter, at: revision).prefix(limit))
         }
         if filter.isByScheduledTime {
-            let closed = try await latestScheduled(of: job, filter, limit, at: revision)
-            let runs = try await records(open + closed, filter, at: revision)
-            return Array(runs.sorted(by: filter.orders).prefix(limit))
+            return try await latestScheduled(of: job, filter, limit, open: open, at: revision)
         }
         var found: [RunRecord] = []
         var examined = 0
@@ -98,32 +96,41 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
-    /// The `limit` closed runs of `job` with the latest scheduled times that `filter` allows.
+    /// The `limit` runs of `job` with the latest scheduled times that `filter` allows.
     ///
-    /// The index is ordered by claim, so this reads the entries of all runs claimed since then.
+    /// Closed runs are listed in the order of their claims, so the newest entries often suffice.
+    /// Otherwise the index is used, and only without a usable index are further entries read.
     private func latestScheduled(
         of job: UID,
         _ filter: RunFilter,
         _ limit: Int,
+        open: [RunID],
         at revision: Int64
-    ) async throws(StoreError) -> [RunID] {
+    ) async throws(StoreError) -> [RunRecord] {
         var latest: [(time: Instant, id: RunID)] = []
-        let index = keys.closed(of: job)
-        try await pages(under: index, at: revision, size: limit + 50, growingTo: 4_000) { entries in
+        var indexed: [RunRecord]?
+        var isFirstPage = true
+        let size = limit + Self.shortHistory
+        try await pages(under: keys.closed(of: job), at: revision, size: size) { entries in
             for (id, summary) in try entries.map(closedRun)
             where summary.scheduledTime <= filter.through ?? .endOfTime {
                 latest.append((summary.scheduledTime, id))
             }
             latest = Array(latest.sorted { $0 > $1 }.prefix(limit))
-            guard latest.count == limit, let oldest = latest.last, let last = entries.last else {
-                return true
+            if latest.count == limit, let oldest = latest.last, let last = entries.last {
+                // No run is claimed before it is due, except by the difference between two clocks.
+                let (id, summary) = try closedRun(last)
+                let earliest = RunID.first(at: max(.epoch, oldest.time - .seconds(60)))
+                if id.text < earliest, summary.finishedAt < oldest.time { return false }
             }
-            // No run is claimed before it is due, except by the difference between two clocks.
-            let (id, summary) = try closedRun(last)
-            let earliest = max(.epoch, oldest.time - .seconds(60))
-            return id.text >= RunID.first(at: earliest) || summary.finishedAt >= oldest.time
+            if exchange(&isFirstPage, with: false), entries.count == size {
+                indexed = try await indexedRuns(byScheduledTimeOf: job, filter, limit)
+            }
+            return indexed == nil
         }
-        return latest.map(\.id)
+        if let indexed { return indexed }
+        let runs = try await records(open + latest.map(\.id), filter, at: revision)
+        return Array(runs.sorted(by: filter.orders).prefix(limit))
     }
 
     package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {

@@ -1,5 +1,5 @@
-// Lists runs by tenant, node or failure from a periodically updated index, plus the newer changes
-// in etcd's history; see `design/etcd-layout.md`.
+// Lists runs by tenant, node, failure or scheduled time from a periodically updated index, plus
+// the newer changes in etcd's history; see `design/etcd-layout.md`.
 
 internal import LockLease
 internal import Vocabulary
@@ -96,6 +96,32 @@ extension EtcdLeaseStore {
         }
         found += changes.written.values.filter(filter.matches)
         return Array(found.sorted { $0.id > $1.id }.prefix(limit))
+    }
+
+    /// Looks up the runs of `job` with the latest scheduled times; `nil` without a usable index.
+    func indexedRuns(
+        byScheduledTimeOf job: UID,
+        _ filter: RunFilter,
+        _ limit: Int
+    ) async throws(StoreError) -> [RunRecord]? {
+        guard let changes = try await unindexedChanges() else { return nil }
+        // A time has the same length in every key.
+        let start = keys.scheduledRuns(of: job, at: filter.through ?? .endOfTime)
+        var found: [RunRecord] = []
+        try await pages(
+            under: keys.scheduledRuns(of: job),
+            from: start,
+            at: changes.revision,
+            size: min(settings.pageSize, limit),
+            .keysOnly
+        ) { entries in
+            let ids = try entries.map { try runID($0, under: start) }
+            let unchanged = ids.filter { changes.written[$0] == nil }
+            found += try await records(unchanged, filter, at: changes.revision)
+            return found.count < limit
+        }
+        found += changes.written.values.filter(filter.matches)
+        return Array(found.sorted(by: filter.orders).prefix(limit))
     }
 
     func runRecord(_ entry: KeyEntry) throws(StoreError) -> RunRecord {

@@ -157,7 +157,7 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         try await load(jobs: [job], into: &slice)
-        try await load(allWaitingFor: job, into: &slice)
+        if slice.hasWaiting(job) { try await load(allWaitingFor: job, into: &slice) }
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }

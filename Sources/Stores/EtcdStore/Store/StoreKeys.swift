@@ -142,6 +142,16 @@ struct StoreKeys: Sendable {
         EtcdKey(runs(in: list).bytes + complement(id))
     }
 
+    /// A job's runs, latest scheduled time first; a key that begins with `time`, if that is given.
+    func scheduledRuns(of uid: UID, at time: Instant? = nil) -> EtcdKey {
+        key("i/s/", uid.text, "/", time.map { hex(~$0.unixMilliseconds) } ?? "")
+    }
+    func scheduledRun(_ run: RunRecord) -> EtcdKey {
+        EtcdKey(
+            scheduledRuns(of: run.key.job, at: run.key.scheduledTime).bytes + complement(run.id)
+        )
+    }
+
     /// The jobs whose newest closed run has failed.
     func failingJobs(in tenant: String) -> EtcdKey { key("i/j/", tenant, "\u{0}/") }
     func failingJob(_ uid: UID, in tenant: String) -> EtcdKey {
