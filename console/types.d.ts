@@ -774,6 +774,8 @@ declare namespace API {
     reason?: string;
     /** The message in `reason` as a machine-readable reason code with values, if available. */
     reason_coded?: Reason;
+    /** What holds up the job's chain for this time. */
+    waits_for?: HistoryEntryWait;
     /** Up to 10 attempts and shards, oldest first. */
     runs: Array<Run>;
     /** The number of runs, including those not listed. */
@@ -788,6 +790,16 @@ declare namespace API {
     version?: number;
     /** What the edit changed. */
     edits?: Array<string>;
+  }
+  interface HistoryEntryWait {
+    /** The job that the chain is waiting for. */
+    job: string;
+    /** The scheduled time that this job has yet to finish. */
+    at: string;
+    /** Why it has not finished. */
+    reason: string;
+    /** The message in `reason` as a machine-readable reason code with values, if available. */
+    reason_coded?: Reason;
   }
   interface Hook {
     /** How the webhook request was handled: `accepted` starts the job, `repeated` is a duplicate, and `ignored` was filtered out. */

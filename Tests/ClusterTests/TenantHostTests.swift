@@ -56,7 +56,7 @@ import Testing
             let runs = try await cluster.items(of: "run list --tenant \(tenant)")
             #expect(runs.allSatisfy { $0["node"] as? String == node })
         }
-        let words = "n1 does not serve the tenant lab; n2 does not serve the tenant lab"
+        let words = "n1 does not serve the tenant lab (the same for n2)"
         for command in [["why", "tick"], ["status"]] {
             try await eventually("rota \(command[0]) says why") {
                 try await cluster.run("rota", command + ["--tenant", "lab"]).out

@@ -2,8 +2,10 @@ import API
 import CronEval
 import Fields
 import Manifests
+import MemberAPI
 import Operations
 import Platform
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -138,8 +140,9 @@ import Vocabulary
         facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: reason)]
         let withCause = WhyReport(facts.facts(at: at(9))).causes
         facts.common.mayReadFirstJob = false
-        #expect(withCause.count == 2)
-        #expect(WhyReport(facts.facts(at: at(9))).causes == Array(withCause.prefix(1)))
+        let withoutCause = [Reasons.why.chainNotBegun("first")]
+        #expect(withCause.count == 1 && withCause != withoutCause)
+        #expect(WhyReport(facts.facts(at: at(9))).causes == withoutCause)
     }
 
     @Test func `folds the steps that waited for their turn, however long`() {
@@ -164,6 +167,41 @@ import Vocabulary
         facts.common.job.spec.flow.after = ["extract": .succeeded]
         #expect(entries(facts).map(line) == ["10 waiting 3"])
         #expect(entries(facts).first?.reasonText?.hasPrefix("waiting for extract") == true)
+    }
+
+    @Test(arguments: [
+        (false, "which is still recorded as running on n1, although"),
+        (true, "which is running on n1"),
+    ])
+    func `says once what a stuck chain is waiting for`(isNodeAlive: Bool, words: String) throws {
+        var facts = facts()
+        facts.common.chainRoot = ("first", false)
+        facts.common.job.spec.flow.after = ["first": .succeeded]
+        facts.chainTimes = [at(10)]
+        var chain = ChainState(cursor: at(10))
+        let first = Job(spec: JobSpec(task: .shell(ShellTask(command: "x"))))
+        chain.steps = [
+            .init("first", uid: UID("u"), first), .init("j", uid: UID("v"), facts.common.job),
+        ]
+        chain.addOpenRuns(among: RecentRuns(runs([.open], at: 10), sessions: []))
+        if isNodeAlive { chain.steps[0].lostRuns = [] }
+        facts.common.chain = chain
+        let entry = try #require(entries(facts).first)
+        #expect(entry.reasonText?.hasPrefix("the chain is waiting for first, \(words)") == true)
+        #expect(entry.waitsFor?.job == "first" && entry.waitsFor?.reasonText == entry.reasonText)
+    }
+
+    @Test func `names the nodes that are ineligible for one reason together`() {
+        var facts = facts(handled: 9)
+        let (silent, left) = (Reasons.ineligibility.nodeSilent(), Reasons.ineligibility.nodeLeft())
+        facts.common.placement = Placement(
+            (1...11).map { .init(node: NodeName("n\($0)"), ineligibility: $0 == 2 ? left : silent) }
+        )
+        let expected = """
+            waiting for an eligible node: n1 \(silent) (the same for n3, n4, n5, n6, n7, n8, n9 \
+            and 2 more); n2 \(left)
+            """
+        #expect(entries(facts).first?.reasonText == expected)
     }
 
     @Test func `reports unrecorded times as missed unless they may have been pruned`() {
@@ -228,5 +266,24 @@ import Vocabulary
         #expect(key(nil) == nil && key("12:00") == nil)
         #expect(key("12:00 disk full") == key("12:07 disk full"))
         #expect(key("disk full") != key("access denied"))
+    }
+}
+
+@Suite(.tags(.integration)) struct `A long range of skipped times` {
+    @Test func `is found behind the single skips inside it`() async throws {
+        try await Desk.with { desk in
+            await desk.done("job add tick --schedule '* * * * * *' --shell true")
+            let key = ObjectKey(tenant: "default", kind: .job, name: "tick")
+            let job = try await desk.yard.master.context.editor.record(key)
+            let (start, time) = (job.createdAt, Instant(unixSeconds: job.createdAt.unixSeconds + 1))
+            let skips =
+                [SkipRange(from: start, through: start + .seconds(3_600), count: 0, reason: .store)]
+                + (100..<130).map { .single(start + .seconds($0), because: .superseded) }
+            try await desk.yard.store.restore(past: skips.map { .skipped(job.uid, key, $0) })
+            try await requireEventually { desk.yard.master.context.clock.now > time }
+            for command in ["why tick --at \(time)", "run list --job tick --times --to \(time)"] {
+                #expect(await desk.done(command).output.contains("the store was unavailable"))
+            }
+        }
     }
 }

@@ -32,10 +32,22 @@ import Testing
         let routes = [
             "GET /v1/jobs/pay": Canned.json(Canned.job("pay")),
             "GET /v1/jobs/pay/history": Canned.missing,
+            "GET /v1/attention": Canned.json("{}", status: 400),
         ]
         let fake = FakeWorld(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
         #expect(fake.errors.isEmpty && fake.output.contains("pay"))
+    }
+
+    @Test func `says that the job's problems could not be read`() async {
+        let routes = [
+            "GET /v1/jobs/pay": Canned.json(Canned.job("pay")),
+            "GET /v1/jobs/pay/history": Canned.json(#"{"items":[],"next":null}"#),
+            "GET /v1/attention": Canned.json("{}", status: 400),
+        ]
+        let fake = FakeWorld(answer: Canned.routes(routes))
+        await fake.rota("job", "show", "pay")
+        #expect(fake.errors.contains("The job's problems could not be read"))
     }
 
     @Test func `stands on the job's page`() async {

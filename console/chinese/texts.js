@@ -181,7 +181,10 @@ export default {
   'Calendars and clock changes': '日历与夏令时',
   'Calls with equal bodies': '请求体相同的调用',
   Cancel: '取消',
+  'Cancel all': '全部取消',
+  'Cancel all waiting starts of {0}?': '取消 {0} 所有等待中的启动？',
   'Cancel backfill': '取消补跑',
+  'Cancel starts': '取消启动',
   'Cancel the timer {0}?': '取消定时器 {0}？',
   'Cancel this backfill?': '取消此次补跑？',
   'Cancel timer': '撤销定时器',
@@ -722,6 +725,7 @@ export default {
   'Retry failed jobs': '重试失败的部分',
   'Retry from here': '从此处重试',
   'Retry of a lost or returned attempt': '上一次尝试丢失或被退回',
+  'Retry these {0}': '重试这 {0} 个',
   'Retryable response': '表示需重试的响应',
   Returned: '已退回',
   Role: '角色',
@@ -863,6 +867,7 @@ export default {
     '应用尚未确认处理函数已结束。请结束或重启应用进程。',
   'The browser would round {0}. Save this job from the command line.':
     '浏览器会对 {0} 进行舍入。请改用 rota 保存此任务。',
+  'The chain is held up': '任务链受阻',
   'The cluster is healthy. {0} jobs need attention.': '集群正常，{0} 个任务需要处理。',
   'The cluster is healthy. 1 job needs attention.': '集群正常，1 个任务需要处理。',
   'The cluster needs attention': '集群需要处理',
@@ -879,6 +884,7 @@ export default {
   'The master is not responding.': '主控没有响应。',
   'The node will stop accepting new runs. Active runs: {0}.': '该节点将不再启动任务。正在进行的运行：{0}。',
   'The record is no longer retained': '记录已不再保留',
+  'The run for {0} did not start: {1}': '{0} 的运行未启动：{1}',
   'The run is waiting to start.': '此次启动正在等待。',
   'The run will count as succeeded, with no results, and downstream jobs will start.':
     '将视为成功（没有返回值），并启动后续任务。',
@@ -893,6 +899,7 @@ export default {
     '保存后任何人都无法在此查看。此后启动的运行将使用此值。',
   'Their processes will receive SIGTERM, then SIGKILL after the grace period.':
     '这些运行的进程先收到 TERM，宽限期过后收到 KILL。',
+  'Their scheduled times will not run. Runs in progress continue.': '这些计划时间将不会运行。正在进行的运行会继续。',
   'Theirs: {0}': '对方的：{0}',
   Theme: '主题',
   'then {0}': '随后运行 {0}',

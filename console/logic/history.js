@@ -7,15 +7,15 @@ const RECENT = 12;
 
 /**
  * Divides entries into rows. Consecutive entries with the same outcome and cause share a row.
- * @template {{ continues?: boolean }} Entry
- * @param {Entry[]} entries Newest first. The first always has its own row.
+ * @template {{ continues?: boolean, run?: string }} Entry
+ * @param {Entry[]} entries Newest first. The first has its own row if it has a run.
  * @returns {Entry[][]}
  */
 export function historyRows(entries) {
   /** @type {Entry[][]} */
   const groups = [];
   entries.forEach((entry, index) => {
-    if (entry.continues && index > 1) groups[groups.length - 1].push(entry);
+    if (entry.continues && index > (entries[0].run ? 1 : 0)) groups[groups.length - 1].push(entry);
     else groups.push([entry]);
   });
   return groups.flatMap(group => (group.length < LEAST_FOLDED ? group.map(entry => [entry]) : [group]));
@@ -44,6 +44,30 @@ export function currentFailure(entries) {
   const since = recent.slice(0, newest);
   const isIntermittent = hasSuccess(recent.slice(newest, oldest)) && !since.some(({ kind }) => kind === 'edit');
   return !hasSuccess(since) || isIntermittent ? failures[0].run : undefined;
+}
+
+/**
+ * The work in the job's chain that holds up the newest scheduled time, if that is more than the usual wait for one's turn.
+ * @param {Pick<API.HistoryEntry, 'kind' | 'at' | 'waits_for'>[]} entries Newest first.
+ */
+export function chainObstacle(entries) {
+  const [newest, previous] = entries.filter(({ kind }) => kind === 'time');
+  const obstacle = newest?.waits_for;
+  return obstacle && (obstacle.at !== newest.at || previous?.waits_for) ? obstacle : undefined;
+}
+
+/**
+ * The entry that says why a scheduled time did not run.
+ * @template {Pick<API.HistoryEntry, 'at' | 'first' | 'outcome'>} Entry
+ * @param {Entry[]} entries
+ * @param {string} instant
+ */
+export function skipAt(entries, instant) {
+  const time = Date.parse(instant);
+  return entries.find(
+    ({ at, first = at, outcome }) =>
+      (outcome === 'skipped' || outcome === 'missed') && Date.parse(first) <= time && time <= Date.parse(at),
+  );
 }
 
 /**

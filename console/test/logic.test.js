@@ -13,7 +13,7 @@ import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { languageOf, tokens } from '../logic/highlight.js';
-import { currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
+import { chainObstacle, currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -265,11 +265,20 @@ test('a number that the browser would round is found', () => {
   equal(inexactNumber('[0,100.0,1e-07,0.1,true,"9007199254740993"]'), undefined);
 });
 
-test('three or more equal entries of a history share a row, but the newest has its own', () => {
+test('three or more equal entries of a history share a row, but the newest run has its own', () => {
   for (const [entries, sizes] of Object.entries({ 'a===': '13', 'a==': '111', 'ab==c=': '1311', '====': '13' })) {
-    const rows = historyRows([...entries].map(letter => ({ continues: letter === '=' })));
+    const rows = historyRows([...entries].map(letter => ({ continues: letter === '=', run: 'r' })));
     deepEqual(rows.map(row => row.length).join(''), sizes, entries);
   }
+  equal(historyRows([{}, { continues: true }, { continues: true }]).length, 1);
+});
+
+test('a chain counts as held up once a second time waits', () => {
+  const entry = (at, awaited) => ({ kind: 'time', at, waits_for: awaited && { at: awaited } });
+  equal(chainObstacle([entry('2', '2'), entry('1')]), undefined);
+  equal(chainObstacle([entry('2'), entry('1', '1')]), undefined);
+  equal(chainObstacle([entry('2', '1')]).at, '1');
+  equal(chainObstacle([entry('2', '2'), { kind: 'edit' }, entry('1', '1')]).at, '2');
 });
 
 test('a chart begins with the first day that has a run, and needs two days', () => {

@@ -42,11 +42,11 @@ import {
   warnings,
 } from '../parts/elements.js';
 import { historyList, historyStrip } from '../parts/history.js';
-import { troubleRow } from '../parts/inbox.js';
+import { loadAwaitedProblems, problemCard } from '../parts/job-problems.js';
 import { ask } from '../parts/overlays.js';
 import { icon, jobState, scheduleText, stateText, wentWrong } from '../parts/states.js';
 import { answerButtons } from '../parts/steering.js';
-import { timerTable } from './timers.js';
+import { retryTimers, timerTable } from './timers.js';
 
 const shownVersions = 10;
 const shownRows = 8;
@@ -90,8 +90,24 @@ function versionTable(job, versions) {
   );
 }
 
-/** @param {Mapping[]} triggers */
-const waitingStarts = triggers =>
+/** @param {string} name */
+const cancelStarts = name =>
+  ask(
+    t`Cancel all waiting starts of ${name}?`,
+    () => h('p', t`Their scheduled times will not run. Runs in progress continue.`),
+    t`Cancel starts`,
+    async () => {
+      let left;
+      do ({ left } = await send('DELETE', path`jobs/${name}/triggers`, undefined, { query: { limit: 500 } }));
+      while (left);
+    },
+  );
+
+/**
+ * @param {string} name
+ * @param {Mapping[]} triggers
+ */
+const waitingStarts = (name, triggers) =>
   triggers.length > 0 &&
   card(
     t`Waiting`,
@@ -104,6 +120,20 @@ const waitingStarts = triggers =>
         '.tight',
       ],
     ]),
+    may('operator') && triggers.length > 1 && button(t`Cancel all`, () => cancelStarts(name)),
+  );
+
+/**
+ * @param {string} name
+ * @param {API.Timer[]} timers
+ */
+const failedTimersCard = (name, timers) =>
+  timers.length > 0 &&
+  card(
+    t`Failed timers`,
+    timerTable(timers),
+    link(t`All`, 'timers', name, { state: 'failed' }),
+    may('operator') && timers.length > 1 && button(t`Retry these ${timers.length}`, () => retryTimers(timers)),
   );
 
 /** @param {Job} job */
@@ -201,17 +231,6 @@ const approvalBanner = ({ id, approval }) =>
     may('operator') && h('.row', answerButtons(id)),
   );
 
-/** @param {Trouble[]} troubles */
-const troubleCard = troubles =>
-  troubles.length > 0 &&
-  card(
-    t`Needs attention`,
-    h(
-      'ul.troubles.own',
-      troubles.map(trouble => troubleRow(trouble, { isOnJobPage: true })),
-    ),
-  );
-
 /** @param {string} name */
 async function loadJob(name) {
   /** @type {[Job, Page<Run>, Page<Mapping>]} */
@@ -226,6 +245,13 @@ async function loadJob(name) {
   /** @type {API.Timer[]} */
   const failedTimers = hasTimers ? (await get(path`jobs/${name}/timers`, { state: 'failed', limit: 5 })).items : [];
   return { job, members, failedTimers, running: runs.items, triggers: triggers.items };
+}
+
+/** @param {string} name */
+async function loadHistory(name) {
+  /** @type {API.JobHistory} */
+  const page = await get(path`jobs/${name}/history`, { to: choice('at'), cursor: choice('cursor') });
+  return { ...page, awaitedProblems: await loadAwaitedProblems(name, page.items) };
 }
 
 /**
@@ -253,7 +279,7 @@ function durations(name) {
 /**
  * Returns a renderer for the card of a job's scheduled times.
  * @param {string} name
- * @param {Live<API.JobHistory>} history
+ * @param {Live<Awaited<ReturnType<typeof loadHistory>>>} history
  */
 function historyCard(name, history) {
   const pages = pager(history);
@@ -324,12 +350,7 @@ export function job(name) {
   );
   /** @type {Live<API.AttentionList>} */
   const attention = new Live(() => get('attention', { job: name }), ['job', 'run', 'skip'], 10_000);
-  /** @type {Live<API.JobHistory>} */
-  const history = new Live(
-    () => get(`${route}/history`, { to: choice('at'), cursor: choice('cursor') }),
-    ['job', 'run', 'skip'],
-    10_000,
-  );
+  const history = new Live(() => loadHistory(name), ['job', 'run', 'skip'], 10_000);
   const [chart, times, compared] = [durations(name), historyCard(name, history), liveComparison()];
   const troubles = () => attention.value?.items ?? [];
   const recentFailure = () => currentFailure(history.value?.items ?? []) ?? troubles()[0]?.last?.id;
@@ -344,14 +365,13 @@ export function job(name) {
       introduction(job, troubles(), audience.value),
       running.map(approvalBanner),
       attention.problem && refusal(attention.problem),
-      troubleCard(troubles().filter(({ kind }) => kind !== 'approval')),
+      problemCard(name, troubles(), history.value),
       failedStepBanner(chains.value?.newest, name),
-      failedTimers.length > 0 &&
-        card(t`Failed timers`, timerTable(failedTimers), link(t`All`, 'timers', name, { state: 'failed' })),
+      failedTimersCard(name, failedTimers),
       members && pingCard(job, members),
       h(
         '.columns',
-        h('.stack', times(job), waitingStarts(triggers), backfillCard(backfills.value?.items ?? [])),
+        h('.stack', times(job), waitingStarts(name, triggers), backfillCard(backfills.value?.items ?? [])),
         h(
           '.stack',
           compared(recentFailure(), { isNewest: true }),

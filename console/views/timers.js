@@ -57,7 +57,7 @@ const cancelTimer = timer =>
   );
 
 /** @param {API.Timer[]} some */
-const retryTimers = some =>
+export const retryTimers = some =>
   ask(
     t`Start these timers again now?`,
     () => {

@@ -1,6 +1,6 @@
 // Finds the job that holds up a chain, and that job's own obstacle; pure.
 
-internal import LockLease
+package import LockLease
 package import Vocabulary
 
 /// The unfinished work of a first job and of the jobs that run after it.
@@ -10,7 +10,9 @@ package struct ChainState: Sendable {
         package let name: String
         package let uid: UID
         package let job: Job
-        package var openRuns: [RunRecord] = []
+        var openRuns: [RunRecord] = []
+        /// The open runs whose node is gone.
+        var lostRuns: Set<RunID> = []
         package var waiting: [Trigger] = []
         /// The newest skips, if the job is the first, is paused or has pending starts.
         package var skips: [SkipRange] = []
@@ -22,7 +24,7 @@ package struct ChainState: Sendable {
     }
 
     /// The job and scheduled time that the chain cannot get past, and why.
-    struct Obstacle {
+    struct Obstacle: Equatable {
         let job: String
         let time: Instant
         let reason: Reason
@@ -33,6 +35,14 @@ package struct ChainState: Sendable {
     package var steps: [Step] = []
 
     package init(cursor: Instant) { self.cursor = cursor }
+
+    /// Gives each step its runs in progress.
+    package mutating func addOpenRuns(among recent: RecentRuns) {
+        for index in steps.indices {
+            steps[index].openRuns = recent.runs[steps[index].uid]?.filter(\.state.isOpen) ?? []
+            steps[index].lostRuns = recent.lost
+        }
+    }
 
     /// What holds up the time in question, looking first at the job itself and those upstream.
     ///
@@ -138,7 +148,10 @@ extension ChainState.Step {
     }
 
     private func runs(_ run: RunRecord) -> ChainState.Obstacle {
-        let state = run.approvalWait(job.spec) ?? Reasons.waits.stepRunning(run.node, run.claimedAt)
+        let state =
+            lostRuns.contains(run.id) && !run.outlivesNode
+            ? Reasons.waits.stepOnDeadNode(run.node)
+            : run.approvalWait(job.spec) ?? Reasons.waits.stepRunning(run.node, run.claimedAt)
         let reason = Reasons.waits.chainAwaitsStep(name, state)
         return ChainState.Obstacle(job: name, time: run.key.scheduledTime, reason: reason)
     }

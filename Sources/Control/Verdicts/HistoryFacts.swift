@@ -99,4 +99,12 @@ package struct HistoryFacts: Sendable {
 extension SkipRange {
     /// Whether `time` is in the range, which excludes its start.
     package func covers(_ time: Instant) -> Bool { from < time && time <= through }
+
+    /// Whether a longer range may contain this one, which a manual start or a backfill can cause.
+    ///
+    /// The other skips are written when a job's cursor passes their times, and so never overlap.
+    package var mayBeInsideRange: Bool {
+        from.duration(to: through) == .milliseconds(1)
+            && [.superseded, .after, .paused, .history].contains(reason)
+    }
 }

@@ -77,19 +77,32 @@ package struct Placement: Equatable, Sendable {
         return Reasons.why.eligibleNodes(first, count, others, more > 0 ? more : nil)
     }
 
-    /// Describes the ineligible nodes, as in `n1 is draining; n4 has left`; `nil` if there are
-    /// none.
+    /// Describes the ineligible nodes, as in `n1 is draining (the same for n2); n4 has left`.
+    ///
+    /// Each reason is given once. It is `nil` if all nodes are eligible.
     package var ineligibleSummary: Reason? {
-        let ineligible = entries.compactMap { entry in
-            entry.ineligibility.map { ineligibility in
-                Self.fullClauseCodes.contains(ineligibility.code)
-                    ? Reasons.why.nodeIneligibleBecause(entry.node, ineligibility)
-                    : Reasons.why.nodeIsIneligible(entry.node, ineligibility)
+        var groups: [(reason: Reason, nodes: [NodeName])] = []
+        for entry in entries {
+            guard let reason = entry.ineligibility else { continue }
+            if let index = groups.firstIndex(where: { $0.reason == reason }) {
+                groups[index].nodes.append(entry.node)
+            } else {
+                groups.append((reason, [entry.node]))
             }
         }
-        guard !ineligible.isEmpty else { return nil }
-        let shown = Array(ineligible.prefix(8))
-        let more = ineligible.count - shown.count
+        guard !groups.isEmpty else { return nil }
+        let shown = groups.prefix(8).map { Self.describe($0.nodes, excludedBy: $0.reason) }
+        let more = groups.dropFirst(8).map(\.nodes.count).reduce(0, +)
         return Reasons.why.ineligibleNodes(shown, more > 0 ? more : nil)
+    }
+
+    private static func describe(_ nodes: [NodeName], excludedBy reason: Reason) -> Reason {
+        let first =
+            fullClauseCodes.contains(reason.code)
+            ? Reasons.why.nodeIneligibleBecause(nodes[0], reason)
+            : Reasons.why.nodeIsIneligible(nodes[0], reason)
+        let others = Array(nodes.dropFirst().prefix(7))
+        let more = nodes.count - 1 - others.count
+        return others.isEmpty ? first : Reasons.why.nodesAlike(first, others, more > 0 ? more : nil)
     }
 }

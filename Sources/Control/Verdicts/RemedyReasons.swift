@@ -45,6 +45,10 @@ package final class RemedyReasons: Catalogue {
     package let seeTimers = PlainSentence("see-timers", "see the job's timers")
     package let seeChain = PlainSentence("see-chain", "see the job's chain")
     package let seeWhy = PlainSentence("see-why", "see why")
+    package let seeObstacle = PlainSentence(
+        "see-obstacle",
+        "look at the job that the chain is waiting for"
+    )
     package let continueAsEdited = PlainSentence(
         "go-on-as-edited",
         "continue with the job's current definition"

@@ -26,7 +26,17 @@ struct TimeSummary {
         else { return nil }
         let ending = deciding.flatMap { Self.ending(of: $0, facts) }
         var causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
-        if let obstacle = report.chainObstacle { causes.append(obstacle) }
+        if let obstacle = report.chainObstacle {
+            // The obstacle says more than a time that has not begun can say about its own wait.
+            if report.verdict == .waiting || report.verdict == .pending, facts.runs.isEmpty {
+                causes = []
+            }
+            causes.insert(obstacle.reason, at: facts.runs.isEmpty ? 0 : causes.count)
+            entry.waitsFor = modified(HistoryEntryView.Wait()) {
+                ($0.job, $0.at) = (obstacle.job, obstacle.time)
+                ($0.reasonText, $0.reason) = (obstacle.reason.text, obstacle.reason)
+            }
+        }
         // A downstream job is never late, since it has to wait for others, but the wait may matter.
         var wait: Reason?
         if facts.runs.first?.cause == .after, let delay = report.lateness, delay >= .seconds(60) {

@@ -24,6 +24,10 @@ package final class WaitReasons: Catalogue {
         "step-running",
         "running on {node} (since {since})"
     )
+    package let stepOnDeadNode = Sentence<NodeName>(
+        "step-on-dead-node",
+        "still recorded as running on {node}, although that node is unreachable"
+    )
     package let chainStoppedByPause = Sentence<String>(
         "chain-stopped-by-pause",
         "the chain stopped at {job}, which is paused"

@@ -123,6 +123,14 @@ extension WhyFacts {
         dueStatus == .due && !effective.isPaused && at > cursor ?? .startOfTime
     }
 
+    /// What a due time that no node has claimed is waiting for.
+    var claimWait: Reason {
+        if let blocker { return blocker.waitReason }
+        guard placement.eligible.isEmpty else { return Reasons.waits.awaitsNode() }
+        let nodes = placement.ineligibleSummary ?? Reasons.why.noNodeKnown()
+        return Reasons.waits.awaitsEligibleNode(nodes)
+    }
+
     /// The job's oldest run for another time, if its overlap policy allows no further one.
     var blockingRun: RunRecord? {
         job.spec.blockingRun(among: openRuns.filter { $0.key.scheduledTime != at })

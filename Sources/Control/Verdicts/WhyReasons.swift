@@ -95,15 +95,18 @@ package final class WhyReasons: Catalogue {
     )
     package let firstJobOverlapped = Sentence<String>(
         "first-job-overlapped",
-        "{first} skipped it because earlier work or a cooldown had not ended"
+        """
+        the chain's first job, {first}, skipped this time because earlier work or a cooldown had \
+        not ended
+        """
     )
     package let firstJobMissed = Sentence<String>(
         "first-job-missed",
-        "no node started {first} in time"
+        "no node started the chain's first job, {first}, in time"
     )
     package let firstJobOverQuota = Sentence<String>(
         "first-job-over-quota",
-        "{first} skipped it because the tenant's quota stayed full"
+        "the chain's first job, {first}, skipped this time because the tenant's quota stayed full"
     )
     package let stepStartedAfter = Sentence<Duration>(
         "step-started-after",
@@ -219,6 +222,10 @@ package final class WhyReasons: Catalogue {
     package let nodeIneligibleBecause = Sentence<NodeName, Reason>(
         "node-has-obstacle",
         "{node}: {obstacle}"
+    )
+    package let nodesAlike = Sentence<Reason, [NodeName], Int?>(
+        "nodes-alike",
+        "{node} (the same for {others}[[ and {more} more]])"
     )
     package let calendarsMissing = Sentence<[String]>(
         "calendars-missing",

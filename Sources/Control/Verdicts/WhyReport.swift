@@ -19,8 +19,8 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var entries: [VerdictView.Line] = []
     /// The sentences that say why this very time has not run or not ended, for the history.
     private(set) var causes: [Reason] = []
-    /// The sentence that names the job that holds up the chain.
-    private(set) var chainObstacle: Reason?
+    /// The job that holds up the chain.
+    private(set) var chainObstacle: ChainState.Obstacle?
     /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
     private let resumeCommand: String
@@ -97,15 +97,11 @@ package struct WhyReport: Equatable, Sendable {
             // The step names only those upstream jobs that have yet to end.
             case .waiting where facts.step?.phase == .waiting && !chain.isEmpty: break
             case .waiting: causes.append(Reasons.why.waiting(line.reason))
-            case .notRun, .pending, .approval: causes.append(line.reason)
-            case .place, .more:
-                let isUnplaced = verdict == .pending && facts.placement.eligible.isEmpty
-                if isUnplaced || verdict == .paused { causes.append(line.reason) }
+            case .notRun, .approval: causes.append(line.reason)
+            case .pending: causes.append(Reasons.why.waiting(facts.claimWait))
+            case .place, .more: if verdict == .paused { causes.append(line.reason) }
             default: break
             }
-        }
-        if verdict == .pending, !facts.placement.eligible.isEmpty, let blocker = facts.blocker {
-            causes.append(Reasons.why.waiting(blocker.waitReason))
         }
         causes += chain.filter { !causes.contains($0) }
     }
@@ -113,7 +109,7 @@ package struct WhyReport: Equatable, Sendable {
     /// Names the job that holds up the chain, and refers to it if this job has not run.
     private mutating func explainObstacle(_ obstacle: ChainState.Obstacle, _ facts: WhyFacts) {
         add(.chain, obstacle.reason)
-        chainObstacle = obstacle.reason
+        chainObstacle = obstacle
         guard facts.runs.isEmpty, obstacle.job != facts.name || facts.chainRoot != nil else {
             return
         }
@@ -125,7 +121,7 @@ package struct WhyReport: Equatable, Sendable {
             }
         }
         let command = "rota why \(obstacle.job) --at \(obstacle.time)"
-        remedies.insert(.init(.look, command, Reasons.remedies.seeWhy()), at: 0)
+        remedies.insert(.init(.look, command, Reasons.remedies.seeObstacle()), at: 0)
     }
 
     /// Names the job's own run in progress for which a start is waiting.
@@ -161,8 +157,12 @@ package struct WhyReport: Equatable, Sendable {
             timers.counts[state].map { Reasons.why.timersInState($0, state.rawValue) }
         }
         guard !counts.isEmpty else { return add(.timers, Reasons.why.noTimers()) }
-        add(.timers, Reasons.why.timersCounted(counts))
-        explainFailures(facts.timerFailures, of: facts.name)
+        let failures = facts.timerFailures
+        // If all timers have failed for one reason, the line for that reason has their number.
+        let isUniform =
+            counts.count == 1 && Array(failures.failed.values) == [timers.counts[.failed]]
+        if !isUniform { add(.timers, Reasons.why.timersCounted(counts)) }
+        explainFailures(failures, of: facts.name, under: isUniform ? .timers : .more)
         if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
             let overdue = Reasons.why.oldestTimerDue(first, facts.timerWait)
@@ -172,13 +172,17 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     /// Lists the most frequent reasons why timers have failed or are being retried.
-    private mutating func explainFailures(_ failures: TimerFailureCounts, of job: String) {
+    private mutating func explainFailures(
+        _ failures: TimerFailureCounts,
+        of job: String,
+        under topic: VerdictView.Line.Topic
+    ) {
         func ranked(_ counts: [String: Int]) -> [(key: String, value: Int)] {
             counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
         }
         let (failed, retrying, shown) = (ranked(failures.failed), ranked(failures.retrying), 5)
         for (label, count) in failed.prefix(shown) {
-            add(.more, Reasons.why.timersFailedFor(count, label))
+            add(topic, Reasons.why.timersFailedFor(count, label))
         }
         for (label, count) in retrying.prefix(shown) {
             add(.more, Reasons.why.timersRetriedFor(count, label))
@@ -265,10 +269,8 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .skipped
             let sentence =
                 facts.effective.isPaused ? Reasons.why.firstJobPaused : Reasons.why.chainNotBegun
-            add(.notRun, sentence(first.name))
-            if facts.mayReadFirstJob, let cause = facts.chainSkip?.cause(ofFirstJob: first.name) {
-                add(.notRun, cause)
-            }
+            let cause = facts.mayReadFirstJob ? facts.chainSkip?.cause(ofFirstJob: first.name) : nil
+            add(.notRun, cause ?? sentence(first.name))
             let command = "rota why \(first.name) --at \(facts.at)"
             remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
         }

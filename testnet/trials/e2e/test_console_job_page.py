@@ -17,12 +17,12 @@ from providers import Providers
 pytestmark = [pytest.mark.xdist_group("job-page")]
 # What each page has to show without a click, and where.
 CAUSES = {
-    "ops/reindex": {".history": "Skipped.*overlap"},
+    "ops/reindex": {".history": "Skipped.*overlap", ".troubles": "overlap=forbid"},
     "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
-    "ops/load": {".history li": "Waiting.*for the current run to end.*ops/load, which is running"},
-    "ops/publish": {".history li": "Waiting.*ops/load, which is running", ".chain": "load.*Running.*publish"},
+    "ops/load": {".troubles": "held up.*ops/load, which is running", ".history li": "Waiting.*ops/load, which is running"},
+    "ops/publish": {".troubles": "held up.*ops/load, which is running", ".chain": "load.*Running.*publish"},
     "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 
@@ -60,6 +60,30 @@ def test_the_verdict_shows_how_the_run_ended(tab: Tab, cluster: Cluster) -> None
         tab.sees("Started", ".verdict")
         expect(tab.page.locator(".verdict", has_text="Failed")).to_have_count(count)
         expect(tab.page.locator(".verdict .icon.bad")).to_have_count(count)
+
+
+def test_a_follower_shows_the_problem_of_the_job_that_it_waits_for(tab: Tab, cluster: Cluster) -> None:
+    price = {"shell": "true", "after": "fin/ledger", "where": {"tags": {"licence": "yes"}}}
+    first = {"schedule": "@every 1s", "shell": "true"}
+    cluster.add({"fin/ledger": first, "fin/price": price, "fin/report": {"shell": "true", "after": "fin/price"}})
+    tab.open("job/fin/report")
+    tab.sees(re.compile("held up.*fin/price.*no node can run it", re.S), ".troubles")
+    cluster.rota("job", "pause", "fin/ledger")
+    tab.open("job/fin/price")
+    tab.press("Cancel all")
+    tab.press("Cancel starts")
+    eventually(lambda: not cluster.ask("GET", "triggers", job="fin/price")["items"])
+
+
+def test_failed_timers_are_retried_together(tab: Tab, cluster: Cluster) -> None:
+    def runs() -> set[str]:
+        return {timer.get("run") for timer in cluster.all("jobs/ops%2Fremind/timers", state="failed")}
+
+    before = runs()
+    tab.open("job/ops/remind")
+    tab.press("Retry these 3")
+    tab.press("Retry")
+    eventually(lambda: len(runs() - before) == 3)
 
 
 def test_the_overview_keeps_its_timeline_on_the_screen(tab: Tab, cluster: Cluster) -> None:

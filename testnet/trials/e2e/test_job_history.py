@@ -191,7 +191,7 @@ def test_a_backfill_is_not_blamed_for_earlier_skips(cluster: Cluster) -> None:
     eventually(lambda: any(run["instant"].startswith("2020") for run in cluster.all("runs", job="crawl")))
     for answer in cluster.ask("GET", "jobs/index/why", at=skip["at"]), cluster.ask("GET", "jobs/index/history", to=skip["at"], limit=1):
         assert "crawl, which is" not in json.dumps(answer)
-        assert "crawl skipped it because earlier work or a cooldown had not ended" in json.dumps(answer)
+        assert "crawl, skipped this time because earlier work or a cooldown had not ended" in json.dumps(answer)
 
 
 def test_a_step_says_how_long_it_waited_for_its_turn(cluster: Cluster) -> None:
@@ -218,6 +218,28 @@ def test_an_app_learns_nothing_of_the_other_jobs_in_its_chain(cluster: Cluster) 
     cluster.rota("job", "pause", "store/orders")
 
 
+def test_an_app_does_not_learn_why_the_first_job_was_skipped(cluster: Cluster) -> None:
+    cluster.add({"audit": {"schedule": "@every 1s", "shell": "sleep 600"}, "mall/report": {"after": "audit", "shell": "true"}})
+    skip = eventually(lambda: times(cluster, "mall%2Freport", "skipped"))[0]
+    token = cluster.ask("POST", "tokens", {"name": "mall", "role": "reader", "app": "mall"})["token"]
+    for route, query in ("history", {"to": skip["at"]}), ("why", {"at": skip["at"]}):
+        assert "earlier work" in json.dumps(cluster.ask("GET", f"jobs/mall%2Freport/{route}", **query))
+        headers = {"Authorization": f"Bearer {token}"}
+        answer = cluster.session.get(f"{cluster.url}/v1/jobs/mall%2Freport/{route}", params=query, headers=headers)
+        assert answer.status_code == 200 and "earlier work" not in answer.text, answer.text
+    cluster.rota("job", "pause", "audit")
+
+
+def test_why_points_to_an_earlier_failure(cluster: Cluster) -> None:
+    for command, outcome in ("false", "failed"), ("true", "succeeded"):
+        cluster.add({"flaky": {"shell": command}})
+        cluster.ask("POST", "jobs/flaky/runs")
+        eventually(lambda: times(cluster, "flaky", outcome))
+        assert ("earlier" in cluster.rota("why", "flaky")) == (outcome == "succeeded")
+    (failure,) = times(cluster, "flaky", "failed")
+    assert f"1 of the last 2 scheduled times failed; see rota why flaky --at {failure['at']}" in cluster.rota("why", "flaky")
+
+
 def test_other_tenants_and_apps_cannot_read_it(cluster: Cluster) -> None:
     cluster.add({"private": {"shell": "true"}})
     cluster.rota("tenant", "set", "other")
@@ -237,3 +259,4 @@ def test_failed_timers_show_a_run_and_its_last_line(cluster: Cluster) -> None:
     (problem,) = eventually(lambda: [item for item in cluster.ask("GET", "attention", job="remind")["items"] if item.get("said")])
     assert (problem["kind"], problem["said"]) == ("timers", "no address")
     assert cluster.ask("GET", f"runs/{problem['run']}")["state"] == "failed"
+    eventually(lambda: re.findall("1 failed.*", cluster.rota("why", "remind")) == ["1 failed: exit 3"])

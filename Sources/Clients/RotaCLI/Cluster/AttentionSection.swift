@@ -17,8 +17,6 @@ struct AttentionSection: CommandHandler {
             guard !found.items.isEmpty else { return }
             print(found.items, lastLines: found.lastLines, ofAllTenants: false)
         } catch {
-            // An old master may lack the route. No other failure may make the job look healthy.
-            guard error.code != .notFound else { return }
             session.warn("The job's problems could not be read: \(error.why ?? error.what)")
         }
     }

@@ -49,34 +49,56 @@ struct ScheduledTimes: CommandHandler {
         }
     }
 
-    /// Prints the newest entries of the job's history, with one line for each series of like ones.
-    func printRecent(of job: String) async {
-        var lines: [HistoryEntryView] = []
+    /// The newest page of the job's history, which is empty after a warning if it cannot be read.
+    ///
+    /// Returns `nil` for a master before release 0.4.0, which has no such route.
+    func newestPage(of job: String) async -> JobHistoryView? {
         do throws(Failure) {
-            let page = try await api.get(Endpoints.jobHistory(job, query: HistoryQuery()))
-            for entry in page.items.map(\.content) {
-                guard entry.continues, let last = lines.indices.last,
-                    lines[last].failureState == entry.failureState
-                else {
-                    lines.append(entry)
-                    continue
-                }
-                lines[last].count &+= entry.count
-                lines[last].first = entry.first ?? entry.at
-                if entry.isCountCapped { lines[last].isCountCapped = true }
-            }
-            // The oldest series may go on in the next page.
-            if page.next != nil, page.items.last?.continues == true {
-                lines[lines.count - 1].isCountCapped = true
-            }
+            return try await api.get(Endpoints.jobHistory(job, query: HistoryQuery())).content
         } catch {
-            // Masters before release 0.4.0 do not have the route.
-            guard error.code != .notFound else { return }
-            return session.warn("The job's history could not be read: \(error.why ?? error.what)")
+            guard error.code != .notFound else { return nil }
+            session.warn("The job's history could not be read: \(error.why ?? error.what)")
+            return JobHistoryView()
+        }
+    }
+
+    /// Prints the first entries of `page`, with one line for each series of like ones.
+    func printRecent(_ page: JobHistoryView) {
+        var lines: [HistoryEntryView] = []
+        for entry in page.items.map(\.content) {
+            guard entry.continues, let last = lines.indices.last,
+                lines[last].failureState == entry.failureState
+            else {
+                lines.append(entry)
+                continue
+            }
+            lines[last].count &+= entry.count
+            lines[last].first = entry.first ?? entry.at
+            if entry.isCountCapped { lines[last].isCountCapped = true }
         }
         guard !lines.isEmpty else { return }
+        // The oldest series may go on in the next page.
+        if page.next != nil, page.items.last?.continues == true {
+            lines[lines.count - 1].isCountCapped = true
+        }
         session.print("\n")
         session.print(table(Array(lines.prefix(Self.recentLimit))))
+    }
+
+    /// Points to a recent time that went wrong, unless the explained `time` went wrong itself.
+    func printEarlierProblem(of job: String, before time: Instant) async {
+        let entries = await newestPage(of: job)?.items.map(\.content) ?? []
+        let recent = entries.filter { $0.kind == .time && $0.at <= time }.prefix(Self.recentLimit)
+        let problems = recent.filter { [.failed, .skipped, .missed].contains($0.outcome?.known) }
+        guard let newest = problems.first, newest.at < time, let outcome = newest.outcome else {
+            return
+        }
+        let command = "rota why \(job) --at \(newest.at)".inTenant(given.text(GlobalOption.tenant))
+        let total = recent.map(\.count).reduce(0, &+)
+        let count = problems.filter { $0.outcome == outcome }.map(\.count).reduce(0, &+)
+        let verb = outcome == .failed ? "" : count == 1 ? "was " : "were "
+        let line = "\(count) of the last \(total) scheduled times \(verb)\(outcome.text)"
+        session.printWrapped("earlier   \(line); see \(command)".sanitized + "\n", indent: 10)
     }
 
     private func table(_ entries: [HistoryEntryView]) -> TextTable {

@@ -55,12 +55,14 @@ struct JobReading: CommandHandler {
         let view = JobView(lenient: job.value)
         ObjectNoun.print(job, beginningWith: facts(view), session)
         guard format.isForPeople else { return }
-        await AttentionSection(session: session).print(ofJob: job.head.name)
+        let history = await ScheduledTimes(session: session).newestPage(of: job.head.name)
+        // A master without the history cannot select the problems of one job either.
+        if history != nil { await AttentionSection(session: session).print(ofJob: job.head.name) }
         let spec = view.spec.read()
         if spec.timers != nil || spec.hook != nil {
             await Timers(session: session).printFailed(of: job.head.name)
         }
-        await ScheduledTimes(session: session).printRecent(of: job.head.name)
+        if let history { ScheduledTimes(session: session).printRecent(history) }
     }
 
     private func table(_ jobs: [JobView]) -> TextTable {

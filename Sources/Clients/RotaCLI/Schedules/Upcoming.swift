@@ -64,6 +64,10 @@ struct Upcoming: CommandHandler {
             let lines = verdict.lines.map { times.localized($0.sanitized) + "\n" }
             session.printWrapped(lines.joined(), indent: 10)
             await LastLogLine(session: session).print(ofFailureIn: verdict.runs)
+            if query.at == nil, !verdict.isDeleted {
+                let history = ScheduledTimes(session: session)
+                await history.printEarlierProblem(of: name, before: verdict.at)
+            }
         }
         let diff = await comparer.comparison(ofFailureIn: verdict.runs)
         let document = diff.map { verdict.value.with(["comparison": $0.value]) } ?? verdict.value

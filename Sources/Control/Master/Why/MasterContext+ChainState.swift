@@ -8,8 +8,6 @@ internal import Verdicts
 internal import Vocabulary
 
 extension MasterContext {
-    /// The most open runs or pending starts that are read for a whole tenant at once.
-    private static let tenantWorkLimit = 500
     /// The most open runs or skips that are read of one job.
     private static let jobWorkLimit = 100
 
@@ -29,20 +27,13 @@ extension MasterContext {
         var finder = BlockerFinder(self)
         let steps = try await chainSteps(from: first, using: &finder)
         guard steps.count > 1 else { return nil }
-        let (tenant, limit, now) = (first.record.key.tenant, Self.tenantWorkLimit, clock.now)
-        // Two reads serve the whole chain, unless the tenant has too much unfinished work.
-        let starts = try await withStore { try await $0.waitingTriggers(in: tenant, limit: limit) }
-        let open = try await runs(.matching(tenant: tenant, states: [.open], limit: limit))
+        let (tenant, now) = (first.record.key.tenant, clock.now)
+        let visible = steps.filter { TokenScope.app(caller.app, mayAccess: $0.name) }
         var chain = ChainState(cursor: cursor ?? first.record.createdAt)
         let isDue = timeline.next(after: chain.cursor) ?? .endOfTime <= now
-        for var step in steps where TokenScope.app(caller.app, mayAccess: step.name) {
+        for var step in visible {
             let (uid, isFirst) = (step.uid, step.uid == first.record.uid)
-            step.waiting = starts.filter { $0.key.job == uid }
-            if starts.count == limit {
-                step.waiting = try await withStore { try await $0.waitingTriggers(of: uid) }
-            }
-            step.openRuns = open.filter { $0.key.job == uid }
-            if open.count == limit { step.openRuns = try await runsInProgress(of: uid) }
+            step.waiting = try await withStore { try await $0.waitingTriggers(of: uid) }
             if !step.waiting.isEmpty || isFirst && isDue {
                 let key = ObjectKey(tenant: tenant, kind: .job, name: step.name)
                 step.blocker = try await finder.blocker(of: key)
@@ -54,6 +45,11 @@ extension MasterContext {
             }
             chain.steps.append(step)
         }
+        // Runs are read last, so that a start which is claimed meanwhile is not left out.
+        let recent = try await withStore {
+            try await $0.recentRuns(of: visible.map(\.uid), count: 1)
+        }
+        chain.addOpenRuns(among: recent)
         return chain
     }
 

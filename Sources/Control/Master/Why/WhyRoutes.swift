@@ -286,17 +286,27 @@ struct WhyRoutes: RouteGroup {
         facts.placement = Placement(of: record, facts.job, among: master.members)
     }
 
+    /// The skipped range that contains `time` and ends soonest.
     private func skip(of job: UID, at time: Instant) async throws(Problem) -> SkipRange? {
-        try await skips(of: job, covering: time).first
+        let next = try await nextSkips(of: job, from: time, limit: 10)
+        if let found = next.skips.first(where: { $0.covers(time) }) { return found }
+        guard next.mayBeInsideRange else { return nil }
+        // This has the store search all later skips, so it is the last resort.
+        return try await master.withStore {
+            try await $0.skips(of: job, from: time, through: time, limit: 1).first
+        }
     }
 
-    /// The skipped ranges that contain `time`, the one that ends soonest first.
-    func skips(of job: UID, covering time: Instant) async throws(Problem) -> [SkipRange] {
-        // With an upper bound, the store would search all later skips for ten that match.
+    /// The first skips that end at or after `time`, and whether a later one may contain them all.
+    func nextSkips(
+        of job: UID,
+        from time: Instant,
+        limit: Int
+    ) async throws(Problem) -> (skips: [SkipRange], mayBeInsideRange: Bool) {
         let skips = try await master.withStore {
-            try await $0.skips(of: job, from: time, through: .endOfTime, limit: 10)
+            try await $0.skips(of: job, from: time, through: .endOfTime, limit: limit)
         }
-        return skips.filter { $0.covers(time) }
+        return (skips, skips.count == limit && skips.allSatisfy(\.mayBeInsideRange))
     }
 
     func mayRead(_ job: ObjectRecord, as caller: Caller) -> Bool {

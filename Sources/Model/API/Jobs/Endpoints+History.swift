@@ -42,6 +42,26 @@ package struct HistoryEntryView: PayloadStruct {
         case succeeded, failed, running, killed, skipped, missed, waiting
     }
 
+    /// The unfinished work that holds up a chain.
+    package struct Wait: PayloadStruct {
+        package var job = ""
+        package var at = Instant.epoch
+        package var reasonText = ""
+        package var reason: Reason?
+
+        package static let table = FieldTable<Self>([
+            .always("job", \.job, "The job that the chain is waiting for.", as: "load"),
+            .always("at", \.at, "The scheduled time that this job has yet to finish."),
+            .always(
+                "reason",
+                \.reasonText,
+                "Why it has not finished.",
+                as: "the chain stopped at load, which is paused"
+            ),
+            .coded("reason", \.reason),
+        ])
+    }
+
     package var kind = OpenEnum(Kind.time)
     package var at = Instant.epoch
     package var first: Instant?
@@ -51,6 +71,7 @@ package struct HistoryEntryView: PayloadStruct {
     package var lateMilliseconds: Int64?
     package var reasonText: String?
     package var reason: Reason?
+    package var waitsFor: Wait?
     package var runs: [RunView] = []
     package var runCount = 0
     package var run: RunID?
@@ -80,6 +101,7 @@ package struct HistoryEntryView: PayloadStruct {
                 as: "exit 1"
             ),
             .coded("reason", \.reason),
+            .optional("waits_for", \.waitsFor, "What holds up the job's chain for this time."),
         ],
         [
             .always("runs", \.runs, "Up to 10 attempts and shards, oldest first."),

@@ -151,6 +151,9 @@ static const struct {
     {"parts/inbox.js", (text){
 #embed "../../../../console/parts/inbox.js" suffix(, 0)
     }},
+    {"parts/job-problems.js", (text){
+#embed "../../../../console/parts/job-problems.js" suffix(, 0)
+    }},
     {"parts/load.js", (text){
 #embed "../../../../console/parts/load.js" suffix(, 0)
     }},
