@@ -75,7 +75,7 @@ import Vocabulary
         let keys = await store.keys
         let damaged = keys.closed(runs[runs.count / 3].id, of: job.uid)
         _ = try await store.send(EtcdTransaction(success: [.put(damaged, [0xFF])]))
-        try await Bench.expectRunsByScheduledTime(runs, in: store)
+        #expect(try await Bench.wrongPages(of: runs, in: store) == [])
     }
 
     @Test(arguments: [false, true])

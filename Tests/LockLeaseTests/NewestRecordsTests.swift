@@ -32,7 +32,7 @@ import Vocabulary
     func `are found in whatever order they were claimed`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let runs = try await bench.restoreRuns(of: bench.put())
-        try await Bench.expectRunsByScheduledTime(runs, in: bench.store)
+        #expect(try await Bench.wrongPages(of: runs, in: bench.store) == [])
     }
 }
 
@@ -62,19 +62,18 @@ extension Bench {
         return runs
     }
 
-    static func expectRunsByScheduledTime(
-        _ runs: [RunRecord],
-        in store: any LeaseStore
-    )
-        async throws
+    /// Reads pages of `runs` by scheduled time, and returns the end of each page that is wrong.
+    static func wrongPages(of runs: [RunRecord], in store: any LeaseStore) async throws -> [Instant]
     {
         var filter = RunFilter()
         (filter.job, filter.limit, filter.isByScheduledTime) = (runs[0].key.job, 7, true)
-        for end in [nil, at(1_500), at(501), at(11), at(-1)] {
+        var wrong: [Instant] = []
+        for end in [at(9_000), at(1_500), at(501), at(11), at(-1)] {
             filter.through = end
-            let expected = runs.filter { $0.key.scheduledTime <= end ?? .endOfTime }
+            let expected = runs.filter { $0.key.scheduledTime <= end }
                 .sorted { $0.key.scheduledTime > $1.key.scheduledTime }.prefix(7)
-            #expect(try await store.runs(filter).map(\.id) == expected.map(\.id))
+            if try await store.runs(filter).map(\.id) != expected.map(\.id) { wrong.append(end) }
         }
+        return wrong
     }
 }

@@ -86,7 +86,7 @@ import Vocabulary
     @Test func `jobs are shown, added, set, paused and deleted`() async throws {
         let job = Canned.json(Canned.job("etl"), revision: "1.18")
         let fake = fake([
-            "GET /v1/jobs/etl": job,
+            "GET /v1/jobs/etl": job, "GET /v1/attention": Canned.json(#"{"items":[]}"#),
             "POST /v1/jobs": Canned.json(Canned.job("etl"), status: 201, revision: "1.18"),
             "PATCH /v1/jobs/etl": job,
             "DELETE /v1/jobs/etl": Canned.json("", status: 204, revision: "1.19"),
