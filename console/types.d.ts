@@ -774,7 +774,7 @@ declare namespace API {
     reason?: string;
     /** The message in `reason` as a machine-readable reason code with values, if available. */
     reason_coded?: Reason;
-    /** What holds up the job's chain for this time. */
+    /** What holds up the chain, unless this time is simply taking its course. */
     waits_for?: HistoryEntryWait;
     /** Up to 10 attempts and shards, oldest first. */
     runs: Array<Run>;
@@ -1782,7 +1782,7 @@ declare namespace API {
   }
   interface RunDiffChange {
     /** The kind of value that differs. */
-    kind: 'version' | 'node' | 'parameter' | 'given' | 'result' | 'build' | 'duration';
+    kind: 'version' | 'node' | 'parameter' | 'given' | 'result' | 'build' | 'duration' | 'shard';
     /** The name of the parameter or result that differs; empty for other kinds. */
     name: string;
     /** The value in the other run; null if unset or no longer known. */

@@ -69,8 +69,16 @@ import Vocabulary
 
     @Test func `finds runs by scheduled time without reading the newer ones`() async throws {
         let job = try await bench.put()
-        let runs = try await bench.restoreRuns(of: job)
+        let store = try #require(bench.store as? EtcdLeaseStore)
+        var runs = try await bench.restoreRuns(of: job)
         try await store.updateRunIndex()
+        // The index does not know yet that one run has been replaced by another.
+        var newer = runs[149]
+        newer.id = RunID(RunID.first(at: Bench.at(3_999)))
+        try await store.restore(past: [.ended(newer)])
+        let removed = await store.keys.run(runs[149].id)
+        _ = try await store.send(EtcdTransaction(success: [.delete(removed)]))
+        runs[149] = newer
         // Whatever scans the closed runs this far fails.
         let keys = await store.keys
         let damaged = keys.closed(runs[runs.count / 3].id, of: job.uid)

@@ -74,6 +74,9 @@ extension Bench {
                 .sorted { $0.key.scheduledTime > $1.key.scheduledTime }.prefix(7)
             if try await store.runs(filter).map(\.id) != expected.map(\.id) { wrong.append(end) }
         }
+        filter.isByScheduledTime = false
+        (filter.from, filter.through) = (at(20), at(20))
+        if try await store.runs(filter).map(\.id) != [runs[2].id] { wrong.append(at(20)) }
         return wrong
     }
 }

@@ -188,7 +188,7 @@ import Vocabulary
         facts.common.chain = chain
         let entry = try #require(entries(facts).first)
         #expect(entry.reasonText?.hasPrefix("the chain is waiting for first, \(words)") == true)
-        #expect(entry.waitsFor?.job == "first" && entry.waitsFor?.reasonText == entry.reasonText)
+        #expect(entry.waitsFor?.reasonText == (isNodeAlive ? nil : entry.reasonText))
     }
 
     @Test func `names the nodes that are ineligible for one reason together`() {

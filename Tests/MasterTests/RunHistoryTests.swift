@@ -109,6 +109,8 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         old.durationMilliseconds = before
         new.durationMilliseconds = after
         #expect(RunDifference.duration(from: old, to: new)?.after == shown)
+        new.state = RunView(run(.timedOut, on: 0)).state
+        #expect(RunDifference.duration(from: old, to: new) != nil)
         new.isLost = true
         #expect(RunDifference.duration(from: old, to: new) == nil)
     }
@@ -119,12 +121,12 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         var new = old
         #expect(RunDifference.changes(from: old, to: new).isEmpty)
         old.results = ["rows": "3"]
-        new.node = NodeName("n2")
+        (new.node, new.shard) = (NodeName("n2"), "2/4")
         new.parameters["day"] = "tue"
         new.givenResults = ["load.file": "a"]
         #expect(
             RunDifference.changes(from: old, to: new) == [
-                .init(.node, from: "n1", to: "n2"),
+                .init(.shard, from: "1/1", to: "2/4"), .init(.node, from: "n1", to: "n2"),
                 .init(.parameter, "day", from: "mon", to: "tue"),
                 .init(.given, "load.file", from: nil, to: "a"),
                 .init(.result, "rows", from: "3", to: nil),

@@ -39,15 +39,16 @@ import Testing
         #expect(fake.errors.isEmpty && fake.output.contains("pay"))
     }
 
-    @Test func `says that the job's problems could not be read`() async {
+    @Test(arguments: [(400, true), (403, false)])
+    func `says if the job's problems could not be read`(status: Int, isWarned: Bool) async {
         let routes = [
             "GET /v1/jobs/pay": Canned.json(Canned.job("pay")),
             "GET /v1/jobs/pay/history": Canned.json(#"{"items":[],"next":null}"#),
-            "GET /v1/attention": Canned.json("{}", status: 400),
+            "GET /v1/attention": Canned.json("{}", status: status),
         ]
         let fake = FakeWorld(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
-        #expect(fake.errors.contains("The job's problems could not be read"))
+        #expect(fake.errors.contains("The job's problems could not be read") == isWarned)
     }
 
     @Test func `stands on the job's page`() async {

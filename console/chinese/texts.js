@@ -40,7 +40,7 @@ export default {
   '{0} rejected: {1}': '{0} 个被拒绝：{1}',
   '{0} running': '{0} 个运行中',
   '{0} runs': '{0} 次运行',
-  '{0} runs of shards': '{0} 次分片运行',
+  '{0} shard runs': '{0} 次分片运行',
   '{0} s': '{0} 秒',
   '{0} saved a newer version while you were editing. Your changes are shown against that version.':
     '{0} 在此期间做了修改。以下是你相对于该版本的改动。',
@@ -867,7 +867,6 @@ export default {
     '应用尚未确认处理函数已结束。请结束或重启应用进程。',
   'The browser would round {0}. Save this job from the command line.':
     '浏览器会对 {0} 进行舍入。请改用 rota 保存此任务。',
-  'The chain is held up': '任务链受阻',
   'The cluster is healthy. {0} jobs need attention.': '集群正常，{0} 个任务需要处理。',
   'The cluster is healthy. 1 job needs attention.': '集群正常，1 个任务需要处理。',
   'The cluster needs attention': '集群需要处理',
@@ -884,6 +883,7 @@ export default {
   'The master is not responding.': '主控没有响应。',
   'The node will stop accepting new runs. Active runs: {0}.': '该节点将不再启动任务。正在进行的运行：{0}。',
   'The record is no longer retained': '记录已不再保留',
+  'The run for {0} did not start, because the chain is held up.': '任务链受阻，因此 {0} 的运行未启动。',
   'The run for {0} did not start: {1}': '{0} 的运行未启动：{1}',
   'The run is waiting to start.': '此次启动正在等待。',
   'The run will count as succeeded, with no results, and downstream jobs will start.':
@@ -892,6 +892,7 @@ export default {
     '服务器尚未确认工作已结束。请在该服务器上查看它是否仍在进行。',
   'The silence for {0} will also end.': '{0} 的静默也将结束。',
   'the store fails': '存储故障',
+  'The start for {0} was cancelled.': '已取消 {0} 的启动。',
   'The store is slow, so some squares are left empty.': '存储响应较慢，部分方格留空。',
   'The timer had already started its run.': '取消前已经启动。',
   'The timer will not start any more runs. An active run will continue.': '不再启动新的运行。正在进行的运行不受影响。',
@@ -900,6 +901,7 @@ export default {
   'Their processes will receive SIGTERM, then SIGKILL after the grace period.':
     '这些运行的进程先收到 TERM，宽限期过后收到 KILL。',
   'Their scheduled times will not run. Runs in progress continue.': '这些计划时间将不会运行。正在进行的运行会继续。',
+  "This job's chain is waiting for {0}.": '此任务所在的任务链正在等待 {0}。',
   'Theirs: {0}': '对方的：{0}',
   Theme: '主题',
   'then {0}': '随后运行 {0}',

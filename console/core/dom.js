@@ -36,7 +36,11 @@ export function mount(describe) {
 /** Brings the page up to date at once. */
 export function draw() {
   isPlanned = false;
+  const focused = document.activeElement;
   fill(document.body, [page()]);
+  // A button may vanish by its own effect, and the keyboard should not have to start again from the menu.
+  if (focused?.isConnected === false && document.activeElement === document.body)
+    document.querySelector('main')?.focus({ preventScroll: true });
 }
 
 /** Schedules a render for the next frame. Hidden tabs get no frames, so they do no work. */

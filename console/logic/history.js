@@ -47,16 +47,6 @@ export function currentFailure(entries) {
 }
 
 /**
- * The work in the job's chain that holds up the newest scheduled time, if that is more than the usual wait for one's turn.
- * @param {Pick<API.HistoryEntry, 'kind' | 'at' | 'waits_for'>[]} entries Newest first.
- */
-export function chainObstacle(entries) {
-  const [newest, previous] = entries.filter(({ kind }) => kind === 'time');
-  const obstacle = newest?.waits_for;
-  return obstacle && (obstacle.at !== newest.at || previous?.waits_for) ? obstacle : undefined;
-}
-
-/**
  * The entry that says why a scheduled time did not run.
  * @template {Pick<API.HistoryEntry, 'at' | 'first' | 'outcome'>} Entry
  * @param {Entry[]} entries
@@ -72,9 +62,11 @@ export function skipAt(entries, instant) {
 
 /**
  * The node on which every run has failed, if there are several such runs and all failures were there.
- * @param {Pick<Run, 'node' | 'state'>[]} runs
+ * Shards are left out, since each of them does different work.
+ * @param {Pick<Run, 'node' | 'state' | 'shard'>[]} all
  */
-export function onlyFailingNode(runs) {
+export function onlyFailingNode(all) {
+  const runs = all.filter(({ shard = '1/1' }) => shard === '1/1');
   const failed = runs.filter(({ state }) => state === 'failed' || state === 'timed-out').map(({ node }) => node);
   const succeeded = runs.filter(({ state }) => state === 'succeeded').map(({ node }) => node);
   const isAlone = new Set(failed).size === 1 && !succeeded.includes(failed[0]);

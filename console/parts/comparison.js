@@ -14,6 +14,7 @@ const RENEWAL_MS = 10_000;
 const changeLabel = ({ kind, name }) =>
   ({
     version: t`Version`,
+    shard: t`Shard`,
     node: t`Node`,
     parameter: t`Parameter ${name}`,
     given: t`Upstream result ${name}`,

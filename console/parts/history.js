@@ -16,6 +16,8 @@ import { causeText, icon, outcomeText, partsText, runTable, tone } from './state
 const MARKS_PER_ENTRY = 10;
 const MARKS = 60;
 const EDIT_LINES = 6;
+/** The codes of the reasons that a row's title already gives. */
+const IN_TITLE = ['exited', 'node-lost', 'parts-ended'];
 let stretchCount = 0;
 
 /**
@@ -47,7 +49,7 @@ const addressOf = (job, { run, at }) => (run ? address('run', run) : address('wh
 
 /** @param {Entry} entry */
 const reasonText = ({ reason = '', reason_coded }) =>
-  reason_coded?.code === 'exited' ? '' : sentence(reason_coded ?? reason);
+  IN_TITLE.includes(reason_coded?.code ?? '') ? '' : sentence(reason_coded ?? reason);
 
 /** @param {Entry[]} entries */
 function countText(entries) {
@@ -110,7 +112,8 @@ function entryRow(job, entry) {
     notes([
       countText([entry]),
       delay && t`started ${lengthText(delay)} late`,
-      run && (!run.parts || outcome === 'failed') && t`on ${run.node}`,
+      run?.parts && outcome === 'failed' && t`Shard ${run.shard}`,
+      run && (!run.parts || outcome === 'failed') && run.state !== 'lost' && t`on ${run.node}`,
       runs[0] && !['schedule', 'after', 'part'].includes(runs[0].cause) && causeText(runs[0]),
     ]),
     h('p', reasonText(entry)),
@@ -118,7 +121,7 @@ function entryRow(job, entry) {
     count > 1 &&
       h(
         'details',
-        h('summary', runs.some(({ cause }) => cause === 'part') ? t`${count} runs of shards` : t`${count} attempts`),
+        h('summary', runs.some(({ cause }) => cause === 'part') ? t`${count} shard runs` : t`${count} attempts`),
         runTable(runs, false),
         count > runs.length && link(t`All runs`, 'runs', '', { job, instant: at }),
       ),

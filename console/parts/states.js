@@ -160,7 +160,7 @@ export function bars(runs) {
 export const runTable = (runs, isFolded = true) =>
   table(isFolded ? foldedParts(runs) : runs, [
     [t`Outcome`, run => outcomeLink(run, isFolded)],
-    [t`Started`, run => time(run.claimed)],
+    [t`Started`, run => time(run.claimed, undefined, true)],
     [t`Node`, run => run.node, '.wide'],
     [t`Started by`, run => causeText(run, isFolded), '.wide'],
   ]);

@@ -13,7 +13,7 @@ import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { languageOf, tokens } from '../logic/highlight.js';
-import { chainObstacle, currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
+import { currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -273,12 +273,10 @@ test('three or more equal entries of a history share a row, but the newest run h
   equal(historyRows([{}, { continues: true }, { continues: true }]).length, 1);
 });
 
-test('a chain counts as held up once a second time waits', () => {
-  const entry = (at, awaited) => ({ kind: 'time', at, waits_for: awaited && { at: awaited } });
-  equal(chainObstacle([entry('2', '2'), entry('1')]), undefined);
-  equal(chainObstacle([entry('2'), entry('1', '1')]), undefined);
-  equal(chainObstacle([entry('2', '1')]).at, '1');
-  equal(chainObstacle([entry('2', '2'), { kind: 'edit' }, entry('1', '1')]).at, '2');
+test('a node is not blamed for a shard that fails', () => {
+  const runs = shard => [1, 2].flatMap(() => [{ node: 'n1', state: 'failed', shard }, { node: 'n2', state: 'succeeded', shard }]);
+  equal(onlyFailingNode(runs('1/1')), 'n1');
+  equal(onlyFailingNode(runs('2/4')), undefined);
 });
 
 test('a chart begins with the first day that has a run, and needs two days', () => {

@@ -199,7 +199,7 @@ export function access() {
                 '.wide',
               ],
               [t`Expires`, token => (token.expires ? distance(token.expires) : '–'), '.wide'],
-              ['', token => button(t`Delete`, () => remove(token.name, path`tokens/${token.id}`)), '.tight'],
+              ['', token => button(t`Delete`, () => remove(token.name, path`tokens/${token.id}`), '.destructive'), '.tight'],
             ]),
       ),
       button(t`New token`, addToken),

@@ -51,7 +51,7 @@ const findingTable = findings =>
         return h(
           '.line',
           icon(shape, word),
-          h('div', h('b', checkText(finding)), h('small', namesText(finding.members))),
+          h('div', h('b.unbroken', checkText(finding)), h('small', namesText(finding.members))),
         );
       },
       '.fixed',

@@ -1,6 +1,6 @@
 // A job's page: its problems, what happened at each scheduled time, and its definition.
 
-import { get, getAll, path, send } from '../core/api.js';
+import { get, getAll, path, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
@@ -15,7 +15,7 @@ import { changes, expanded } from '../editor/spec.js';
 import { pauseReasons } from '../logic/agenda.js';
 import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
-import { currentFailure, onlyFailingNode } from '../logic/history.js';
+import { currentFailure } from '../logic/history.js';
 import { pauseButtons, remove, rename, start } from '../parts/actions.js';
 import { backfill, backfillCard } from '../parts/backfills.js';
 import { chainCard, failedStepBanner } from '../parts/chain.js';
@@ -42,14 +42,17 @@ import {
   warnings,
 } from '../parts/elements.js';
 import { historyList, historyStrip } from '../parts/history.js';
-import { loadAwaitedProblems, problemCard } from '../parts/job-problems.js';
-import { ask } from '../parts/overlays.js';
+import { failingNodeBanner, loadChain, obstacleBanner, problemCard } from '../parts/job-problems.js';
+import { ask, notify } from '../parts/overlays.js';
 import { icon, jobState, scheduleText, stateText, wentWrong } from '../parts/states.js';
 import { answerButtons } from '../parts/steering.js';
 import { retryTimers, timerTable } from './timers.js';
 
 const shownVersions = 10;
 const shownRows = 8;
+
+/** @param {Job} job */
+const hasTimers = job => job.spec?.timers || job.spec?.hook;
 
 /**
  * Translates the `hidden` marker that replaces a ping UUID which the user may not see.
@@ -90,6 +93,13 @@ function versionTable(job, versions) {
   );
 }
 
+/** @param {Mapping} trigger */
+async function cancelStart({ id, instant }) {
+  await send('DELETE', path`triggers/${id}`);
+  notify(t`The start for ${timeText(instant)} was cancelled.`);
+  refresh();
+}
+
 /** @param {string} name */
 const cancelStarts = name =>
   ask(
@@ -116,7 +126,7 @@ const waitingStarts = (name, triggers) =>
       [t`Reason`, trigger => sentence(trigger.waits_coded ?? trigger.waits)],
       may('operator') && [
         '',
-        trigger => button(t`Cancel`, () => send('DELETE', path`triggers/${trigger.id}`).then(refresh)),
+        trigger => button(t`Cancel`, () => cancelStart(trigger)),
         '.tight',
       ],
     ]),
@@ -139,7 +149,7 @@ const failedTimersCard = (name, timers) =>
 /** @param {Job} job */
 const actions = job => [
   linkButton(t`Why not?`, 'why', job.name),
-  (job.spec?.timers || job.spec?.hook) && linkButton(t`Timers`, 'timers', job.name),
+  hasTimers(job) && linkButton(t`Timers`, 'timers', job.name),
   job.spec?.hook && linkButton(t`Deliveries`, 'deliveries', job.name),
   may('editor') && linkButton(t`Edit`, 'edit', job.name),
   may('operator') && [pauseButtons([job]), !job.spec?.ping && button(t`Start now`, () => start(job), '.primary')],
@@ -231,6 +241,19 @@ const approvalBanner = ({ id, approval }) =>
     may('operator') && h('.row', answerButtons(id)),
   );
 
+/**
+ * Goes to the job's new address if it is missing because of a rename, which only its verdicts know of.
+ * @param {string} name
+ * @param {unknown} error
+ * @returns {Promise<never>}
+ */
+async function followRename(name, error) {
+  if (problemOf(error).status !== 404) throw error;
+  const { reason } = await get(path`jobs/${name}/why`).catch(problemOf);
+  if (reason?.code === 'job-renamed') location.replace(address('job', reason.values.new, { at: choice('at') }));
+  throw error;
+}
+
 /** @param {string} name */
 async function loadJob(name) {
   /** @type {[Job, Page<Run>, Page<Mapping>]} */
@@ -241,17 +264,9 @@ async function loadJob(name) {
   ]);
   /** @type {Member[] | undefined} */
   const members = job.spec?.ping && (await getAll('nodes'));
-  const hasTimers = job.spec?.timers || job.spec?.hook;
   /** @type {API.Timer[]} */
-  const failedTimers = hasTimers ? (await get(path`jobs/${name}/timers`, { state: 'failed', limit: 5 })).items : [];
+  const failedTimers = hasTimers(job) ? (await get(path`jobs/${name}/timers`, { state: 'failed', limit: 5 })).items : [];
   return { job, members, failedTimers, running: runs.items, triggers: triggers.items };
-}
-
-/** @param {string} name */
-async function loadHistory(name) {
-  /** @type {API.JobHistory} */
-  const page = await get(path`jobs/${name}/history`, { to: choice('at'), cursor: choice('cursor') });
-  return { ...page, awaitedProblems: await loadAwaitedProblems(name, page.items) };
 }
 
 /**
@@ -279,7 +294,7 @@ function durations(name) {
 /**
  * Returns a renderer for the card of a job's scheduled times.
  * @param {string} name
- * @param {Live<Awaited<ReturnType<typeof loadHistory>>>} history
+ * @param {Live<API.JobHistory>} history
  */
 function historyCard(name, history) {
   const pages = pager(history);
@@ -289,12 +304,9 @@ function historyCard(name, history) {
   const content = (job, { items }) => {
     const rows = list(items);
     const isCut = !isExpanded && rows.length > shownRows;
-    const hasTimers = job.spec?.timers || job.spec?.hook;
-    const node = onlyFailingNode(items.flatMap(({ runs }) => runs));
     return [
       historyStrip(name, items),
-      node && h('p.banner', t`In this period, runs failed only on ${node}, and succeeded only on other nodes.`),
-      hasTimers
+      hasTimers(job)
         ? link(t`See Timers for this job's runs`, 'timers', name)
         : !job.status.last && !items.some(({ kind }) => kind === 'time') && h('p.quiet', t`Not run yet`),
       h('ol.history', isCut ? rows.slice(0, shownRows) : rows),
@@ -310,33 +322,17 @@ function historyCard(name, history) {
       t`History`,
       loaded(history, page => content(job, page)),
       choice('at') && link(t`Show the newest`, 'job', name),
-      link(t`All runs`, 'runs', '', { job: name }),
+      (job.status.last || !hasTimers(job)) && link(t`All runs`, 'runs', '', { job: name }),
     );
-}
-
-/**
- * The job's chain at its newest scheduled time, and at the oldest unfinished one, which may be holding up the others.
- * @param {string} route
- * @returns {Promise<{ newest: API.Graph, oldest: API.Graph }>}
- */
-async function loadChains(route) {
-  /** @type {API.Graph} */
-  const newest = await get(`${route}/graph`);
-  if (newest.over || newest.items.length < 2) return { newest, oldest: newest };
-  /** @type {API.JobHistory} */
-  const { items } = await get(`${route}/history`);
-  const unfinished = items.filter(({ outcome }) => outcome === 'running' || outcome === 'waiting');
-  const at = newest.instants.find(instant => unfinished.some(entry => entry.at === instant));
-  return { newest, oldest: at && at !== newest.instant ? await get(`${route}/graph`, { at }) : newest };
 }
 
 /** @type {View} */
 export function job(name) {
   const route = path`jobs/${name}`;
-  const state = new Live(() => loadJob(name), ['job', 'run']);
+  const state = new Live(() => loadJob(name).catch(error => followRename(name, error)), ['job', 'run']);
   /** @type {Live<API.Instants>} */
   const next = new Live(() => get(`${route}/next`, { n: 5 }), ['job', 'run', 'skip']);
-  const chains = new Live(() => loadChains(route), ['job', 'run', 'skip']);
+  const chain = new Live(() => loadChain(name), ['job', 'run', 'skip'], 10_000);
   const audience = new Live(() => get(`${route}/audience`), ['job']);
   const backfills = new Live(() => get('backfills', { job: name, limit: 3 }), [], 5000);
   /** @type {Live<Mapping[]>} */
@@ -350,10 +346,16 @@ export function job(name) {
   );
   /** @type {Live<API.AttentionList>} */
   const attention = new Live(() => get('attention', { job: name }), ['job', 'run', 'skip'], 10_000);
-  const history = new Live(() => loadHistory(name), ['job', 'run', 'skip'], 10_000);
+  /** @type {Live<API.JobHistory>} */
+  const history = new Live(
+    () => get(`${route}/history`, { to: choice('at'), cursor: choice('cursor') }),
+    ['job', 'run', 'skip'],
+    10_000,
+  );
   const [chart, times, compared] = [durations(name), historyCard(name, history), liveComparison()];
   const troubles = () => attention.value?.items ?? [];
-  const recentFailure = () => currentFailure(history.value?.items ?? []) ?? troubles()[0]?.last?.id;
+  const entries = () => history.value?.items ?? [];
+  const recentFailure = () => currentFailure(entries()) ?? troubles()[0]?.last?.id;
   const starts = (/** @type {API.Instants} */ { items, time_zone }) =>
     h(
       'ol.starts',
@@ -365,8 +367,10 @@ export function job(name) {
       introduction(job, troubles(), audience.value),
       running.map(approvalBanner),
       attention.problem && refusal(attention.problem),
-      problemCard(name, troubles(), history.value),
-      failedStepBanner(chains.value?.newest, name),
+      obstacleBanner(name, chain.value),
+      problemCard(troubles(), entries(), chain.value),
+      failingNodeBanner(entries()),
+      failedStepBanner(chain.value?.newest, name),
       failedTimersCard(name, failedTimers),
       members && pingCard(job, members),
       h(
@@ -379,7 +383,7 @@ export function job(name) {
           job.status.last && chart(),
         ),
       ),
-      chainCard(chains.value?.oldest, name),
+      chainCard(chain.value?.shown, name),
       job.spec && scriptCard(allFields(), job.spec),
       h(
         '.columns.even',

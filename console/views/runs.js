@@ -222,7 +222,7 @@ function selectableRuns(items, chosen) {
       run => [outcomeLink(run, isFolded), h('small', lastLine(runsOf(run).find(part => part.said)?.said))],
       '.wide',
     ],
-    [t`Started`, run => time(run.claimed)],
+    [t`Started`, run => time(run.claimed, undefined, true)],
     [t`Node`, run => link(run.node, 'runs', '', { node: run.node }), '.wide.tight'],
     [t`Started by`, run => causeText(run, isFolded), '.wide'],
   ]);

@@ -49,7 +49,7 @@ const cancelTimer = timer =>
     async () => {
       const [{ result, run }] = (await changeTimers(timer.job, 'cancel', [timer])).items;
       notify(
-        result === 'started'
+        result === 'started' && !mayRetry(timer)
           ? [t`The timer had already started its run.`, ' ', run && link(t`Log`, 'run', run)]
           : t`Timer cancelled. It will not start.`,
       );

@@ -28,6 +28,8 @@ package struct ChainState: Sendable {
         let job: String
         let time: Instant
         let reason: Reason
+        /// Whether the job is simply running, or about to be claimed.
+        var isProgressing = false
     }
 
     /// The time up to which the first job has run or skipped its scheduled times.
@@ -143,17 +145,24 @@ extension ChainState.Step {
     }
 
     fileprivate func waits(_ time: Instant, _ wait: Reason) -> ChainState.Obstacle {
-        let reason = Reasons.waits.chainAwaitsStep(name, Reasons.why.waiting(wait))
-        return ChainState.Obstacle(job: name, time: time, reason: reason)
+        ChainState.Obstacle(
+            job: name,
+            time: time,
+            reason: Reasons.waits.chainAwaitsStep(name, Reasons.why.waiting(wait)),
+            isProgressing: wait.code == Reasons.waits.awaitsNode.code
+        )
     }
 
     private func runs(_ run: RunRecord) -> ChainState.Obstacle {
-        let state =
-            lostRuns.contains(run.id) && !run.outlivesNode
-            ? Reasons.waits.stepOnDeadNode(run.node)
-            : run.approvalWait(job.spec) ?? Reasons.waits.stepRunning(run.node, run.claimedAt)
-        let reason = Reasons.waits.chainAwaitsStep(name, state)
-        return ChainState.Obstacle(job: name, time: run.key.scheduledTime, reason: reason)
+        let isLost = lostRuns.contains(run.id) && !run.outlivesNode
+        let wait = isLost ? Reasons.waits.stepOnDeadNode(run.node) : run.approvalWait(job.spec)
+        let state = wait ?? Reasons.waits.stepRunning(run.node, run.claimedAt)
+        return ChainState.Obstacle(
+            job: name,
+            time: run.key.scheduledTime,
+            reason: Reasons.waits.chainAwaitsStep(name, state),
+            isProgressing: wait == nil
+        )
     }
 }
 

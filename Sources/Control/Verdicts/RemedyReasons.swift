@@ -47,7 +47,7 @@ package final class RemedyReasons: Catalogue {
     package let seeWhy = PlainSentence("see-why", "see why")
     package let seeObstacle = PlainSentence(
         "see-obstacle",
-        "look at the job that the chain is waiting for"
+        "look at the work that the chain is waiting for"
     )
     package let continueAsEdited = PlainSentence(
         "go-on-as-edited",

@@ -32,9 +32,11 @@ struct TimeSummary {
                 causes = []
             }
             causes.insert(obstacle.reason, at: facts.runs.isEmpty ? 0 : causes.count)
-            entry.waitsFor = modified(HistoryEntryView.Wait()) {
-                ($0.job, $0.at) = (obstacle.job, obstacle.time)
-                ($0.reasonText, $0.reason) = (obstacle.reason.text, obstacle.reason)
+            if !obstacle.isProgressing || obstacle.time != facts.at {
+                entry.waitsFor = modified(HistoryEntryView.Wait()) {
+                    ($0.job, $0.at) = (obstacle.job, obstacle.time)
+                    ($0.reasonText, $0.reason) = (obstacle.reason.text, obstacle.reason)
+                }
             }
         }
         // A downstream job is never late, since it has to wait for others, but the wait may matter.

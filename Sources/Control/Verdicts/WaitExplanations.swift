@@ -4,6 +4,11 @@ package import LockLease
 package import Vocabulary
 
 extension FlowStep {
+    /// Whether the step's pending start was cancelled before any run began.
+    var wasCancelled: Bool {
+        phase == .ended && state == .killed && attempt == 0 && shards.count == 0
+    }
+
     /// Why this job is waiting or has stopped for one scheduled time, or its shards' progress.
     package func reasons(under flow: FlowSpec) -> [Reason] {
         if let stopReason { return [stopReason] }

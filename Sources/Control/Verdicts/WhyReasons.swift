@@ -225,7 +225,7 @@ package final class WhyReasons: Catalogue {
     )
     package let nodesAlike = Sentence<Reason, [NodeName], Int?>(
         "nodes-alike",
-        "{node} (the same for {others}[[ and {more} more]])"
+        "{first} (the same for {others}[[ and {more} more]])"
     )
     package let calendarsMissing = Sentence<[String]>(
         "calendars-missing",

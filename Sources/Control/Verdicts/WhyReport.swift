@@ -103,7 +103,8 @@ package struct WhyReport: Equatable, Sendable {
             default: break
             }
         }
-        causes += chain.filter { !causes.contains($0) }
+        // The sentence about a pause is more exact than the step's own.
+        if facts.skip?.reason != .paused { causes += chain.filter { !causes.contains($0) } }
     }
 
     /// Names the job that holds up the chain, and refers to it if this job has not run.
@@ -235,6 +236,10 @@ package struct WhyReport: Equatable, Sendable {
             if facts.runs.isEmpty { verdict = .waiting }
         }
         guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
+        if facts.step?.wasCancelled == true {
+            verdict = .skipped
+            return add(.notRun, Reasons.steps.startCancelled())
+        }
         if explainDownstream(facts) { return }
         switch facts.dueStatus {
         case .excluded: verdict = .calendar

@@ -21,8 +21,8 @@ CAUSES = {
     "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
-    "ops/load": {".troubles": "held up.*ops/load, which is running", ".history li": "Waiting.*ops/load, which is running"},
-    "ops/publish": {".troubles": "held up.*ops/load, which is running", ".chain": "load.*Running.*publish"},
+    "ops/load": {".banner": "ops/load, which is running", ".history li": "Waiting.*ops/load, which is running"},
+    "ops/publish": {".banner": "ops/load, which is running", ".chain": "load.*Running.*publish"},
     "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 
@@ -67,12 +67,25 @@ def test_a_follower_shows_the_problem_of_the_job_that_it_waits_for(tab: Tab, clu
     first = {"schedule": "@every 1s", "shell": "true"}
     cluster.add({"fin/ledger": first, "fin/price": price, "fin/report": {"shell": "true", "after": "fin/price"}})
     tab.open("job/fin/report")
-    tab.sees(re.compile("held up.*fin/price.*no node can run it", re.S), ".troubles")
+    tab.sees("chain is waiting for fin/price", ".banner")
+    tab.sees(re.compile("fin/price.*no node can run it", re.S), ".troubles")
+    eventually(lambda: cluster.ask("GET", "triggers", job="fin/price")["items"][1:])
     cluster.rota("job", "pause", "fin/ledger")
     tab.open("job/fin/price")
     tab.press("Cancel all")
     tab.press("Cancel starts")
-    eventually(lambda: not cluster.ask("GET", "triggers", job="fin/price")["items"])
+    tab.sees("its start was cancelled", ".history")
+    expect(tab.page.locator("main")).to_be_focused()
+    cluster.ask("POST", "jobs/fin%2Freport:rename", {"name": "fin/summary"})
+    tab.expect_refusal(404)
+    tab.open("job/fin/report")
+    tab.sees("fin/summary", "h1")
+
+
+def test_the_first_job_draws_its_chain_at_the_time_that_is_stuck(tab: Tab) -> None:
+    tab.open("job/ops/fetch")
+    tab.sees("ops/load, which is running", ".banner")
+    tab.sees(re.compile("load.*Running", re.S), ".chain")
 
 
 def test_failed_timers_are_retried_together(tab: Tab, cluster: Cluster) -> None:

@@ -202,9 +202,18 @@ def test_a_step_says_how_long_it_waited_for_its_turn(cluster: Cluster) -> None:
 
 
 def test_a_folded_line_attributes_its_output_to_the_last_run(cluster: Cluster) -> None:
-    cluster.add({"noisy": {"schedule": "@every 1s", "shell": "echo full; exit 1"}})
+    cluster.add({"noisy": {"schedule": "@every 1s", "shell": r"printf '\033[31mfull\033[0m\n'; exit 1"}})
     eventually(lambda: "the last run printed: full" in cluster.rota("job", "show", "noisy"))
     cluster.rota("job", "pause", "noisy")
+    assert "·[" not in cluster.rota("job", "show", "noisy") + cluster.rota("why", "noisy") + cluster.rota("status", codes=(0, 1))
+
+
+def test_a_cancelled_step_stays_in_the_history(cluster: Cluster) -> None:
+    cluster.add({"mix": {"shell": "true"}, "bake": OBSTACLES["node"][0] | {"after": "mix"}})
+    cluster.ask("POST", "jobs/mix/runs")
+    eventually(lambda: cluster.ask("DELETE", "jobs/bake/triggers")["items"])
+    (entry,) = [entry for entry in checked(cluster, "bake") if entry["kind"] == "time"]
+    assert (entry["outcome"], entry["reason"]) == ("skipped", "its start was cancelled")
 
 
 def test_an_app_learns_nothing_of_the_other_jobs_in_its_chain(cluster: Cluster) -> None:
@@ -237,7 +246,7 @@ def test_why_points_to_an_earlier_failure(cluster: Cluster) -> None:
         eventually(lambda: times(cluster, "flaky", outcome))
         assert ("earlier" in cluster.rota("why", "flaky")) == (outcome == "succeeded")
     (failure,) = times(cluster, "flaky", "failed")
-    assert f"1 of the last 2 scheduled times failed; see rota why flaky --at {failure['at']}" in cluster.rota("why", "flaky")
+    assert f"1 failed among the last 2 scheduled times; see rota why flaky --at {failure['at']}" in cluster.rota("why", "flaky")
 
 
 def test_other_tenants_and_apps_cannot_read_it(cluster: Cluster) -> None:

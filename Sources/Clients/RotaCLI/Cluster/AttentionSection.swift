@@ -17,6 +17,8 @@ struct AttentionSection: CommandHandler {
             guard !found.items.isEmpty else { return }
             print(found.items, lastLines: found.lastLines, ofAllTenants: false)
         } catch {
+            // An app's token may read its jobs, but no problems.
+            guard error.code != .notAllowed else { return }
             session.warn("The job's problems could not be read: \(error.why ?? error.what)")
         }
     }
@@ -45,7 +47,10 @@ struct AttentionSection: CommandHandler {
             let repeatedHint = "; see \(item.hint)"
             if summary.hasSuffix(repeatedHint) { summary.removeLast(repeatedHint.count) }
             let hint = item.hint.sanitized.inTenant(other)
-            let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
+            let end =
+                item.run.flatMap { lastLines[$0] }.map {
+                    "\n      \($0.withoutColours.sanitized)\n"
+                } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
                 + name.rightPadded(to: width) + "  "
                 + times.localized(summary)

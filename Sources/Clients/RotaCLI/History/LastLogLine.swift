@@ -25,7 +25,7 @@ struct LastLogLine: CommandHandler {
             guard case .line(let line) = entry, line.stream.known != .note,
                 !line.content.text.allSatisfy(\.isWhitespace)
             else { continue }
-            let text = line.content.text.truncated(to: Self.shownBytes).sanitized
+            let text = line.content.text.withoutColours.truncated(to: Self.shownBytes).sanitized
             return session.printWrapped("log ends  \(text)\n", indent: 10)
         }
     }

@@ -107,6 +107,6 @@ struct RunDiffCommand: CommandHandler {
     }
 
     private func added(_ lines: [Encoded<LogLineView>]) -> String {
-        lines.map { "+ \($0.text.sanitized)\n" }.joined()
+        lines.map { "+ \($0.text.withoutColours.sanitized)\n" }.joined()
     }
 }

@@ -41,7 +41,8 @@ struct ScheduledTimes: CommandHandler {
         session.print(
             Array(found.prefix(limit)),
             as: { "time/\($0.at)" },
-            ifEmpty: "There are no such scheduled times.",
+            ifEmpty:
+                "There are no such scheduled times. For timers, use: rota timer list \(jobs[0])",
             table: { table($0) }
         )
         if found.count >= limit, format.isForPeople {
@@ -90,14 +91,19 @@ struct ScheduledTimes: CommandHandler {
         let entries = await newestPage(of: job)?.items.map(\.content) ?? []
         let recent = entries.filter { $0.kind == .time && $0.at <= time }.prefix(Self.recentLimit)
         let problems = recent.filter { [.failed, .skipped, .missed].contains($0.outcome?.known) }
-        guard let newest = problems.first, newest.at < time, let outcome = newest.outcome else {
-            return
+        guard let newest = problems.first, newest.at < time else { return }
+        func count(_ entries: some Collection<HistoryEntryView>) -> String {
+            (entries.contains(where: \.isCountCapped) ? "at least " : "")
+                + "\(entries.map(\.count).reduce(0, &+))"
         }
-        let command = "rota why \(job) --at \(newest.at)".inTenant(given.text(GlobalOption.tenant))
-        let total = recent.map(\.count).reduce(0, &+)
-        let count = problems.filter { $0.outcome == outcome }.map(\.count).reduce(0, &+)
-        let verb = outcome == .failed ? "" : count == 1 ? "was " : "were "
-        let line = "\(count) of the last \(total) scheduled times \(verb)\(outcome.text)"
+        let counts = [HistoryEntryView.Outcome.failed, .missed, .skipped].compactMap { outcome in
+            let found = problems.filter { $0.outcome?.known == outcome }
+            return found.isEmpty ? nil : "\(count(found)) \(outcome.word)"
+        }
+        let worst = problems.first { $0.outcome?.known == .failed } ?? newest
+        let command = "rota why \(job) --at \(worst.at)".inTenant(given.text(GlobalOption.tenant))
+        let line =
+            "\(counts.joined(separator: ", ")) among the last \(count(recent)) scheduled times"
         session.printWrapped("earlier   \(line); see \(command)".sanitized + "\n", indent: 10)
     }
 
@@ -131,12 +137,16 @@ extension HistoryEntryView {
         // Shards run on many nodes, so only that of a failed one is named.
         let namesNode = outcome?.known == .failed || deciding?.shards == nil
         let node = deciding.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
+        let failedShard =
+            outcome?.known == .failed && deciding?.shards != nil ? deciding?.shard : nil
+        let lastLine = deciding?.lastLine?.withoutColours
         let parts: [String?] = [
             author.map { version == 1 && kind == .edit ? "created by \($0)" : "by \($0)" },
-            reasonText, deciding?.lastLine.map { count > 1 ? "the last run printed: \($0)" : $0 },
+            failedShard.map { "shard \($0)" }, reasonText,
+            lastLine.map { count > 1 ? "the last run printed: \($0)" : $0 },
             node.map { (count > 1 ? "last on " : "on ") + $0 },
             runs.contains(where: \.isBackfill) ? "backfilled" : nil,
-            runCount > 1 ? "\(runCount) runs" : nil,
+            runCount > 1 ? "\(runCount) runs" + (count > 1 ? " the last time" : "") : nil,
             lateMilliseconds.map { "started \(TimeText.elapsed(milliseconds: $0)) late" },
         ]
         return (parts.compactMap(\.self) + (edits ?? [])).joined(separator: "; ")

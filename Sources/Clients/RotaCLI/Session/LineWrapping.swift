@@ -18,7 +18,7 @@ extension String {
         var text = ""
         var column = 0
         for match in matches(of: /( *)((?:\u{1B}\[\d+m)?rota .*?(?::(?= )|$)|[^ ]+)/) {
-            let length = String(match.2).replacing(/\u{1B}\[[\d;]*m/, with: "").displayWidth
+            let length = String(match.2).withoutColours.displayWidth
             let fits = column <= indent || column + match.1.count + length <= width
             text += fits ? String(match.0) : "\n\(String(repeating: " ", count: indent))\(match.2)"
             column = (fits ? column + match.1.count : indent) + length

@@ -33,3 +33,10 @@ package struct Styler: Equatable, Sendable {
         return "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m"
     }
 }
+
+extension String {
+    /// The text without the ANSI sequences that set colours and other styles.
+    var withoutColours: String {
+        utf8.contains(0x1B) ? replacing(/\u{1B}\[[\d;]*m/, with: "") : self
+    }
+}

@@ -11,10 +11,11 @@ enum RunDifference {
             .split(separator: " ").map { Array($0.utf8) }
     )
 
-    /// The node, parameters, given results and results that differ, in this order and by name.
+    /// The shard, node, parameters, given results and results that differ, in this order.
     static func changes(from old: RunView, to new: RunView) -> [RunDiffView.Change] {
         let values: [(RunDiffView.Change.Kind, (RunView) -> [String: String])] = [
-            (.node, { ["": $0.node.text] }), (.parameter, \.parameters), (.given, \.givenResults),
+            (.shard, { ["": $0.shard] }), (.node, { ["": $0.node.text] }),
+            (.parameter, \.parameters), (.given, \.givenResults),
             (.result, \.results),
         ]
         return values.flatMap { kind, read in
@@ -25,12 +26,13 @@ enum RunDifference {
         }
     }
 
-    /// The two durations, if one is at least twice the other and 10 s longer.
+    /// The two durations, if one is at least twice the other and 10 s longer, or has timed out.
     ///
     /// A lost run is not compared, since its end is only the time at which the loss was noticed.
     static func duration(from old: RunView, to new: RunView) -> RunDiffView.Change? {
         guard let before = old.durationMilliseconds, let after = new.durationMilliseconds,
-            !old.isLost, !new.isLost, abs(after - before) >= max(10_000, min(before, after))
+            !old.isLost, !new.isLost,
+            new.state.known == .timedOut || abs(after - before) >= max(10_000, min(before, after))
         else { return nil }
         func text(_ length: Int64) -> String {
             DurationText.format(length < 1_000 ? .milliseconds(length) : .seconds(length / 1_000))

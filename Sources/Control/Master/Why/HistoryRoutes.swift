@@ -17,8 +17,6 @@ struct HistoryRoutes: RouteGroup {
     private static let readLimit = 8
     /// The most runs that are read of one scheduled time.
     private static let shardLimit = 10_000
-    /// The most later skips that are searched for a range that reaches back into the page.
-    private static let nestedSkipLimit = 1_000
     /// The most runs whose logs are asked for their last line, or for the state of their Pod.
     private static let logLimit = 5
     /// How far the clock that dated a record may be ahead of this master's.
@@ -192,11 +190,7 @@ struct HistoryRoutes: RouteGroup {
         if older.count > limit, let last = older.last {
             facts.markUnread(before: min(last.through, last.from + .milliseconds(1)))
         }
-        var next = try await why.nextSkips(of: job, from: end, limit: 10)
-        if next.mayBeInsideRange {
-            next = try await why.nextSkips(of: job, from: end, limit: Self.nestedSkipLimit)
-        }
-        return next.skips.filter { $0.covers(end) && $0.through > end } + older
+        return try await why.skips(of: job, covering: end).skips.filter { $0.through > end } + older
     }
 
     private func addSteps(

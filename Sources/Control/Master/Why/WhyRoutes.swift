@@ -14,7 +14,7 @@ internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/why`: gathers the facts for ``WhyReport``.
 struct WhyRoutes: RouteGroup {
-    /// The most newer runs that are counted to tell whether the run in question was pruned.
+    /// The most records that are read of newer runs, of open runs or of later skips.
     private static let countLimit = 1_000
 
     let master: MasterContext
@@ -68,7 +68,7 @@ struct WhyRoutes: RouteGroup {
             facts.chainRoot = (first.record.key.name, isExpected)
             facts.mayReadFirstJob = mayRead(first.record, as: caller(request))
             if facts.runs.isEmpty {
-                facts.chainSkip = try await skip(of: root, at: facts.at)?.reason
+                facts.chainSkip = try await skip(of: root, at: facts.at, isNeeded: false)?.reason
             }
         }
         try await addWaits(of: record, to: &facts)
@@ -269,7 +269,7 @@ struct WhyRoutes: RouteGroup {
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
-        facts.skip = try await skip(of: uid, at: at)
+        facts.skip = try await skip(of: uid, at: at, isNeeded: facts.runs.isEmpty)
         if facts.skip?.reason == .overlap {
             facts.findOverlappingRun(among: try await runs(uid, in: (at - .seconds(86_400))...at))
         }
@@ -287,26 +287,35 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The skipped range that contains `time` and ends soonest.
-    private func skip(of job: UID, at time: Instant) async throws(Problem) -> SkipRange? {
-        let next = try await nextSkips(of: job, from: time, limit: 10)
-        if let found = next.skips.first(where: { $0.covers(time) }) { return found }
-        guard next.mayBeInsideRange else { return nil }
-        // This has the store search all later skips, so it is the last resort.
+    ///
+    /// With `isNeeded`, nothing else explains the time, so all later skips are searched if need be.
+    private func skip(
+        of job: UID,
+        at time: Instant,
+        isNeeded: Bool
+    ) async throws(Problem) -> SkipRange? {
+        let found = try await skips(of: job, covering: time)
+        guard found.skips.isEmpty, isNeeded, !found.isComplete else { return found.skips.first }
         return try await master.withStore {
             try await $0.skips(of: job, from: time, through: time, limit: 1).first
         }
     }
 
-    /// The first skips that end at or after `time`, and whether a later one may contain them all.
-    func nextSkips(
+    /// The skipped ranges that contain `time`, as far as a bounded read finds them.
+    ///
+    /// Skips are ordered by their ends, so a long range comes after the single skips inside it.
+    func skips(
         of job: UID,
-        from time: Instant,
-        limit: Int
-    ) async throws(Problem) -> (skips: [SkipRange], mayBeInsideRange: Bool) {
-        let skips = try await master.withStore {
-            try await $0.skips(of: job, from: time, through: .endOfTime, limit: limit)
+        covering time: Instant
+    ) async throws(Problem) -> (skips: [SkipRange], isComplete: Bool) {
+        var (next, isComplete) = ([SkipRange](), false)
+        for limit in [10, Self.countLimit] where !isComplete {
+            next = try await master.withStore {
+                try await $0.skips(of: job, from: time, through: .endOfTime, limit: limit)
+            }
+            isComplete = next.count < limit || !next.allSatisfy(\.mayBeInsideRange)
         }
-        return (skips, skips.count == limit && skips.allSatisfy(\.mayBeInsideRange))
+        return (next.filter { $0.covers(time) }, isComplete)
     }
 
     func mayRead(_ job: ObjectRecord, as caller: Caller) -> Bool {

@@ -101,7 +101,11 @@ package struct HistoryEntryView: PayloadStruct {
                 as: "exit 1"
             ),
             .coded("reason", \.reason),
-            .optional("waits_for", \.waitsFor, "What holds up the job's chain for this time."),
+            .optional(
+                "waits_for",
+                \.waitsFor,
+                "What holds up the chain, unless this time is simply taking its course."
+            ),
         ],
         [
             .always("runs", \.runs, "Up to 10 attempts and shards, oldest first."),

@@ -29,7 +29,7 @@ package struct RunDiffView: PayloadStruct {
     package struct Change: PayloadStruct {
         /// The kind of value; `given` is a result received from an upstream job.
         package enum Kind: String, WireEnum {
-            case version, node, parameter, given, result, build, duration
+            case version, node, parameter, given, result, build, duration, shard
         }
 
         package var kind = OpenEnum(Kind.version)

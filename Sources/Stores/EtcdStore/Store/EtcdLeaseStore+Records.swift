@@ -64,7 +64,7 @@ extension EtcdLeaseStore {
         }
         var found: [RunRecord] = []
         var examined = 0
-        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
+        var mayUseIndex = true
         try await pages(
             under: keys.closed(of: job),
             from: filter.before.map { keys.closed($0, of: job) },
@@ -82,18 +82,36 @@ extension EtcdLeaseStore {
             examined += entries.count
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
-            if exchange(&mayUseIndex, with: false),
-                try await hasMoreRuns(job, than: .failures(filter.tenant)),
-                let indexed = try await indexedRuns(filter, limit)
+            if filter.isForDisplay, let from = filter.from,
+                try !mayHaveRuns(since: from, after: entries)
             {
-                found = indexed
                 return false
             }
-            guard filter.isForDisplay, let from = filter.from else { return true }
-            return try mayHaveRuns(since: from, after: entries)
+            if exchange(&mayUseIndex, with: false),
+                let indexed = try await indexedRuns(of: job, filter, limit)
+            {
+                (found, open) = (indexed, [])
+                return false
+            }
+            return true
         }
         if found.count < limit { found += try await records(open, filter, at: revision) }
         return Array(found.prefix(limit))
+    }
+
+    /// Looks up a job's runs of one scheduled time, or its failures; `nil` if no index helps.
+    private func indexedRuns(
+        of job: UID,
+        _ filter: RunFilter,
+        _ limit: Int
+    ) async throws(StoreError) -> [RunRecord]? {
+        if filter.from != nil, filter.from == filter.through {
+            return try await indexedRuns(byScheduledTimeOf: job, filter, limit)
+        }
+        guard !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures),
+            try await hasMoreRuns(job, than: .failures(filter.tenant))
+        else { return nil }
+        return try await indexedRuns(filter, limit)
     }
 
     /// The `limit` runs of `job` with the latest scheduled times that `filter` allows.
@@ -110,8 +128,8 @@ extension EtcdLeaseStore {
         var latest: [(time: Instant, id: RunID)] = []
         var indexed: [RunRecord]?
         var isFirstPage = true
-        let size = limit + Self.shortHistory
-        try await pages(under: keys.closed(of: job), at: revision, size: size) { entries in
+        let (closed, size) = (keys.closed(of: job), limit + Self.shortHistory)
+        try await pages(under: closed, at: revision, size: size, growingTo: 4_000) { entries in
             for (id, summary) in try entries.map(closedRun)
             where summary.scheduledTime <= filter.through ?? .endOfTime {
                 latest.append((summary.scheduledTime, id))

@@ -99,6 +99,8 @@ extension EtcdLeaseStore {
     }
 
     /// Looks up the runs of `job` with the latest scheduled times; `nil` without a usable index.
+    ///
+    /// `filter` must either be by scheduled time, or select a single one.
     func indexedRuns(
         byScheduledTimeOf job: UID,
         _ filter: RunFilter,
@@ -109,10 +111,10 @@ extension EtcdLeaseStore {
         let start = keys.scheduledRuns(of: job, at: filter.through ?? .endOfTime)
         var found: [RunRecord] = []
         try await pages(
-            under: keys.scheduledRuns(of: job),
+            under: filter.isByScheduledTime ? keys.scheduledRuns(of: job) : start,
             from: start,
             at: changes.revision,
-            size: min(settings.pageSize, limit),
+            size: min(settings.pageSize, max(50, limit)),
             .keysOnly
         ) { entries in
             let ids = try entries.map { try runID($0, under: start) }

@@ -95,13 +95,14 @@ package actor EtcdLeaseStore: LeaseStore {
 
     /// Iterates over all keys under `prefix` in order, page by page, at a single revision.
     ///
-    /// `page` returns whether to continue.
+    /// `page` returns whether to continue. With `maxSize`, pages double in size up to that.
     @discardableResult
     func pages(
         under prefix: EtcdKey,
         from first: EtcdKey? = nil,
         at revision: Int64 = 0,
         size: Int? = nil,
+        growingTo maxSize: Int? = nil,
         _ what: KeyRange.Content = .values,
         _ page: ([KeyEntry]) async throws -> Bool
     ) async throws(StoreError) -> Int64 {
@@ -129,6 +130,7 @@ package actor EtcdLeaseStore: LeaseStore {
                 return range.revision
             }
             range.start = last.key.successor
+            if let maxSize { range.limit = min(maxSize, 2 * range.limit) }
         }
     }
 
