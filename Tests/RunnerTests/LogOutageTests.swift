@@ -114,7 +114,7 @@ struct LogOutageTests {
 @Suite struct RunLogTests {
     private let run = RunID("01RUN0000000000000000000A")
     private var now = MonotonicInstant(sinceBoot: .seconds(1))
-    private var log = RunLog(job: UID("a1"), keep: Retention())
+    private let log = RunLog(job: UID("a1"), keep: Retention())
     private var share = 1_000
     private let away = LogError.unavailable("test")
 
@@ -184,7 +184,7 @@ struct LogOutageTests {
         }
         #expect((60...66).contains(end.duration(to: now).components.seconds))
         #expect(log.isAbandoned && log.isComplete && log.lostBytes == 7)
-        var rest = log.remnant(at: .epoch)
+        let rest = log.remnant(at: .epoch)
         rest.finish(at: now, .epoch)
         guard let find = rest.next(at: now), case .findEnd = find else {
             Issue.record("find")

@@ -23,6 +23,13 @@ import Vocabulary
         )
     }
 
+    @Test func `shares its spec with the other orders of its job, until one is changed`() throws {
+        var orders = try (0..<2).map { _ in try #require(RunOrder(order.value)) }
+        #expect(orders[0].shared === orders[1].shared)
+        orders[0].spec.timeout = .seconds(7)
+        #expect(orders[1] == order && orders[0] != order)
+    }
+
     @Test func `has nothing of a job that an older runner could not read`() {
         var job = Job(spec: order.spec)
         job.applySet = "shop"

@@ -14,7 +14,7 @@ import Vocabulary
     private let run = RunID("R")
 
     private func young(printing text: String) -> RunLog {
-        var log = RunLog(job: UID("a"), keep: Retention())
+        let log = RunLog(job: UID("a"), keep: Retention())
         log.canStoreWhole = true
         log.hide([Array("sesame".utf8)])
         log.append(Array(text.utf8), from: .out, within: .max, quietPeriod: .zero, at: now, .epoch)
@@ -38,7 +38,7 @@ import Vocabulary
     }
 
     @Test func `is taken whole, with its results and without its secrets`() {
-        var log = young(printing: "::set a=1\nopen sesame")
+        let log = young(printing: "::set a=1\nopen sesame")
         #expect(log.next(at: now) == nil)
         #expect(log.takeWhole(of: run) == nil)
         log.finish(at: now, .epoch)
@@ -50,14 +50,14 @@ import Vocabulary
     }
 
     @Test func `is opened at once when it is short no more`() {
-        var log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
+        let log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
         #expect(log.next(at: now) != nil)
         log.finish(at: now, .epoch)
         #expect(log.takeWhole(of: run) == nil)
     }
 
     @Test func `has lost nothing if only the answer was lost`() {
-        var log = young(printing: "a\n")
+        let log = young(printing: "a\n")
         log.finish(at: now, .epoch)
         _ = log.takeWhole(of: run)
         log.failed(.append(LogBatch(), at: 0), .closed(run), at: now, .epoch)

@@ -74,6 +74,6 @@ extension RunOrder {
             session == other.session, secrets == other.secrets
         else { return false }
         // An order loses its stored body when the node adapts its spec for the run.
-        return body.bytes.map { $0 == other.body.bytes } ?? (spec == other.spec)
+        return body.bytes.map { $0 == other.body.bytes } ?? (shared == other.shared)
     }
 }

@@ -23,8 +23,7 @@ extension RunOrder {
     struct SharedFields {
         fileprivate let digest: Digest
         fileprivate let name: ObjectKey
-        fileprivate let spec: JobSpec
-        fileprivate let templates: CompiledTemplates
+        fileprivate let spec: SharedSpec
         fileprivate let node: NodeName
         fileprivate let session: SessionID
 
@@ -39,7 +38,7 @@ extension RunOrder {
             else { return nil }
             self.digest = digest
             self.name = ObjectKey(tenant: tenant, kind: .job, name: name)
-            (spec, templates) = decoded
+            spec = decoded
             self.node = NodeName(node)
             self.session = SessionID(session)
         }
@@ -49,7 +48,7 @@ extension RunOrder {
 
     var specText: String {
         body.bytes.map { String(decoding: $0, as: UTF8.self) }
-            ?? SpecCache.shared.text(of: spec, grant.digest)
+            ?? SpecCache.shared.text(of: shared, grant.digest)
     }
 
     /// The encoding of ``SharedFields``.
@@ -102,11 +101,10 @@ extension RunOrder {
                 digest: shared.digest
             ),
             name: shared.name,
-            spec: shared.spec,
+            sharing: shared.spec,
             node: shared.node,
             session: shared.session
         )
-        compiled.templates = shared.templates
         successorAt = Instant(unixMilliseconds: members[.successor]?.integer ?? 0)
         localTime = members[.local]?.string.map {
             LocalTime(rfc3339: $0, zone: members.text(.zone))

@@ -12,7 +12,9 @@ internal import Vocabulary
 /// head and tail of its output are kept, within the limit of ``OutputBacklog``. The output is
 /// abandoned ``retryTimeout`` after the run ends. Once the sink recovers, ``remnant(at:)`` records
 /// in the log how much was lost.
-struct RunLog {
+///
+/// It is a class, since a dictionary would copy a large struct on each read.
+final class RunLog {
     /// The next call to the sink, which is the log store.
     enum Work {
         case open
@@ -87,7 +89,7 @@ struct RunLog {
     }
 
     /// Continues a log where a previous runner process stopped writing.
-    init(continuing order: RunOrder) {
+    convenience init(continuing order: RunOrder) {
         self.init(job: order.grant.key.job, keep: order.spec.keep)
         end = nil
     }
@@ -105,7 +107,7 @@ struct RunLog {
     /// Output that follows `quietPeriod` of silence is marked as due, so that followers see it
     /// without delay, unless ``canStoreWhole`` defers it. `share` is the most bytes to buffer while
     /// the log store is failing.
-    mutating func append(
+    func append(
         _ bytes: [UInt8],
         from stream: LogStream,
         within share: Int,
@@ -121,19 +123,19 @@ struct RunLog {
     }
 
     /// Adds a line of Rota's own.
-    mutating func addNote(_ text: String, at wall: Instant) {
+    func addNote(_ text: String, at wall: Instant) {
         collector.addNote(masked(text), at: wall)
     }
 
     /// Sets a result that the task cannot change; an empty value removes it.
-    mutating func record(result name: String, _ value: String) {
+    func record(result name: String, _ value: String) {
         progress.reserve(name)
         facts.results[name] = value.isEmpty ? nil : value
         hasNewFacts = true
     }
 
     /// Records the build of the worker that started the run, unless it has no build number.
-    mutating func record(build: Int) {
+    func record(build: Int) {
         guard build > 0 else { return }
         facts.build = build
         hasNewFacts = true
@@ -147,7 +149,7 @@ struct RunLog {
     /// Masks `secrets` in all later output and notes.
     ///
     /// Password-sized ones are also masked in base64, as Basic authentication sends them.
-    mutating func hide(_ secrets: [[UInt8]]) {
+    func hide(_ secrets: [[UInt8]]) {
         guard !secrets.isEmpty else { return }
         let passwords = secrets.filter { Self.passwordBytes.contains($0.count) }
         mask = SecretMask(secrets + passwords.flatMap(Base64.fragments).map { Array($0.utf8) })
@@ -160,19 +162,19 @@ struct RunLog {
     /// The task's results that are passed to later jobs (`travelling`), and those dropped.
     func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
     {
-        var rest = self
-        rest.collector.endLines(at: wall)
-        let batch = rest.collector.takeBatch()
-        rest.read(batch)
-        var dropped = rest.progress.dropped
-        let all = rest.facts.results.filter { dropped[$0.key] == nil }
+        // The lines that are not written yet are read on copies, so that writing finds them again.
+        var (collector, progress, facts) = (collector, progress, facts)
+        collector.endLines(at: wall)
+        facts.update(with: progress.read(collector.takeBatch()))
+        var dropped = progress.dropped
+        let all = facts.results.filter { dropped[$0.key] == nil }
         let passed = all.forwardedResults
         for name in all.keys where passed[name] == nil { dropped[name] = .total }
         return (passed, dropped)
     }
 
     /// Marks the end of the output.
-    mutating func finish(at now: MonotonicInstant, _ wall: Instant) {
+    func finish(at now: MonotonicInstant, _ wall: Instant) {
         collector.endLines(at: wall)
         isEnding = true
         isHeldBack = false
@@ -185,7 +187,7 @@ struct RunLog {
     var hasPendingFacts: Bool { hasNewFacts && isOpen && !isFailing }
 
     /// The next write, or `nil` if there is nothing to do now.
-    mutating func next(at now: MonotonicInstant) -> Work? {
+    func next(at now: MonotonicInstant) -> Work? {
         guard !isComplete, !isHeldBack else { return nil }
         if canStoreWhole, !isEnding, collector.pendingBytes <= WholeLog.byteLimit { return nil }
         canStoreWhole = false
@@ -211,7 +213,7 @@ struct RunLog {
     }
 
     /// Takes a finished, short, unflushed log for one write; on failure it is written in steps.
-    mutating func takeWhole(of run: RunID) -> WholeLog? {
+    func takeWhole(of run: RunID) -> WholeLog? {
         guard canStoreWhole, isEnding, collector.pendingBytes <= WholeLog.byteLimit else {
             return nil
         }
@@ -227,7 +229,7 @@ struct RunLog {
     }
 
     /// Extracts progress and results from `batch`, in which secrets are already masked.
-    private mutating func read(_ batch: LogBatch) {
+    private func read(_ batch: LogBatch) {
         let lines = progress.read(batch)
         guard !lines.isEmpty else { return }
         facts.update(with: lines)
@@ -239,7 +241,7 @@ struct RunLog {
 
 extension RunLog {
     /// Records that `work` succeeded; `end` is the log's new end offset, if `work` returns one.
-    mutating func succeeded(_ work: Work, end: Int64?) {
+    func succeeded(_ work: Work, end: Int64?) {
         failures = 0
         retryAt = nil
         loss = nil
@@ -255,8 +257,7 @@ extension RunLog {
     }
 
     /// Schedules a retry of `work`, unless a retry cannot help or the deadline has passed.
-    mutating func failed(_ work: Work, _ error: LogError, at now: MonotonicInstant, _ wall: Instant)
-    {
+    func failed(_ work: Work, _ error: LogError, at now: MonotonicInstant, _ wall: Instant) {
         switch error {
         case .closed:
             // This is expected for a log inherited from a previous process.
@@ -292,14 +293,14 @@ extension RunLog {
     }
 
     /// Inserts a note before the pending lines, saying that the sink has lost `count` bytes.
-    private mutating func noteLoss(of count: Int64, at wall: Instant) {
+    private func noteLoss(of count: Int64, at wall: Instant) {
         let text = "\(count) bytes are missing here: the log store lost them"
         var batch = LogBatch([LogLine(stream: .note, at: wall, text: Array(text.utf8))])
         if let unacknowledged { batch.append(unacknowledged) }
         unacknowledged = batch
     }
 
-    private mutating func giveUp() {
+    private func giveUp() {
         lostBytes = (unacknowledged?.size ?? 0) + collector.discard()
         unacknowledged = nil
         isComplete = true
@@ -308,7 +309,7 @@ extension RunLog {
     /// A continuation of this abandoned log, to write once the log store recovers; it holds only a
     /// note on how many bytes were lost.
     func remnant(at wall: Instant) -> RunLog {
-        var rest = RunLog(job: job, keep: keep)
+        let rest = RunLog(job: job, keep: keep)
         rest.isOpen = isOpen
         rest.end = nil
         if lostBytes > 0 { rest.addNote(OutputBacklog.note(onMissing: lostBytes), at: wall) }

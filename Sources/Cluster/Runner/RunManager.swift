@@ -68,6 +68,8 @@ package actor RunManager: EventLoopActor {
     let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
     /// The process snapshot shared by all runs that are ended in this turn of the loop.
     private var turnSnapshot: ProcessSnapshot?
+    /// What the host gives each tenant, for the runs that start together; `nil` between batches.
+    private var batchHosts: [String: TenantHost]?
     var runs: [RunID: Active] = [:]
     var logs: [RunID: RunLog] = [:]
     /// The final writes still pending for abandoned logs.
@@ -181,6 +183,8 @@ package actor RunManager: EventLoopActor {
 
     private func startNext() {
         let end = SystemClock.monotonic + .microseconds(500)
+        batchHosts = [:]
+        defer { batchHosts = nil }
         repeat {
             for _ in 0..<max(1, journalNextCalls()) {
                 if let order = waiting.popFirst() { begin(order) }
@@ -212,7 +216,7 @@ package actor RunManager: EventLoopActor {
             rules.timeout = max(.milliseconds(1), SystemClock.wall.duration(to: deadline))
         }
         runs[run] = Active(order: order, machine: RunMachine(rules))
-        var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
+        let output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
         output.canStoreWhole = startsInBurst()
         logs[run] = output
@@ -360,7 +364,9 @@ package actor RunManager: EventLoopActor {
             return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
         }
         do {
-            let tenantHost = try host.serving(order.name.tenant)
+            let tenant = order.name.tenant
+            let tenantHost = try batchHosts?[tenant] ?? host.serving(tenant)
+            batchHosts?[tenant] = tenantHost
             let resolver = tenantHost.secrets
             let secrets = try resolver.values(of: order.spec.secrets, opened: order.secrets)
             let hidden = order.spec.printedForms(of: secrets)

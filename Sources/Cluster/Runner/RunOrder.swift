@@ -7,9 +7,12 @@ package import Vocabulary
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey
-    package var spec: JobSpec { didSet { (body, compiled) = (StoredBody(), .init()) } }
-    /// The templates of ``spec``, if they were compiled when it was decoded.
-    var compiled = CompiledTemplates.Reference()
+    private(set) var shared: SharedSpec
+    package var spec: JobSpec {
+        // A getter would copy the whole spec for each field that is read.
+        _read { yield shared.spec }
+        set { (shared, body) = (SharedSpec(newValue), StoredBody()) }
+    }
     /// The stored encoding of ``spec``, which avoids encoding it again.
     package var body = StoredBody()
     package let node: NodeName
@@ -37,9 +40,19 @@ package struct RunOrder: Equatable, Sendable {
         node: NodeName,
         session: SessionID
     ) {
+        self.init(grant: grant, name: name, sharing: SharedSpec(spec), node: node, session: session)
+    }
+
+    package init(
+        grant: Grant,
+        name: ObjectKey,
+        sharing spec: SharedSpec,
+        node: NodeName,
+        session: SessionID
+    ) {
         self.grant = grant
         self.name = name
-        self.spec = spec
+        shared = spec
         self.node = node
         self.session = session
     }

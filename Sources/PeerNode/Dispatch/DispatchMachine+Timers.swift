@@ -14,7 +14,7 @@ package enum TimerEvent: Sendable {
     case hint(TimerHint)
     /// The store has recorded this node's completions of the job's timers.
     case recorded(UID, runs: [RunID] = [])
-    case claimed(UID, TimerOutcome, JobDefinition)
+    indirect case claimed(UID, TimerOutcome, JobDefinition)
     /// A claim failed; with `isUnknown`, the store may still have committed it.
     case failed(UID, isUnknown: Bool)
     /// The job's running timers, read from the store in response to an `audit` action.
@@ -279,6 +279,7 @@ extension DispatchMachine {
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
         var localTimes: [Instant: LocalTime] = [:]
+        let spec = SharedSpec(definition.spec)
         for var grant in outcome.grants {
             for (name, parameter) in definition.spec.flow.parameters
             where grant.inputs[InputName.parameter(name)] == nil {
@@ -290,7 +291,14 @@ extension DispatchMachine {
                 actions += end(report, at: now)
             } else {
                 let known = localTimes[grant.key.scheduledTime]
-                let run = order(grant, of: definition, by: claim.session, localTime: known, at: now)
+                let run = order(
+                    grant,
+                    of: definition,
+                    by: claim.session,
+                    localTime: known,
+                    sharing: spec,
+                    at: now
+                )
                 if known == nil { localTimes[grant.key.scheduledTime] = run.localTime }
                 actions.append(.start(run))
             }

@@ -466,17 +466,18 @@ package struct DispatchMachine: Sendable {
         of job: JobDefinition,
         by session: SessionID,
         localTime: LocalTime? = nil,
+        sharing spec: SharedSpec? = nil,
         at now: Moment
     ) -> RunOrder {
-        let (name, spec) = (job.name, job.spec)
-        var order = RunOrder(grant: grant, name: name, spec: spec, node: me, session: session)
+        let (name, spec) = (job.name, spec ?? SharedSpec(job.spec))
+        var order = RunOrder(grant: grant, name: name, sharing: spec, node: me, session: session)
         if !job.executors.isEmpty {
             let json = JSON.bytes(.object(job.executors.mapValues(Value.string)))
             order.grant.inputs[ExecutorTask.executorsInput] = String(decoding: json, as: UTF8.self)
         }
         order.body = job.body
         order.secrets = job.secrets
-        order.localTime = localTime ?? scheduler.localTime(of: grant, spec)
+        order.localTime = localTime ?? scheduler.localTime(of: grant, job.spec)
         order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order
     }

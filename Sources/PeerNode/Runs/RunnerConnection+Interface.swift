@@ -15,7 +15,7 @@ extension RunnerConnection {
         /// A run asks the node to send its messages.
         case messages(MessageOrder, of: RunOrder)
         /// A run has ended whose output is to be mailed.
-        case output(RunReport, of: JobSpec)
+        indirect case output(RunReport, of: JobSpec)
     }
 
     /// Starts a runner process and calls the given closure when it exits; returns `nil` if systemd

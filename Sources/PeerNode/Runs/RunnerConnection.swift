@@ -512,13 +512,10 @@ package actor RunnerConnection: EventLoopActor {
             if !isReady, ordered[report.run] == nil, let order = known[report.run] {
                 notify(.known([order]))
             }
-            let job = (ordered[report.run] ?? known[report.run])?.spec
-            if version < 4 { report.recordIgnoredInterpreter(of: job?.task) }
-            if let job, !job.mailTo.isEmpty {
-                notify(.output(report, of: job))
-            }
-            ordered[report.run] = nil
-            known[report.run] = nil
+            let listed = known.removeValue(forKey: report.run)
+            let order = ordered.removeValue(forKey: report.run) ?? listed
+            if version < 4 { report.recordIgnoredInterpreter(of: order?.spec.task) }
+            if let order, !order.spec.mailTo.isEmpty { notify(.output(report, of: order.spec)) }
             if mismatch == .olderRelease { unrecorded.insert(report.run) }
             notify(.report(report))
         case .slowCalls(let runs): notify(.slowCalls(runs))

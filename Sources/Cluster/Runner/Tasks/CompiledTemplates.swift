@@ -4,13 +4,6 @@ internal import Vocabulary
 
 /// The parsed templates of one spec; an invalid one is left out, for its task to report.
 final class CompiledTemplates: Sendable {
-    /// An order's reference to its templates, which takes no part in comparing orders.
-    struct Reference: Equatable, Sendable {
-        var templates: CompiledTemplates?
-
-        static func == (left: Self, right: Self) -> Bool { true }
-    }
-
     let all: [TaskTemplate]
     /// The variables whose values a run needs.
     let variables: [RunVariable]
@@ -33,5 +26,5 @@ final class CompiledTemplates: Sendable {
 }
 
 extension RunOrder {
-    var templates: CompiledTemplates { compiled.templates ?? CompiledTemplates(spec) }
+    var templates: CompiledTemplates { shared.templates ?? CompiledTemplates(spec) }
 }

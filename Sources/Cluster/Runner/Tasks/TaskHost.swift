@@ -6,7 +6,7 @@ package import Platform
 /// The source of the host rule, in which the host's owner limits what tasks may do.
 package enum RuleSource: Equatable, Sendable {
     case fixed(HostRule)
-    /// The rule's file, reread for each run: a runner outlives its node, so a copy would go stale.
+    /// The rule's file, reread for each batch of starts, since a runner outlives its node.
     case host(RunnerHost)
 
     /// The rule in force now.
