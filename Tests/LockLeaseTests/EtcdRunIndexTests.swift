@@ -69,9 +69,9 @@ import Vocabulary
 
     @Test func `finds runs by scheduled time without reading the newer ones`() async throws {
         let job = try await bench.put()
-        let store = try #require(bench.store as? EtcdLeaseStore)
         var runs = try await bench.restoreRuns(of: job)
-        try await store.updateRunIndex()
+        // With its small pages, `store` would need several updates.
+        try await #require(bench.store as? EtcdLeaseStore).updateRunIndex()
         // The index does not know yet that one run has been replaced by another.
         var newer = runs[149]
         newer.id = RunID(RunID.first(at: Bench.at(3_999)))

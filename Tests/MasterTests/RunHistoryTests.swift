@@ -111,6 +111,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(RunDifference.duration(from: old, to: new)?.after == shown)
         new.state = RunView(run(.timedOut, on: 0)).state
         #expect(RunDifference.duration(from: old, to: new) != nil)
+        #expect(RunDifference.duration(from: new, to: new) == nil)
         new.isLost = true
         #expect(RunDifference.duration(from: old, to: new) == nil)
     }

@@ -1031,6 +1031,7 @@ export default {
   'awaits-jobs': '等待 {after}[[，最迟到 {until}||，不限时长]]',
   'job-before': '{job}[[（{condition:word}）]]',
   'awaits-approval': '等待[[ {approvers/ 或 } ||人工]]审批，最迟到 {until}：rota run approve {run}',
+  'shards-stopped': '其分片已被取消或终止，且都没有运行记录',
   'parts-ended': '{count} 个分片中 {ended} 个已结束[[，其中 {failed} 个失败]]',
   'awaits-job': '等待 {job}[[（{at}）]]',
   'job-before-late': '{job}[[（{at}）]] 未按时结束',

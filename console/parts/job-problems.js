@@ -26,7 +26,7 @@ export async function loadChain(job) {
   const newest = await get(`${route}/graph`);
   /** @type {API.HistoryEntry[]} */
   const entries = newest.items.length > 1 ? (await get(`${route}/history`, { limit: 10 })).items : [];
-  const obstacle = entries.find(({ kind }) => kind === 'time')?.waits_for;
+  const obstacle = entries.find(entry => entry.waits_for)?.waits_for;
   if (!obstacle) return { newest, shown: newest, problems: [] };
   const [shown, problems] = await Promise.all([
     get(`${route}/graph`, { at: obstacle.at }),

@@ -5,7 +5,7 @@ import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
-import { address, choice, go, may } from '../core/place.js';
+import { address, choice, go, may, place } from '../core/place.js';
 import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { lengthText, needsSeconds, now, timeText } from '../core/time.js';
@@ -250,7 +250,9 @@ const approvalBanner = ({ id, approval }) =>
 async function followRename(name, error) {
   if (problemOf(error).status !== 404) throw error;
   const { reason } = await get(path`jobs/${name}/why`).catch(problemOf);
-  if (reason?.code === 'job-renamed') location.replace(address('job', reason.values.new, { at: choice('at') }));
+  const isStillHere = place.view === 'job' && place.name === name;
+  if (isStillHere && ['job-renamed', 'renamed-by-code'].includes(reason?.code))
+    location.replace(address('job', reason.values.new, { at: choice('at') }));
   throw error;
 }
 

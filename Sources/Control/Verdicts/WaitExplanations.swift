@@ -4,9 +4,13 @@ package import LockLease
 package import Vocabulary
 
 extension FlowStep {
-    /// Whether the step's pending start was cancelled before any run began.
-    var wasCancelled: Bool {
-        phase == .ended && state == .killed && attempt == 0 && shards.count == 0
+    /// How a step that has no run on record was cancelled; `nil` if it was not.
+    var cancellation: Reason? {
+        let cancelled = Reasons.steps.startCancelled()
+        if phase == .passed, stopReason == cancelled { return cancelled }
+        guard phase == .ended, state == .killed else { return nil }
+        // A step counts an attempt as soon as its shards are queued.
+        return shards.count > 0 ? Reasons.waits.shardsStopped() : attempt == 0 ? cancelled : nil
     }
 
     /// Why this job is waiting or has stopped for one scheduled time, or its shards' progress.

@@ -111,6 +111,10 @@ package final class WaitReasons: Catalogue {
         "parts-ended",
         "{ended} of {count} shards have ended[[, {failed} of them unsuccessfully]]"
     )
+    package let shardsStopped = PlainSentence(
+        "shards-stopped",
+        "its shards were cancelled or killed, and none has a recorded run"
+    )
     package let awaitsJob = Sentence<String, Instant?>(
         "awaits-job",
         "waiting for {job}[[ (due {at})]]"

@@ -236,9 +236,9 @@ package struct WhyReport: Equatable, Sendable {
             if facts.runs.isEmpty { verdict = .waiting }
         }
         guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
-        if facts.step?.wasCancelled == true {
+        if let cancellation = facts.step?.cancellation {
             verdict = .skipped
-            return add(.notRun, Reasons.steps.startCancelled())
+            return add(.notRun, cancellation)
         }
         if explainDownstream(facts) { return }
         switch facts.dueStatus {

@@ -202,18 +202,25 @@ def test_a_step_says_how_long_it_waited_for_its_turn(cluster: Cluster) -> None:
 
 
 def test_a_folded_line_attributes_its_output_to_the_last_run(cluster: Cluster) -> None:
+    cluster.add({"noisy": {"shell": "true"}})
+    cluster.rota("job", "run", "noisy", "--wait")
     cluster.add({"noisy": {"schedule": "@every 1s", "shell": r"printf '\033[31mfull\033[0m\n'; exit 1"}})
     eventually(lambda: "the last run printed: full" in cluster.rota("job", "show", "noisy"))
     cluster.rota("job", "pause", "noisy")
     assert "·[" not in cluster.rota("job", "show", "noisy") + cluster.rota("why", "noisy") + cluster.rota("status", codes=(0, 1))
 
 
-def test_a_cancelled_step_stays_in_the_history(cluster: Cluster) -> None:
-    cluster.add({"mix": {"shell": "true"}, "bake": OBSTACLES["node"][0] | {"after": "mix"}})
-    cluster.ask("POST", "jobs/mix/runs")
-    eventually(lambda: cluster.ask("DELETE", "jobs/bake/triggers")["items"])
-    (entry,) = [entry for entry in checked(cluster, "bake") if entry["kind"] == "time"]
-    assert (entry["outcome"], entry["reason"]) == ("skipped", "its start was cancelled")
+@pytest.mark.parametrize("name, fields, started", [("plain", {}, "mix"), ("sharded", {"shards": 3}, "mix"), ("manual", {}, "bake")])
+def test_a_cancelled_step_is_not_called_pruned(cluster: Cluster, name: str, fields: Entry, started: str) -> None:
+    job = f"bake-{name}"
+    cluster.add({f"mix-{name}": {"shell": "true"}, job: OBSTACLES["node"][0] | fields | {"after": f"mix-{name}"}})
+    cluster.ask("POST", f"jobs/{started}-{name}/runs")
+    start, *_ = eventually(lambda: cluster.ask("DELETE", f"jobs/{job}/triggers")["items"])
+    why = cluster.ask("GET", f"jobs/{job}/why", at=start["instant"])
+    assert why["verdict"] == "skipped" and "cancelled" in "".join(why["text"]), why
+    if started == "mix":
+        (entry,) = [entry for entry in checked(cluster, job) if entry["kind"] == "time"]
+        assert entry["outcome"] == "skipped" and "cancelled" in entry["reason"]
 
 
 def test_an_app_learns_nothing_of_the_other_jobs_in_its_chain(cluster: Cluster) -> None:

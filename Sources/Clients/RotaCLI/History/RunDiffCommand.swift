@@ -78,7 +78,9 @@ struct RunDiffCommand: CommandHandler {
         var facts = FactSheet()
         addChanges(of: diff, to: &facts)
         for edit in diff.edits.prefix(Self.summaryLines) { facts.add("edit", edit) }
-        for line in diff.firstLines.prefix(Self.summaryLines) { facts.add("new line", line.text) }
+        for line in diff.firstLines.prefix(Self.summaryLines) {
+            facts.add("new line", line.text.withoutColours)
+        }
         let text = facts.text(styler: styler, fitting: session.outputWidth)
         guard let other = diff.other, !text.isEmpty else { return "" }
         let title = "Changes since the last successful run (\(times.relative(other.claimed)))"

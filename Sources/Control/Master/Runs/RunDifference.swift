@@ -37,6 +37,7 @@ enum RunDifference {
         func text(_ length: Int64) -> String {
             DurationText.format(length < 1_000 ? .milliseconds(length) : .seconds(length / 1_000))
         }
+        guard text(before) != text(after) else { return nil }
         return RunDiffView.Change(.duration, from: text(before), to: text(after))
     }
 

@@ -64,7 +64,9 @@ extension EtcdLeaseStore {
         }
         var found: [RunRecord] = []
         var examined = 0
-        var mayUseIndex = true
+        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
+        var mayLookUpTime = filter.from != nil && filter.from == filter.through
+        var older: [RunRecord] = []
         try await pages(
             under: keys.closed(of: job),
             from: filter.before.map { keys.closed($0, of: job) },
@@ -82,36 +84,30 @@ extension EtcdLeaseStore {
             examined += entries.count
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
+            if exchange(&mayUseIndex, with: false),
+                try await hasMoreRuns(job, than: .failures(filter.tenant)),
+                let indexed = try await indexedRuns(filter, limit)
+            {
+                found = indexed
+                return false
+            }
             if filter.isForDisplay, let from = filter.from,
                 try !mayHaveRuns(since: from, after: entries)
             {
                 return false
             }
-            if exchange(&mayUseIndex, with: false),
-                let indexed = try await indexedRuns(of: job, filter, limit)
-            {
-                (found, open) = (indexed, [])
-                return false
-            }
-            return true
+            // Reading the index takes about as long as scanning this far.
+            guard examined >= 2 * settings.pageSize, exchange(&mayLookUpTime, with: false),
+                let last = try entries.last.map(closedID),
+                let indexed = try await indexedRuns(byScheduledTimeOf: job, filter, limit)
+            else { return true }
+            // The scan is exact for open runs and for the newest closed ones.
+            older = indexed.filter { $0.id < last && !open.contains($0.id) }
+            return false
         }
-        if found.count < limit { found += try await records(open, filter, at: revision) }
-        return Array(found.prefix(limit))
-    }
-
-    /// Looks up a job's runs of one scheduled time, or its failures; `nil` if no index helps.
-    private func indexedRuns(
-        of job: UID,
-        _ filter: RunFilter,
-        _ limit: Int
-    ) async throws(StoreError) -> [RunRecord]? {
-        if filter.from != nil, filter.from == filter.through {
-            return try await indexedRuns(byScheduledTimeOf: job, filter, limit)
-        }
-        guard !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures),
-            try await hasMoreRuns(job, than: .failures(filter.tenant))
-        else { return nil }
-        return try await indexedRuns(filter, limit)
+        guard found.count < limit else { return Array(found.prefix(limit)) }
+        older += try await records(open, filter, at: revision)
+        return Array((found + older.sorted(by: filter.orders)).prefix(limit))
     }
 
     /// The `limit` runs of `job` with the latest scheduled times that `filter` allows.
