@@ -13,7 +13,7 @@ import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { languageOf, tokens } from '../logic/highlight.js';
-import { currentFailure, daysWithData, historyRows, onlyFailingNode } from '../logic/history.js';
+import { currentFailure, daysWithData, historyRows, onlyFailingNode, skipAt } from '../logic/history.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -271,6 +271,12 @@ test('three or more equal entries of a history share a row, but the newest run h
     deepEqual(rows.map(row => row.length).join(''), sizes, entries);
   }
   equal(historyRows([{}, { continues: true }, { continues: true }]).length, 1);
+});
+
+test('a skipped time is found in the entry that covers it', () => {
+  const at = second => `2026-01-01T00:00:0${second}Z`;
+  const entries = [{ at: at(6), outcome: 'failed' }, { at: at(5), first: at(3), outcome: 'skipped' }, { at: at(1), outcome: 'missed' }];
+  deepEqual([1, 2, 3, 4, 5, 6].map(second => entries.indexOf(skipAt(entries, at(second)))), [2, -1, 1, 1, 1, -1]);
 });
 
 test('a node is not blamed for a shard that fails', () => {

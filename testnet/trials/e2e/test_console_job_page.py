@@ -17,12 +17,16 @@ from providers import Providers
 pytestmark = [pytest.mark.xdist_group("job-page")]
 # What each page has to show without a click, and where.
 CAUSES = {
-    "ops/reindex": {".history": "Skipped.*overlap", ".troubles": "overlap=forbid"},
+    "ops/reindex": {".history": "Skipped.*overlap", ".troubles": "did not start.*still running.*overlap=forbid"},
     "ops/train": {".troubles": "gpu=yes", ".history": "Waiting.*gpu=yes"},
     "ops/export": {".troubles": "unknown format xlsx.*Retry", ".history": "exit code 2.*Edited.*admin.*xlsx.*Succeeded", ".keyword": "if"},
     "ops/thumbnails": {".history": "on n2.*convert: not found", "main": "Changes since.*n1 → n2"},
     "ops/load": {".banner": "ops/load, which is running", ".history li": "Waiting.*ops/load, which is running"},
-    "ops/publish": {".banner": "ops/load, which is running", ".chain": "load.*Running.*publish"},
+    "ops/publish": {
+        ".banner": "ops/load, which is running",
+        ".history li": "Waiting.*ops/load, which is running",
+        ".chain": "load.*Running.*publish",
+    },
     "ops/remind": {".troubles": "the mail server is down", "main": "Failed timers.*cart-1.*Retry"},
 }
 
