@@ -774,7 +774,7 @@ declare namespace API {
     reason?: string;
     /** The message in `reason` as a machine-readable reason code with values, if available. */
     reason_coded?: Reason;
-    /** What holds up the chain, unless this time is simply taking its course. */
+    /** What blocks the chain; absent while it runs normally for this time. */
     waits_for?: HistoryEntryWait;
     /** Up to 10 attempts and shards, oldest first. */
     runs: Array<Run>;

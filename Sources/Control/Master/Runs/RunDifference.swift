@@ -26,7 +26,7 @@ enum RunDifference {
         }
     }
 
-    /// The two durations, if one is at least twice the other and 10 s longer, or has timed out.
+    /// The two durations, if `new` timed out, or one is at least twice the other and 10 s longer.
     ///
     /// A lost run is not compared, since its end is only the time at which the loss was noticed.
     static func duration(from old: RunView, to new: RunView) -> RunDiffView.Change? {

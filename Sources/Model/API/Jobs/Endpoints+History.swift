@@ -104,7 +104,7 @@ package struct HistoryEntryView: PayloadStruct {
             .optional(
                 "waits_for",
                 \.waitsFor,
-                "What holds up the chain, unless this time is simply taking its course."
+                "What blocks the chain; absent while it runs normally for this time."
             ),
         ],
         [

@@ -96,7 +96,7 @@ extension EtcdLeaseStore {
             {
                 return false
             }
-            // Reading the index takes about as long as scanning this far.
+            // Reading the index waits for a watch, so it is used only after a long scan.
             guard examined >= 2 * settings.pageSize, exchange(&mayLookUpTime, with: false),
                 let last = try entries.last.map(closedID),
                 let indexed = try await indexedRuns(byScheduledTimeOf: job, filter, limit)
