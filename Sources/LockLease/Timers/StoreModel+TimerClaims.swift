@@ -22,6 +22,7 @@ extension StoreModel {
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
         let fence = FencingToken(first + (timerFacts.number ?? counters.writes) + 1)
+        call.outcome.grants.reserveCapacity(candidates.count)
         for (var timer, lowestBuild) in candidates.prefix(admission.count) {
             var attempt = TimerAttempt(
                 run: RunID(at: now, timer.id.keyHash, claim.nonce),
@@ -51,11 +52,13 @@ extension StoreModel {
             return
         }
         call.outcome.blocker = admission.blocker
-        let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
-        let claimableTimes = (left + timerFacts.ahead).map(claim.claimableTime)
+        func nextClaimableTime() -> Instant? {
+            let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
+            return (left + timerFacts.ahead).map(claim.claimableTime).min()
+        }
         // If a limit was reached, more timers may be due than were loaded.
         let isLimited = due.count == claim.limit || timerFacts.isCut
-        let next = !due.isEmpty && isLimited ? now : claimableTimes.min()
+        let next = !due.isEmpty && isLimited ? now : nextClaimableTime()
         call.outcome.next =
             admission.retry
             ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
@@ -77,14 +80,15 @@ extension StoreModel {
 
     /// Ends or postpones the `due` timers that must not start; returns others that fit one commit.
     private mutating func selectStartable(
-        _ due: some Sequence<TimerRecord>,
+        _ due: some Collection<TimerRecord>,
         for claim: TimerClaim,
         policy: ClaimPolicy,
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
+        candidates.reserveCapacity(due.count)
         // Two timers with the same `keyHash` would get the same run id.
-        var hashes: Set<TimerHash> = []
+        var hashes = Set<TimerHash>(minimumCapacity: due.count)
         var bytes = 0
         for found in due where bytes < TimerClaim.byteLimit {
             guard var timer = timer(found.id, call) else { continue }

@@ -66,6 +66,7 @@ extension StoreModel {
             guard job.policy.isEnabled else { return TimerOutcome(.paused, at: now) }
             self.claim(claim, of: job, on: view.node.name, &call)
         case .finish(let ends):
+            call.outcome.spans.reserveCapacity(ends.count)
             for end in ends { finish(end, of: order.job, under: job?.policy, &call) }
         case .kill(let key, let kill, let cancels):
             var timer = timer(TimerID(key, of: order.job), call)

@@ -151,6 +151,7 @@ extension StoreModel {
     package mutating func add(_ page: TimerPage, for order: TimerOrder) throws(StoreError) {
         if page.isCut, order.isDivisible { throw TimerOrder.needsSplitting }
         timerFacts.isCut = page.isCut
+        timers.reserveCapacity(timers.count + page.timers.count)
         for timer in page.timers { add(timer) }
     }
 }

@@ -193,8 +193,9 @@ extension LeaseStore {
 extension StoreModel {
     /// Returns the loaded timers of `job` in `state`, ordered by ``TimerPosition``.
     package func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
-        timers.values.filter { $0.state == state && $0.id.job == job }.sorted {
-            $0.position < $1.position
-        }
+        let found = timers.values.filter { $0.state == state && $0.id.job == job }
+        // Sorting the records themselves would move each of them many times.
+        let positions = found.map(\.position)
+        return found.indices.sorted { positions[$0] < positions[$1] }.map { found[$0] }
     }
 }

@@ -39,11 +39,14 @@ extension RetryEntry {
 extension StoreModel {
     /// Writes or removes a timer together with its entry in the index.
     mutating func set(_ timer: TimerRecord?, as id: TimerID) {
-        if let key = timers[id]?.retryKey { ledger[key] = nil }
+        let old =
+            if let timer { timers.updateValue(timer, forKey: id) } else {
+                timers.removeValue(forKey: id)
+            }
+        if let key = old?.retryKey { ledger[key] = nil }
         if let key = timer?.retryKey {
             ledger[key] = RetryEntry(key: id.key, label: timer?.failure?.label).bytes
         }
-        timers[id] = timer
     }
 }
 

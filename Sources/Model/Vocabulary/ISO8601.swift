@@ -5,6 +5,10 @@ extension Instant {
     ///
     /// The offset is required, and the name is ignored: `2027-01-01T10:00+08:00[Asia/Shanghai]`.
     package init?(iso8601 text: String) {
+        if let instant = Self(rfc3339: text) {
+            self = instant
+            return
+        }
         let time = text.hasSuffix("]") ? text.prefix { $0 != "[" } : text[...]
         let minutes = time.prefix("2027-01-01T10:00".count)
         var rest = time[minutes.endIndex...]

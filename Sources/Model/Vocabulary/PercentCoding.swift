@@ -27,7 +27,8 @@ package enum PercentCoding {
 
     /// `text` with every byte but letters, digits and `-._~` as `%` and two digits.
     package static func encode(_ text: some StringProtocol) -> String {
-        if text.utf8.allSatisfy(isUnreserved) { return String(text) }
+        let text = String(text)
+        if text.utf8.allSatisfy(isUnreserved) { return text }
         let digits = Array("0123456789ABCDEF".utf8)
         var bytes: [UInt8] = []
         for byte in text.utf8 {

@@ -67,10 +67,10 @@ package struct Digest: Hashable, Comparable, Sendable {
 extension Digest: CustomStringConvertible {
     /// 32 lower-case hexadecimal digits.
     package var description: String {
-        let digits = (0..<32).map { index in
-            let digit = UInt8((index < 16 ? high : low) >> (60 - index % 16 * 4) & 15)
-            return digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
-        }
+        var digits: [UInt8] = []
+        digits.reserveCapacity(32)
+        digits.append(hexadecimal: high)
+        digits.append(hexadecimal: low)
         return String(decoding: digits, as: UTF8.self)
     }
 
@@ -79,6 +79,18 @@ extension Digest: CustomStringConvertible {
             let low = UInt64(text.suffix(16), radix: 16)
         else { return nil }
         self.init(high: high, low: low)
+    }
+}
+
+extension [UInt8] {
+    /// Appends `number` as 16 lower-case hexadecimal digits.
+    mutating func append(hexadecimal number: UInt64) {
+        let start = count
+        append(contentsOf: repeatElement(0, count: 16))
+        for index in 0..<16 {
+            let digit = UInt8(number >> (60 - index * 4) & 15)
+            self[start + index] = digit + (digit < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10)
+        }
     }
 }
 

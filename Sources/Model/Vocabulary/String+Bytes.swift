@@ -4,7 +4,7 @@
 
 extension String {
     /// Whether `other` consists of the same bytes.
-    func hasSameBytes(as other: String) -> Bool { byteOrder(relativeTo: other) == 0 }
+    package func hasSameBytes(as other: String) -> Bool { byteOrder(relativeTo: other) == 0 }
 
     /// Whether this string comes before `other` in the order of their bytes.
     package func precedesByBytes(_ other: String) -> Bool { byteOrder(relativeTo: other) < 0 }
@@ -14,6 +14,7 @@ extension String {
         var (first, second) = (self, other)
         return first.withUTF8 { left in
             second.withUTF8 { right in
+                if unsafe left.baseAddress == right.baseAddress { return left.count - right.count }
                 for index in 0..<Swift.min(left.count, right.count) {
                     let difference = unsafe Int(left[index]) - Int(right[index])
                     if difference != 0 { return difference }

@@ -36,7 +36,17 @@ package struct TraceContext: Hashable, Sendable {
         String(Substring(Digest(high: span, low: 0).description.utf8.prefix(16)))
     }
     /// The value for the `traceparent` header, with the sampled flag set.
-    package var traceparent: String { "00-\(traceID)-\(spanID)-01" }
+    package var traceparent: String {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(55)
+        bytes += "00-".utf8
+        bytes.append(hexadecimal: trace.high)
+        bytes.append(hexadecimal: trace.low)
+        bytes += "-".utf8
+        bytes.append(hexadecimal: span)
+        bytes += "-01".utf8
+        return String(decoding: bytes, as: UTF8.self)
+    }
 }
 
 /// What led to the run of a follower, a job that runs after others; it is stored with the run so

@@ -32,8 +32,12 @@ package struct DaemonLog: Sendable {
         self.minimumLevel = minimumLevel
     }
 
-    package func debug(_ event: String, _ fields: KeyValuePairs<String, String> = [:]) {
-        write(.debug, event, fields)
+    /// Evaluates `fields` only if the line is written.
+    package func debug(
+        _ event: String,
+        _ fields: @autoclosure () -> KeyValuePairs<String, String> = [:]
+    ) {
+        if minimumLevel == .debug { write(.debug, event, fields()) }
     }
 
     package func info(_ event: String, _ fields: KeyValuePairs<String, String> = [:]) {

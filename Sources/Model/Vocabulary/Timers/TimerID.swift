@@ -45,6 +45,10 @@ package struct TimerID: Hashable, Comparable, Sendable {
 
     package func hash(into hasher: inout Hasher) { hasher.combine(keyHash) }
 
+    package static func == (lhs: Self, rhs: Self) -> Bool {
+        lhs.keyHash == rhs.keyHash && lhs.key == rhs.key && lhs.job == rhs.job
+    }
+
     package static func < (lhs: Self, rhs: Self) -> Bool {
         lhs.keyHash == rhs.keyHash
             ? (lhs.job, lhs.key) < (rhs.job, rhs.key) : lhs.keyHash < rhs.keyHash

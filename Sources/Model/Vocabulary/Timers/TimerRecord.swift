@@ -56,7 +56,7 @@ package struct TimerPlan: Equatable, Sendable {
     package var due: Instant
     /// The latest time to which a replacement may postpone the timer.
     package var latest: Instant?
-    package var data: TimerData
+    @Indirect package var data: TimerData
     /// The trace context of the request that set the timer, if it was traced.
     package var traceContext: TraceContext?
     /// The build of the job's app that set the timer; 0 if it is not known.
@@ -188,7 +188,7 @@ package struct TimerRecord: Equatable, Sendable {
             ending: attempt.ending,
             kill: attempt.kill
         )
-        if attempts.suffix(started).contains(attempt) {
+        if !plan.data.parameters.isEmpty, attempts.suffix(started).contains(attempt) {
             record.values.inputs = InputName.inputs(ofParameters: plan.data.parameters)
         }
         return record
