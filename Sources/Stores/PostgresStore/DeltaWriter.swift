@@ -61,7 +61,7 @@ struct DeltaWriter {
         putRunDetails()
         putTriggers()
         putSkips()
-        steps += delta.timerSteps(from: slice.model)
+        steps += delta.timerSteps(from: slice)
         putLedger()
         putEvents(at: slice.now)
         putRequests(items, at: slice.now)

@@ -97,7 +97,13 @@ extension PostgresLeaseStore {
         if let locks = aliasLocks(for: order) { reads.append(.plain(locks)) }
         reads += [
             SliceRead(step: TimerStatements.lock(for: order, clock: clock)) { slice, rows in
-                try slice.model.add(rows.timerPage(), for: order)
+                let page = try rows.timerPage()
+                try slice.model.add(page, for: order)
+                let locations = rows.map { $0.text(4) }
+                slice.timerRows.reserveCapacity(locations.count)
+                for (timer, location) in zip(page.timers, locations) {
+                    slice.timerRows[timer.id] = location
+                }
             },
             clockRead,
         ]

@@ -27,6 +27,8 @@ struct Slice {
     var isRepeated = false
     /// The version (`turn`) of each job's row when it was read.
     var turns: [UID: Int64] = [:]
+    /// The location (`ctid`) of each timer's row, which cannot change while the row is locked.
+    var timerRows: [TimerID: String] = [:]
     /// Statements that check preconditions before any of the call's changes are written.
     var guards: [Step] = []
 

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Timer statements, each written to fit only one index, since a plan made on an empty table is
 /// reused.
 enum TimerStatements {
-    private static let select = "SELECT job, key, body, at, mark FROM timer"
+    private static let select = "SELECT job, key, body, at, mark, ctid AS location FROM timer"
     private static let isWaiting = "job=$1 AND state=\(TimerState.waiting.code)"
     /// SQL for whether a timer is in the hash buckets (lanes) in which the node claims first.
     private static let isInLanes = "($2 >> (mark % \(TimerLanes.count))::int4) & 1=1"
@@ -45,7 +45,7 @@ enum TimerStatements {
         let limit = "$\(values.count + 1)::int8"
         return Step(
             """
-            SELECT job, key, body, (total>=\(limit))::int4::int8 FROM (
+            SELECT job, key, body, (total>=\(limit))::int4::int8, location::text FROM (
                 SELECT *, sum(\(size))
                     OVER (ORDER BY \(order) ROWS UNBOUNDED PRECEDING) AS total
                 FROM (\(sql)) AS found) AS sized
@@ -152,9 +152,16 @@ extension StoreDelta {
         INSERT INTO timer(job, mark, key, state, at, body)
         SELECT $1, * FROM unnest($2::int8[], $3::text[], $4::int8[], $5::int8[], $6::bytea[])
         """
+    /// SQL that changes locked rows by their locations, which saves searching the index again.
+    ///
+    /// If it missed a row, a timer could start twice, so it then aborts by dividing by zero.
     private static let update = """
-        \(insertTimers) ON CONFLICT (mark, job, key)
-        DO UPDATE SET state=excluded.state, at=excluded.at, body=excluded.body
+        WITH updated AS (
+            UPDATE timer SET state=changed.state, at=changed.at, body=changed.body
+            FROM unnest($1::text[]::tid[], $2::int8[], $3::int8[], $4::bytea[])
+                AS changed(location, state, at, body)
+            WHERE timer.ctid=changed.location RETURNING 1)
+        SELECT 1 FROM updated HAVING 1/(count(*)=cardinality($1))::int4=0
         """
     /// SQL that updates counts in about one row per connection; a single row would serialize
     /// commits.
@@ -171,19 +178,38 @@ extension StoreDelta {
     static func parameters(for timers: [TimerRecord], of job: UID) -> [Parameter] {
         [
             .text(job), .integers(timers.map(\.id.keyHash.rawValue)),
-            .texts(timers.map(\.id.key.text)), .integers(timers.map(\.state.code)),
-            .integers(timers.map(\.at.unixMilliseconds)), .blobs(timers.map { $0.bytes }),
+            .texts(timers.map(\.id.key.text)),
+        ] + contents(of: timers)
+    }
+
+    /// The values of the columns that can change.
+    private static func contents(of timers: [TimerRecord]) -> [Parameter] {
+        [
+            .integers(timers.map(\.state.code)), .integers(timers.map(\.at.unixMilliseconds)),
+            .blobs(timers.map { $0.bytes }),
         ]
     }
 
     /// The statements that write the delta's timers, which all belong to one job.
-    func timerSteps(from before: StoreModel) -> [Step] {
+    func timerSteps(from slice: Slice) -> [Step] {
         guard let job = (timers.put.first?.key ?? timers.removed.first)?.job else { return [] }
         var steps: [Step] = []
-        for (sql, isNew) in [(Self.update, false), (Self.insertTimers, true)] {
-            let rows = timers.put.filter { $0.isNew == isNew }.map(\.value)
-            guard !rows.isEmpty else { continue }
-            steps.append(Step(sql, Self.parameters(for: rows, of: job)))
+        let before = slice.model
+        var (changed, added, locations) = ([TimerRecord](), [TimerRecord](), [String?]())
+        changed.reserveCapacity(timers.put.count)
+        for entry in timers.put {
+            if let location = slice.timerRows[entry.key] {
+                changed.append(entry.value)
+                locations.append(location)
+            } else {
+                added.append(entry.value)
+            }
+        }
+        if !changed.isEmpty {
+            steps.append(Step(Self.update, [.texts(locations)] + Self.contents(of: changed)))
+        }
+        if !added.isEmpty {
+            steps.append(Step(Self.insertTimers, Self.parameters(for: added, of: job)))
         }
         let gone = timers.removed
         if !gone.isEmpty {
