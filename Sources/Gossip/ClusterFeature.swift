@@ -1,5 +1,7 @@
 // Features that a cluster can use only once all of its members support them.
 
+internal import Vocabulary
+
 /// A Rota version, as members advertise it.
 package struct Release: Comparable, Sendable, CustomStringConvertible {
     private let numbers: [Int]
@@ -135,7 +137,7 @@ extension [Member] {
     /// feature would make stored data unreadable to them.
     package func lacking(_ feature: ClusterFeature) -> [Member] {
         filter { member in
-            (member.isPresent || feature.breaksOldMembers)
+            member.release != rotaVersion && (member.isPresent || feature.breaksOldMembers)
                 && Release(member.release).map { $0 < feature.since } == true
         }
     }

@@ -5,17 +5,25 @@ internal import Vocabulary
 /// A pattern such as `/v1/jobs/{name}:pause`.
 package struct PathPattern: Sendable {
     /// The one capture that is not a Rota name, and so may contain colons and percent signs.
-    private static let freeText: Substring = "{key}"
+    private static let freeText = "{key}"
 
-    private let segments: [Substring]
-    private let verb: Substring
+    private let segments: [String]
+    /// What follows the final colon of the last segment.
+    private let verb: String
     /// The last path segment, including its verb.
-    private let lastSegment: Substring?
+    private let lastSegment: String?
 
     package init(_ text: String) {
-        let all = text.split(separator: "/")
-        lastSegment = all.last
-        (segments, verb) = Self.splittingVerb(from: all)
+        let parts = Array(text.utf8).split(separator: UInt8(ascii: "/"))
+        var segments = parts.map { String(decoding: $0, as: UTF8.self) }
+        lastSegment = segments.last
+        if let last = parts.last, let colon = last.lastIndex(of: UInt8(ascii: ":")) {
+            segments[segments.count - 1] = String(decoding: last[..<colon], as: UTF8.self)
+            verb = String(decoding: last[(colon + 1)...], as: UTF8.self)
+        } else {
+            verb = ""
+        }
+        self.segments = segments
     }
 
     /// The captured segments, percent-decoded, or `nil` if `path` does not match.
@@ -31,12 +39,12 @@ package struct PathPattern: Sendable {
         guard theirVerb == verb else { return nil }
         var captures: [String: String] = [:]
         for (pattern, text) in zip(segments, theirs) {
-            if pattern.hasPrefix("{") {
+            if pattern.utf8.first == UInt8(ascii: "{") {
                 let decoded = PercentCoding.decode(text)
                 // No name contains a broken escape, NUL, or invalid UTF-8.
                 guard
                     !decoded.unicodeScalars.contains(where: {
-                        ["\u{FFFD}", "\0"].contains($0) || $0 == "%" && pattern != Self.freeText
+                        $0 == "\u{FFFD}" || $0 == "\0" || $0 == "%" && pattern != Self.freeText
                     })
                 else { return nil }
                 captures[String(pattern.dropFirst().dropLast())] = decoded
@@ -45,17 +53,5 @@ package struct PathPattern: Sendable {
             }
         }
         return captures
-    }
-
-    /// Separates the verb, which follows the final colon of the last segment.
-    private static func splittingVerb(
-        from all: [Substring]
-    ) -> (segments: [Substring], verb: Substring) {
-        var segments = all
-        guard let last = segments.last, let colon = last.lastIndex(of: ":") else {
-            return (segments, "")
-        }
-        segments[segments.count - 1] = last[..<colon]
-        return (segments, last[last.index(after: colon)...])
     }
 }

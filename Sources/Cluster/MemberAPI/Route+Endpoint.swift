@@ -80,7 +80,8 @@ extension Payload {
             return
         }
         do throws(Problem) {
-            try self.init(checking: document)
+            // Reading through `format` would build the type's schema for each request.
+            self = try DecodingContext.checked { Self.table.read(document, at: $0)?.document }
         } catch {
             // Name the field in the message, since not every client shows JSON pointers.
             let field = error.errors.first.map { $0.pointer.dropFirst(2) } ?? ""

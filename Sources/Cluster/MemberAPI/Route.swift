@@ -153,7 +153,9 @@ extension Route {
     /// Many clients send a default: curl declares a form, and a browser's `fetch` plain text. Both
     /// are treated as unspecified.
     private static func checkMediaType(of request: HTTPRequest) throws(Problem) {
-        guard let header = request.header("content-type") else { return }
+        guard let header = request.header("content-type"), header != "application/json" else {
+            return
+        }
         let type = header.prefix { $0 != ";" }.lowercased().filter { !$0.isWhitespace }
         let unspecified = ["", "application/x-www-form-urlencoded", "text/plain"]
         guard !unspecified.contains(type), !type.hasSuffix("/json"), !type.hasSuffix("+json") else {

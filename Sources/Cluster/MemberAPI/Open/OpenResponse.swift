@@ -95,7 +95,7 @@ package final class OpenResponse: Sendable {
                 return state.isRevoked
             }
             guard !isRevoked else { return waiter.resume(returning: nil) }
-            Task {
+            Task.immediate {
                 let outcome = await work()
                 let isAwaited = self.state.withLock { $0.interrupt.take() != nil }
                 if isAwaited { waiter.resume(returning: outcome) } else { discard(outcome) }

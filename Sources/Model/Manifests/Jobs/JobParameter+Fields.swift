@@ -68,6 +68,7 @@ extension JobSpec {
     ///
     /// - Throws: An error under `#/parameters` for each unknown, invalid or missing parameter.
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
+        if given == nil, flow.parameters.isEmpty { return [:] }
         let format = Format.parameterValues(declared: flow.parameters)
         return try DecodingContext.checked { request in
             let location = request["parameters"]
