@@ -65,6 +65,45 @@ import Vocabulary
         server.stop()
     }
 
+    @Test func `a call that is killed before it is sent reaches no server, and its batch does`()
+        async throws
+    {
+        let paths = Mutex<[String]>([])
+        let server = try serve { request in
+            paths.withLock { $0.append(request.path) }
+            return HTTPResponse(status: 200, body: text("ok"))
+        }
+        let world = try RunFixture()
+        let orders = (0..<3).map {
+            RunOrder.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/\($0)"))
+        }
+        await world.manager.schedule { manager in
+            for order in orders { manager.start(order) }
+            // This comes after the runs have begun, and before their requests are sent.
+            manager.schedule { $0.kill(orders[1].kill()) }
+        }
+        for (order, state) in zip(orders, [RunState.succeeded, .killed, .succeeded]) {
+            #expect(try await world.report(of: order).state == state)
+        }
+        #expect(paths.withLock { $0.sorted() } == ["/0", "/2"])
+        server.stop()
+    }
+
+    @Test func `a quick call's log is stored while another call is still waiting`() async throws {
+        let silent = try SilentServer()
+        let server = try serve { _ in HTTPResponse(status: 200, body: text("ok")) }
+        let world = try RunFixture()
+        let orders = ["\(silent.port)", "\(server.port)"].map {
+            RunOrder.http(HTTPTask(url: "http://127.0.0.1:\($0)/"))
+        }
+        await world.manager.schedule { for order in orders { $0.start(order) } }
+        #expect(try await world.log(of: orders[1]).first == "out ok")
+        await world.manager.kill(orders[0].kill())
+        #expect(try await world.report(of: orders[0]).state == .killed)
+        server.stop()
+        silent.stop()
+    }
+
     @Test func `a huge body is taken whole, and the log keeps its limit`() async throws {
         let server = try serve { _ in
             HTTPResponse(status: 200, body: .stream(HugeBody(chunks: 200)))

@@ -9,12 +9,21 @@ extension RunOrder {
     /// A key shared by all attempts of a run, and distinct for each shard and each use of a timer.
     var idempotencyKey: String {
         let key = grant.key
-        let parts = [
-            "\(key.job)/\(key.scheduledTime)", key.shard == .whole ? nil : "\(key.shard)",
-            grant.cause.timer.map { "timer/" + TaskTemplate.escapedForURL($0.text) },
-            grant.inputs[InputName.round],
-        ]
-        return parts.compactMap(\.self).joined(separator: "/")
+        var text = ""
+        text.reserveCapacity(128)
+        text += key.job.text
+        func add(_ part: String) {
+            text += "/"
+            text += part
+        }
+        add(key.scheduledTime.description)
+        if key.shard != .whole { add(key.shard.description) }
+        if let timer = grant.cause.timer {
+            add("timer")
+            add(TaskTemplate.escapedForURL(timer.text))
+        }
+        if let round = grant.inputs[InputName.round] { add(round) }
+        return text
     }
 
     /// The payload of the run's timer, if it has one.

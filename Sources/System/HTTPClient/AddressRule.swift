@@ -96,11 +96,16 @@ package struct AddressRule: Equatable, Sendable {
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
         // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
-        let ranks = (entries.map { ($0, 1) } + Self.builtIn.map { ($0, 0) })
-            .filter { entry, _ in entry.network.contains(address) }
-            .map { entry, origin in (entry.network.length, origin, entry.verb == .deny ? 1 : 0) }
-        guard let (_, _, denies) = ranks.max(by: <) else { return true }
-        return denies == 0
+        var best = (length: -1, origin: 0, denies: 0)
+        func consider(_ entries: [Entry], origin: Int) {
+            for entry in entries where entry.network.contains(address) {
+                let rank = (entry.network.length, origin, entry.verb == .deny ? 1 : 0)
+                if rank > best { best = rank }
+            }
+        }
+        consider(Self.builtIn, origin: 0)
+        consider(entries, origin: 1)
+        return best.denies == 0
     }
 
     /// The addresses to check for `address`, including any IPv4 address that it translates to.

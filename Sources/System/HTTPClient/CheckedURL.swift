@@ -4,7 +4,7 @@ internal import CCurl
 
 /// The parts of a URL that matter before sending.
 struct CheckedURL {
-    private let text: String
+    let text: String
     let scheme: String
     let host: String
 

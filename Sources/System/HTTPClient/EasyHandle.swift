@@ -171,16 +171,18 @@ struct EasyHandle: ~Copyable {
     private static func list(_ call: HTTPCall) -> UnsafeMutablePointer<curl_slist>? {
         if let mail = call.mail { return unsafe curl_slist_append(nil, mail.recipient) }
         var list: UnsafeMutablePointer<curl_slist>?
-        var line = ""
+        var line: [UInt8] = []
         line.reserveCapacity(256)
         for (name, value) in call.headers {
             line.removeAll(keepingCapacity: true)
-            line += name
-            line += value.isEmpty ? ";" : ": "
-            line += value
-            unsafe line.withCString { unsafe list = curl_slist_append(list, $0) }
+            line += name.utf8
+            line.append(UInt8(ascii: value.isEmpty ? ";" : ":"))
+            if !value.isEmpty { line.append(UInt8(ascii: " ")) }
+            line += value.utf8
+            line.append(0)
+            unsafe list = curl_slist_append(list, line)
         }
-        if !call.headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+        if !call.headers.contains(named: "content-type") {
             unsafe list = curl_slist_append(list, "Content-Type:")
         }
         return unsafe list

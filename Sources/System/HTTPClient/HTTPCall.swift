@@ -57,6 +57,13 @@ package struct HTTPCall: Sendable {
     }
 }
 
+extension [(name: String, value: String)] {
+    /// Whether there is a header called `name`, which must be in lower case; case is ignored.
+    package func contains(named name: String) -> Bool {
+        contains { $0.name.utf8.count == name.utf8.count && $0.name.lowercased() == name }
+    }
+}
+
 /// The TLS certificates and keys of a call, all PEM; only equal identities share a connection.
 package struct HTTPIdentity: Hashable, Sendable {
     /// The path of the only authorities to trust, or `nil` for the system's.

@@ -9,6 +9,8 @@ package final class HTTPClient: Sendable {
     /// The transfer loop, started lazily: libcurl starts OpenSSL, which costs megabytes that a node
     /// without HTTP tasks never needs.
     private let started = Mutex<TransferLoop?>(nil)
+    /// The URL of the latest call, which need not be parsed again for the other calls of a burst.
+    private let lastURL = Mutex<CheckedURL?>(nil)
 
     package init() {}
 
@@ -43,6 +45,31 @@ package final class HTTPClient: Sendable {
         _ = try await perform(call, receive: receive)
     }
 
+    /// Like ``stream(_:receive:)`` for a call without a proxy, but needs no task.
+    ///
+    /// `completion` is called once, on the client's thread, with the error if there is one.
+    ///
+    /// - Returns: A function that cancels the transfer, or `nil` if the call needs a proxy and was
+    ///   therefore not started.
+    /// - Throws: If the call cannot be sent; `completion` is then not called.
+    package func startDirectly(
+        _ call: HTTPCall,
+        receive: @escaping @Sendable (HTTPStreamEvent) -> Void,
+        completion: @escaping @Sendable (HTTPClientError?) -> Void
+    ) throws(HTTPClientError) -> (@Sendable () -> Void)? {
+        let url = try checkedURL(of: call)
+        guard call.proxy.proxy(for: url) == nil else { return nil }
+        // The client has to outlive its transfers.
+        let order = TransferOrder(call: call, url: url, route: .direct, receive: receive) {
+            defer { extendLifetime(self) }
+            if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
+        }
+        let loop = loop
+        let number = loop.nextNumber()
+        loop.send(.start(number, order))
+        return { loop.send(.cancel(number)) }
+    }
+
     /// Checks that `proxy` accepts connections, without sending it a request.
     package func connect(to proxy: Proxy) async throws(HTTPClientError) {
         let call = HTTPCall(url: "http://\(proxy.address)", connectTimeout: .seconds(5))
@@ -53,8 +80,7 @@ package final class HTTPClient: Sendable {
         _ call: HTTPCall,
         receive: (@Sendable (HTTPStreamEvent) -> Void)?
     ) async throws(HTTPClientError) -> HTTPClientResponse {
-        let url = try CheckedURL(call.url, isMail: call.mail != nil)
-        try Self.check(call, url)
+        let url = try checkedURL(of: call)
         guard let proxy = call.proxy.proxy(for: url) else {
             return try await transfer(call, to: url, by: .direct, receive: receive).get()
         }
@@ -122,6 +148,16 @@ package final class HTTPClient: Sendable {
         } onCancel: {
             loop.send(.cancel(number))
         }
+    }
+
+    /// Returns the URL of `call`, or throws if any part of the call cannot be sent.
+    private func checkedURL(of call: HTTPCall) throws(HTTPClientError) -> CheckedURL {
+        let isMail = call.mail != nil
+        let known = lastURL.withLock { !isMail && $0?.text == call.url ? $0 : nil }
+        let url = if let known { known } else { try CheckedURL(call.url, isMail: isMail) }
+        if known == nil, !isMail { lastURL.withLock { $0 = url } }
+        try Self.check(call, url)
+        return url
     }
 
     /// Refuses what would let a value smuggle in a header or a second request.

@@ -295,11 +295,27 @@ enum TransferRoute: Sendable {
 }
 
 /// A request with its callbacks, handed to the client's thread.
-struct TransferOrder: Sendable {
+///
+/// It is a class, because a struct of this size would be copied at each step of the way.
+final class TransferOrder: Sendable {
     let call: HTTPCall
     let url: CheckedURL
     let route: TransferRoute
     let receive: (@Sendable (HTTPStreamEvent) -> Void)?
     /// Called exactly once, on the client's thread.
     let finish: @Sendable (Transfer.Outcome) -> Void
+
+    init(
+        call: HTTPCall,
+        url: CheckedURL,
+        route: TransferRoute,
+        receive: (@Sendable (HTTPStreamEvent) -> Void)?,
+        finish: @escaping @Sendable (Transfer.Outcome) -> Void
+    ) {
+        self.call = call
+        self.url = url
+        self.route = route
+        self.receive = receive
+        self.finish = finish
+    }
 }

@@ -55,7 +55,9 @@ enum TaskEvent: Sendable {
     case ended(RunMachine.Ending)
 
     /// A line of Rota's own for the run's log.
-    static func note(_ text: String) -> Self { .output(.note, Array("\(text)\n".utf8)) }
+    static func note(_ text: String) -> Self {
+        .output(.note, Array(text.utf8) + [LogLine.newline])
+    }
 }
 
 typealias TaskReceiver = @Sendable (TaskEvent) -> Void

@@ -53,7 +53,7 @@ struct HTTPPlan {
         var headers = TaskVariables.headers(for: order, task: task)
         crossOriginHeaders = headers.filter { task.headers[$0.name] == nil }
         let payload = task.takesPayload ? order.payload : nil
-        if let payload, !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+        if let payload, !headers.contains(named: "content-type") {
             headers.append(("Content-Type", mediaType(of: payload)))
         }
         switch task.credentials {
@@ -89,7 +89,7 @@ struct HTTPPlan {
         call.proxy = context.proxy
         call.needsNewConnection = !fallbacks.isEmpty
         // A task that sets `Accept-Encoding` gets the body still encoded.
-        call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
+        call.decompressesBody = !headers.contains(named: "accept-encoding")
         if let secret = task.signingSecret {
             // The idempotency key itself has dots, which separate the signed fields.
             let digest = Hashing.sha256(Array(order.idempotencyKey.utf8)).hexadecimal

@@ -1,22 +1,11 @@
 // HTTP tasks: one request, whose response is the run's output.
 
 internal import LogSink
-package import HTTPClient
+internal import HTTPClient
 internal import Messages
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
-
-/// The HTTP client interface that HTTP tasks use.
-package protocol HTTPSending: Sendable {
-    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse
-    func stream(
-        _ call: HTTPCall,
-        receive: @escaping @Sendable (HTTPStreamEvent) -> Void
-    ) async throws(HTTPClientError)
-}
-
-extension HTTPClient: HTTPSending {}
 
 /// A request in flight, or the asynchronous work that it started on a server.
 ///
@@ -24,7 +13,12 @@ extension HTTPClient: HTTPSending {}
 /// asynchronous work, TERM notifies the server if it provided a location.
 final class HTTPRun: ProcesslessTask {
     private struct State {
-        var request: Task<Void, Never>?
+        /// The run's requests; `nil` if they could not be planned.
+        var plan: HTTPPlan?
+        /// Cancels the request that is in flight.
+        var cancel: HTTPSending.Cancellation?
+        /// Whether the response is a redirect that will be followed.
+        var isRedirected = false
         var status: Int?
         var location: String?
         /// The start of the response body, kept for pattern matching.
@@ -33,8 +27,8 @@ final class HTTPRun: ProcesslessTask {
         /// Bytes that are on their way to the loop.
         var pending = 0
         var isPaused = false
-        /// The request plan, set once a 202 has arrived and the work continues on the server.
-        var waiting: HTTPPlan?
+        /// Whether a 202 has arrived and the work continues on the server.
+        var isWaiting = false
         /// The outcome from a callback that arrived before the response was complete.
         var early: CallbackOutcome?
         /// Whether the run has been asked to stop.
@@ -50,6 +44,7 @@ final class HTTPRun: ProcesslessTask {
     private let http: any HTTPSending
     private let task: HTTPTask
     private let callback: CallbackAddress?
+    private let beganAt = SystemClock.monotonic
     private let flowControl = TransferFlowControl()
     private let state = Mutex(State())
 
@@ -76,11 +71,9 @@ final class HTTPRun: ProcesslessTask {
         do throws(ValidationError) {
             let url = self.callback?.url
             let plan = try HTTPPlan(task, in: context, identity: identity, callback: url)
-            let request = Task(executorPreference: loop.tasks) { [self] in
-                let ending = await perform(plan)
-                if let ending { loop.call { self.finish(ending) } }
-            }
-            state.withLock { $0.request = request }
+            state.withLock { $0.plan = plan }
+            // The calls of a batch then reach the client's thread together.
+            loop.call { self.sendRequest() }
         } catch {
             loop.call { self.finish(.failed(error.detail)) }
         }
@@ -88,10 +81,9 @@ final class HTTPRun: ProcesslessTask {
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.isEnding = true }
-        let (request, plan, location) = state.withLock { ($0.request, $0.waiting, $0.location) }
-        request?.cancel()
-        if signal == .terminate, let plan {
-            cancelRemoteWork(plan, location)
+        state.withLock { $0.cancel.take() }?()
+        if signal == .terminate, let plan = state.withLock({ $0.isWaiting ? $0.plan : nil }) {
+            cancelRemoteWork(plan, state.withLock(\.location))
         }
         // Defer this, because the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was abandoned")) } }
@@ -115,11 +107,10 @@ final class HTTPRun: ProcesslessTask {
     func release() {
         state.withLock { state in
             state.isOver = true
-            state.request?.cancel()
-            state.request = nil
-            state.waiting = nil
+            state.isWaiting = false
             state.head = []
         }
+        state.withLock { $0.cancel.take() }?()
         flowControl.open()
     }
 
@@ -129,8 +120,8 @@ final class HTTPRun: ProcesslessTask {
     func callback(token: String, outcome: CallbackOutcome) -> Bool {
         guard let callback, callback.isToken(token) else { return false }
         let isWaiting = state.withLock { state in
-            if state.waiting == nil, state.early == nil { state.early = outcome }
-            return state.waiting != nil
+            if !state.isWaiting, state.early == nil { state.early = outcome }
+            return state.isWaiting
         }
         if isWaiting { loop.call { self.finish(self.ending(by: outcome)) } }
         return true
@@ -140,60 +131,69 @@ final class HTTPRun: ProcesslessTask {
 // MARK: The request
 
 extension HTTPRun {
-    /// Sends the plan's requests in turn; returns how the task ended, or `nil` if it continues.
-    private func perform(_ first: HTTPPlan) async -> RunMachine.Ending? {
-        var plan = first
-        let start = SystemClock.monotonic
-        while true {
-            var call = plan.request(at: SystemClock.wall)
-            call.flowControl = flowControl
-            state.withLock { ($0.status, $0.location) = (nil, nil) }
-            do throws(HTTPClientError) {
-                let rules = plan
-                if let proxy = call.proxy.proxy(for: call.url) {
-                    addNote("sending the request through the proxy \(proxy)")
-                }
-                try await http.stream(call) { self.receive($0, rules) }
-            } catch {
-                guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
-                    guard let status = state.withLock(\.status) else { return .failed("\(error)") }
-                    return .failed("HTTP \(status); the response was cut off: \(error)")
-                }
-                addNote("\(error). Nothing was sent; trying \(next)")
-                continue
-            }
-            let (status, location) = state.withLock { ($0.status, $0.location) }
-            guard let status else { return .failed("the response had no status") }
-            guard plan.isRedirected(status, location), let location else {
-                return await evaluate(status, plan, since: start)
-            }
-            if let failure = plan.follow(status, to: location) {
-                return .judged(.httpStatus(status), failure: failure)
-            }
+    /// Sends the plan's next request, on the event loop.
+    private func sendRequest() {
+        let next: HTTPCall? = state.withLock { state in
+            (state.status, state.location) = (nil, nil)
+            return state.isEnding || state.isOver ? nil : state.plan?.request(at: SystemClock.wall)
         }
+        guard var call = next else { return finish(.failed("the request was cancelled")) }
+        call.flowControl = flowControl
+        if let proxy = call.proxy.proxy(for: call.url) {
+            addNote("sending the request through the proxy \(proxy)")
+        }
+        let cancel = http.start(call) {
+            self.handle($0)
+        } completion: { error in
+            self.loop.call { self.requestEnded(with: error) }
+        }
+        state.withLock { $0.cancel = cancel }
     }
 
-    private func addNote(_ text: String) {
-        loop.call { [self] in
-            guard !state.withLock({ $0.isOver }) else { return }
-            receive(.note(text))
+    /// Continues with a fallback or a redirect, or evaluates the response; on the event loop.
+    private func requestEnded(with error: HTTPClientError?) {
+        let (status, redirect) = state.withLock { state in
+            state.cancel = nil
+            return (state.status, state.isRedirected ? state.location : nil)
         }
+        if let error {
+            let next = state.withLock { $0.isEnding ? nil : $0.plan?.fallBack(after: error.kind) }
+            guard let next else {
+                let prefix = status.map { "HTTP \($0); the response was cut off: " } ?? ""
+                return finish(.failed("\(prefix)\(error)"))
+            }
+            addNote("\(error). Nothing was sent; trying \(next)")
+            return sendRequest()
+        }
+        guard let status else { return finish(.failed("the response had no status")) }
+        guard let redirect else { return evaluate(status) }
+        if let failure = state.withLock({ $0.plan?.follow(status, to: redirect) }) {
+            return finish(.judged(.httpStatus(status), failure: failure))
+        }
+        sendRequest()
+    }
+
+    /// Adds a line to the run's log, on the event loop.
+    private func addNote(_ text: String) {
+        if !state.withLock({ $0.isOver }) { receive(.note(text)) }
     }
 
     /// Handles an event of the response, on the HTTP client's thread.
-    private func receive(_ event: HTTPStreamEvent, _ plan: HTTPPlan) {
+    private func handle(_ event: HTTPStreamEvent) {
         switch event {
         case .head(let status, let headers):
             let location = headers.first { $0.name == "location" }?.value
-            state.withLock { ($0.status, $0.location) = (status, location) }
-            guard !plan.isRedirected(status, location) else { return }
+            let isRedirected = state.withLock { state in
+                (state.status, state.location) = (status, location)
+                state.isRedirected = state.plan?.isRedirected(status, location) == true
+                return state.isRedirected
+            }
+            guard !isRedirected else { return }
             adviseOnRetry(status, retryAfter: headers.first { $0.name == "retry-after" }?.value)
         case .chunk(let bytes):
             let isFull: Bool? = state.withLock { state in
                 // Discard a redirect's body, which is only for clients that do not follow it.
-                guard !state.isOver, !plan.isRedirected(state.status ?? 0, state.location) else {
-                    return nil
-                }
+                guard !state.isOver, !state.isRedirected else { return nil }
                 state.bodyBytes += bytes.count
                 state.pending += bytes.count
                 if task.expectedBody != nil {
@@ -210,18 +210,22 @@ extension HTTPRun {
     /// Reports what the response says about another attempt, in case this one fails.
     private func adviseOnRetry(_ status: Int, retryAfter: String?) {
         let advice: RetryAdvice
+        let note: String
         if task.finalStatuses.contains(where: { $0.contains(status) }) {
             advice = .never
-            addNote("HTTP \(status) is listed in no_retry, so the run is not retried")
+            note = "HTTP \(status) is listed in no_retry, so the run is not retried"
         } else if let wait = retryAfter.flatMap({ Duration(retryAfter: $0, at: SystemClock.wall) }),
             wait > .zero
         {
             advice = .notBefore(wait)
-            addNote("the server asks to wait \(DurationText.format(wait)) (Retry-After)")
+            note = "the server asks to wait \(DurationText.format(wait)) (Retry-After)"
         } else {
             return
         }
-        loop.call { self.receive(.retry(advice)) }
+        loop.call {
+            self.addNote(note)
+            self.receive(.retry(advice))
+        }
     }
 
     /// Passes body bytes on as output, on the event loop.
@@ -236,36 +240,30 @@ extension HTTPRun {
     }
 
     /// Derives the task's outcome from a complete response.
-    private func evaluate(
-        _ status: Int,
-        _ plan: HTTPPlan,
-        since start: MonotonicInstant
-    ) async -> RunMachine.Ending? {
+    private func evaluate(_ status: Int) {
         let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
-        let milliseconds = start.duration(to: SystemClock.monotonic) / .milliseconds(1)
-        addNote("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
+        let milliseconds = beganAt.duration(to: SystemClock.monotonic).milliseconds
+        addNote("HTTP \(status), \(count) bytes, \(milliseconds) ms")
         if task.isAsynchronous, status == 202 {
             let early = state.withLock { state in
-                state.waiting = plan
+                state.isWaiting = true
                 return state.early
             }
-            return early.map(ending(by:))
+            if let early { finish(ending(by: early)) }
+            return
         }
+        let exit = ExitStatus.httpStatus(status)
         let expected = task.expectedStatus.isEmpty ? [200...299] : task.expectedStatus
         guard let text = task.expectedBody, expected.contains(where: { $0.contains(status) }) else {
-            return .exit(.httpStatus(status))
+            return finish(.exit(exit))
         }
         // The pattern was validated when the job was edited. Searching a megabyte would block the
         // loop for too long.
-        let isFound = await Task.detached {
-            ifValid { try BytePattern(text) }?.isFound(in: head) ?? false
+        Task.detached {
+            let isFound = ifValid { try BytePattern(text) }?.isFound(in: head) ?? false
+            let failure = "HTTP \(status); the body does not match expect_body"
+            self.loop.call { self.finish(isFound ? .exit(exit) : .judged(exit, failure: failure)) }
         }
-        .value
-        guard !isFound else { return .exit(.httpStatus(status)) }
-        return .judged(
-            .httpStatus(status),
-            failure: "HTTP \(status); the body does not match expect_body"
-        )
     }
 }
 
@@ -294,7 +292,7 @@ extension HTTPRun {
                 }
             }
             loop.call { [self, message] in
-                if !state.withLock(\.isOver) { receive(.note(message)) }
+                addNote(message)
                 finish(.failed(message))
             }
         }
