@@ -105,6 +105,11 @@ package struct LogBatch: Equatable, Sendable {
     /// Text after an open line starts a new segment, so that no line grows without limit.
     private mutating func extend(by size: Int, from stream: LogStream, at now: Instant) {
         guard size > 0 else { return }
+        if segments.isEmpty {
+            // A short run's few lines then need no second allocation.
+            segments.reserveCapacity(4)
+            text.reserveCapacity(max(size, 96))
+        }
         if let last = segments.indices.last, segments[last].stream == stream,
             segments[last].at == now, text.last == LogLine.newline
         {

@@ -83,6 +83,21 @@ import Vocabulary
         #expect(try await sink.prune(policy).count == 3)
     }
 
+    @Test(arguments: [0, 1, 30, 100, 5_000, 1 << 20])
+    func `has the same first page whether it is read alone or with others`(limit: Int) async throws
+    {
+        let logs = [0, 1, 99, 3_000].flatMap { lines in
+            [0, 64, 4_096, 1 << 20].map { log("R\(lines)-\($0)", lines: lines, limit: $0) }
+        }
+        try await BackEnd.sqlite.make(in: folder).add(logs)
+        let reader = SQLiteLogReader(path: folder.path + "/logs.db")
+        let pages = try await reader.firstPages(of: logs.map(\.run), limit: limit)
+        for log in logs {
+            let alone = try await reader.read(log.run, from: 0, limit: limit)
+            #expect(pages[log.run]?.value == alone.value, "\(log.run)")
+        }
+    }
+
     @Test func `is copied whole only if nothing of it is missing`() async throws {
         let logs = [log("all", lines: 7), log("cut", lines: 99, limit: 64), log("long", lines: 99)]
         try await BackEnd.sqlite.make(in: folder).add(logs)

@@ -128,6 +128,33 @@ import Vocabulary
         server.stop()
     }
 
+    @Test
+    func `a burst copies the logs that the neighbour keeps, and those of failed and open runs`()
+        async throws
+    {
+        let folder = try TestFolder()
+        let shelf = try LogCopies(dataFolder: folder.path(""))
+        let keep = modified(Retention()) { $0.runs = 5 }
+        let runs = (10_000..<11_100).map { RunID("R\($0)") }
+        let logs = runs.map {
+            WholeLog(LogBatch(), of: $0, job: UID($0 == runs[0] ? "quiet" : "busy"), keep: keep)
+        }
+        let (failed, open) = (runs[1], runs[2])
+        var pending = PendingCopies()
+        for log in logs {
+            pending.add(log.run, job: log.job, keep: keep)
+            if log.run != open {
+                pending.recordEnd(of: log.run, succeededWithOutput: log.run != failed)
+            }
+        }
+        let sent = Set(pending.beginRound(to: NodeName("n2")).keys)
+        try await shelf.store(logs)
+        #expect(try await shelf.prune(at: SystemClock.wall) == 94)
+        let kept = try await shelf.sink.storedLengths(of: runs).keys
+        #expect(sent == Set(kept).union([failed, open]))
+        withExtendedLifetime(folder) {}
+    }
+
     @Test func `a job has spare copies, which are not copied again`() async throws {
         let folder = try TestFolder()
         let shelf = try LogCopies(dataFolder: folder.path(""))

@@ -54,12 +54,7 @@ package actor SQLiteLogReader: LogReader {
     package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     {
         guard let tables = try tables() else { return [:] }
-        return try tables.reading {
-            try runs.reduce(into: [:]) { pages, run in
-                guard let row = try tables.row(of: run) else { return }
-                pages[run] = try tables.page(of: row, from: 0, limit: limit)
-            }
-        }
+        return try LogError.translating { try tables.firstPages(of: runs, limit: limit) }
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {

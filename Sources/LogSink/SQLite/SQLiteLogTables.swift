@@ -12,37 +12,53 @@ struct SQLiteLogTables {
 
     /// Returns the row of `run`, or `nil` if it has no log.
     func row(of run: RunID) throws(SQLiteError) -> LogRow? {
-        try connection.query(
+        let sql = "SELECT \(LogRow.columns) FROM log WHERE run = ?"
+        return try connection.query(sql, [.text(run.text)]) { LogRow($0) }.first
+    }
+
+    /// Returns the first page of each existing log of `runs`, by one statement.
+    func firstPages(of runs: [RunID], limit: Int) throws(SQLiteError) -> [RunID: LogPage] {
+        // The chunks of a page begin within `limit` bytes of the start of the head or of the tail.
+        let sql = """
+            SELECT \(LogRow.columns), wanted.key, start, lines
+            FROM json_each(?1) AS wanted CROSS JOIN log ON run = wanted.value
+            LEFT JOIN chunk ON chunk.log = log.id
+                AND (start <= ?2 OR start - tail_start BETWEEN 0 AND ?2)
             """
-            SELECT id, byte_limit, end_offset, head_end, tail_start, is_head_full, closed_at
-            FROM log WHERE run = ?
-            """,
-            [.text(run.text)]
-        ) { row in
-            LogRow(
-                number: row.integer(0),
-                limit: row.integer(1),
-                end: row.integer(2),
-                headEnd: row.integer(3),
-                tailStart: row.integer(4),
-                isHeadFull: row.integer(5) != 0,
-                isClosed: !row.isNull(6)
-            )
-        }.first
+        var found = [(row: LogRow, chunks: [LogChunk])?](repeating: nil, count: runs.count)
+        _ = try connection.query(sql, [Self.list(runs[...]), .integer(limit)]) { row in
+            let index = Int(row.integer(7))
+            if found[index] == nil { found[index] = (LogRow(row), []) }
+            guard !row.isNull(8) else { return }
+            found[index]?.chunks.append(LogChunk(start: row.integer(8), packed: row.blob(9)))
+        }
+        var pages = [RunID: LogPage](minimumCapacity: runs.count)
+        for case (let run, let log?) in zip(runs, found) {
+            var page = log.row.page(from: 0, limit: limit)
+            for chunk in log.chunks.sorted(by: { $0.start < $1.start }) {
+                guard page.add(chunk) else { break }
+            }
+            pages[run] = page.page
+        }
+        return pages
+    }
+
+    /// A JSON array, which lets one statement handle any number of runs.
+    private static func list(_ runs: ArraySlice<RunID>) -> SQLValue {
+        .text(String(decoding: JSON.bytes(.array(runs.map { .string($0.text) })), as: UTF8.self))
     }
 
     /// Returns the length of each existing log of `runs`.
     func lengths(of runs: ArraySlice<RunID>) throws(SQLiteError) -> [RunID: LogLength] {
-        // A JSON array lets one statement handle any number of runs.
-        let names = JSON.bytes(.array(runs.map { .string($0.text) }))
         let found = try connection.query(
             """
-            SELECT run, end_offset, closed_at FROM log
-            WHERE run IN (SELECT value FROM json_each(?))
+            SELECT wanted.key, end_offset, closed_at
+            FROM json_each(?) AS wanted CROSS JOIN log ON run = wanted.value
             """,
-            [.text(String(decoding: names, as: UTF8.self))]
+            [Self.list(runs)]
         ) { row in
-            (RunID(row.text(0)), LogLength(end: row.integer(1), isComplete: !row.isNull(2)))
+            let run = runs[runs.startIndex + Int(row.integer(0))]
+            return (run, LogLength(end: row.integer(1), isComplete: !row.isNull(2)))
         }
         return Dictionary(found) { $1 }
     }
@@ -234,6 +250,24 @@ struct SQLiteLogTables {
             try connection.run("DELETE FROM chunk WHERE log = ?", [.integer(log.number)])
             try connection.run("DELETE FROM log WHERE id = ?", [.integer(log.number)])
         }
+    }
+}
+
+extension LogRow {
+    fileprivate static let columns =
+        "log.id, byte_limit, end_offset, head_end, tail_start, is_head_full, closed_at"
+
+    /// Reads a result that begins with ``columns``.
+    fileprivate init(_ row: borrowing Row) {
+        self.init(
+            number: row.integer(0),
+            limit: row.integer(1),
+            end: row.integer(2),
+            headEnd: row.integer(3),
+            tailStart: row.integer(4),
+            isHeadFull: row.integer(5) != 0,
+            isClosed: !row.isNull(6)
+        )
     }
 }
 

@@ -85,15 +85,16 @@ final class LogCopier: Sendable {
 
     /// Records that a run has ended, so its log will soon be complete.
     func recordEnd(_ report: RunReport) {
-        if let keep = timerRunRetention.withLock({ $0.removeValue(forKey: report.run) }) {
-            guard !report.isSilent else { return }
-            add(report.run, job: report.key.job, keep: keep)
+        guard let keep = timerRunRetention.withLock({ $0.removeValue(forKey: report.run) }) else {
+            return recordEnd(report.run)
         }
-        recordEnd(report.run)
+        guard !report.isSilent else { return }
+        add(report.run, job: report.key.job, keep: keep)
+        recordEnd(report.run, succeededWithOutput: report.state.isSuccessful)
     }
 
-    func recordEnd(_ run: RunID) {
-        pending.withLock { $0.copies[run]?.roundsSinceEnd = 0 }
+    func recordEnd(_ run: RunID, succeededWithOutput: Bool = false) {
+        pending.withLock { $0.recordEnd(of: run, succeededWithOutput: succeededWithOutput) }
     }
 
     /// Queues the logs that this node's previous process may not have finished copying.

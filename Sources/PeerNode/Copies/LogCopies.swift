@@ -55,7 +55,8 @@ struct LogCopies: Sendable {
         if log.part.isLast { try await sink.backdate(log.run, to: time) }
     }
 
-    private static func clamped(_ options: Retention) -> Retention {
+    /// The retention of the copies of a job whose own logs are kept by `options`.
+    static func clamped(_ options: Retention) -> Retention {
         var keep = options
         keep.runs = min(max(0, options.runs), .max - spareRuns) + spareRuns
         keep.logBytes = min(options.logBytes, Self.logLimit)

@@ -12,6 +12,8 @@ struct PendingCopies: Equatable, Sendable {
         var offset: Int64 = 0
         /// The number of copy rounds since the run ended; `nil` while it is running.
         var roundsSinceEnd: Int?
+        /// Whether the run is known to have succeeded, and to have a log that is not empty.
+        var succeededWithOutput = false
     }
 
     /// The maximum number of tracked runs; further ones are not copied.
@@ -35,9 +37,16 @@ struct PendingCopies: Equatable, Sendable {
         copies[run] = Copy(job: job, keep: keep)
     }
 
+    mutating func recordEnd(of run: RunID, succeededWithOutput: Bool) {
+        guard let index = copies.index(forKey: run) else { return }
+        copies.values[index].roundsSinceEnd = 0
+        copies.values[index].succeededWithOutput = succeededWithOutput
+    }
+
     /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
     /// 0.
     mutating func beginRound(to neighbour: NodeName) -> [RunID: Copy] {
+        dropSurplus()
         for (run, copy) in copies {
             if neighbour != self.neighbour { copies[run]?.offset = 0 }
             guard let rounds = copy.roundsSinceEnd else { continue }
@@ -46,5 +55,23 @@ struct PendingCopies: Equatable, Sendable {
         }
         self.neighbour = neighbour
         return copies
+    }
+
+    /// Forgets the logs of successful runs that have more successors than a neighbour keeps.
+    ///
+    /// The neighbour would only delete them again, and they would take the room of other jobs' logs
+    /// within ``limit``.
+    private mutating func dropSurplus() {
+        guard copies.count > LogCopies.spareRuns else { return }
+        var byJob: [UID: [RunID]] = [:]
+        for (run, copy) in copies where copy.succeededWithOutput && copy.offset == 0 {
+            byJob[copy.job, default: []].append(run)
+        }
+        for runs in byJob.values where runs.count > LogCopies.spareRuns {
+            let newestFirst = runs.sorted(by: >)
+            // As in retention, the newest run's setting applies to all.
+            guard let keep = copies[newestFirst[0]]?.keep else { continue }
+            for run in newestFirst.dropFirst(LogCopies.clamped(keep).runs) { copies[run] = nil }
+        }
     }
 }
